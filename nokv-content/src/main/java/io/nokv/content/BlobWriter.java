@@ -7,11 +7,13 @@ import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Predicate;
 
 /**
  * A packer of ascending ranges of a file into new blobs. It uploads full blobs while it fills the next one. After a failure it can only be closed.
@@ -31,6 +33,7 @@ final class BlobWriter implements AutoCloseable {
 
     private final MountContents contents;
     private final long near;
+    private final Predicate<Path> isSyncedLater;
     private final MemoryAccount memory = MemoryAccount.forWrites();
     private final List<Run> runs = new ArrayList<>();
     private final Queue<Upload> inFlight = new ArrayDeque<>();
@@ -45,6 +48,12 @@ final class BlobWriter implements AutoCloseable {
 
     /** @param near the file or directory that will use the blobs, or 0 */
     BlobWriter(MountContents contents, long near) {
+        this(contents, near, directory -> false);
+    }
+
+    /** @param isSyncedLater as for {@link MountContents#stage(long, Predicate)} */
+    BlobWriter(MountContents contents, long near, Predicate<Path> isSyncedLater) {
+        this.isSyncedLater = isSyncedLater;
         this.contents = contents;
         this.near = near;
     }
@@ -146,7 +155,7 @@ final class BlobWriter implements AutoCloseable {
         Transfer<BlobId> transfer = new Transfer<>(() -> {
             int length = BlobFormat.seal(blob, bytes, dataBytes);
             contents.traffic().countWrite(length);
-            store.write(blob, bytes, length);
+            store.write(blob, bytes, length, isSyncedLater);
             return blob;
         });
         inFlight.add(new Upload(transfer, ByteBuffer.wrap(bytes), reservedBytes));

@@ -19,7 +19,7 @@ final class Leases {
     /** The interval of renewals, and the age up to which a prefetched id is used. Together they are a third of a lease. */
     private static final Duration RENEWAL = Duration.ofMillis(Uploads.DEFAULT_LEASE_MILLIS / 6);
     private static final Logger LOG = System.getLogger(Leases.class.getName());
-    private static final int MAX_BATCH = 64;
+    private static final int MAX_BATCH = 256;
 
     private final Contents contents;
     private final String mount;

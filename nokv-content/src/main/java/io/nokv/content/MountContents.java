@@ -14,9 +14,11 @@ import io.nokv.fsmeta.api.Stat;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,6 +149,16 @@ public final class MountContents implements AutoCloseable {
     /** Begins the content of a whole file. {@code near} is the file or directory that will use it, or 0. */
     public StagedContent stage(long near) {
         return new StagedContent(new BlobWriter(this, near));
+    }
+
+    /**
+     * Begins the content of one of many files whose blobs share a sync.
+     *
+     * @param isSyncedLater receives a directory of the blob store before a blob is written into it. If it returns true, the caller must sync that
+     *        file system after {@link StagedContent#finish}, and before it commits the content
+     */
+    public StagedContent stage(long near, Predicate<Path> isSyncedLater) {
+        return new StagedContent(new BlobWriter(this, near, isSyncedLater));
     }
 
     /** Begins writes at any offsets of a file. Call {@link #requireExtents} before committing them. */

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
@@ -15,11 +16,11 @@ import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.load.posix.SharedSyncs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -28,86 +29,122 @@ import java.util.function.LongConsumer;
 final class DraftWriter implements AutoCloseable {
     /** Files up to this size are stored with their metadata. Every later draft copies them, so it is below the database's limit. */
     private static final int MAX_INLINE_BYTES = 1_024;
-    private static final int MAX_BATCH_STEPS = 500;
-    private static final long MAX_BATCH_BYTES = 1 << 20;
-    private static final long MAX_UNCOMMITTED_UPLOAD_BYTES = 16 << 20;
     private static final int EXTENT_BYTES = 64;
 
     private final Dataset dataset;
     private final String mount;
     private final PushPlan plan;
+    private final Transfers transfers;
     private final Attributes top;
-    private final List<Change> steps = new ArrayList<>();
-    private final List<StagedContent> staged = new ArrayList<>();
-    private long batchBytes;
-    private long uploadBytes;
+    private final long baseVersion;
+    private final SharedSyncs syncs;
+    /** Keeps the commits of different batches from conflicting. */
+    private final Object commitLock = new Object();
+    private DraftBatch batch = new DraftBatch();
 
-    DraftWriter(Dataset dataset, long draft, PushPlan plan) {
+    DraftWriter(Dataset dataset, DraftInfo draft, PushPlan plan, Transfers transfers) {
         this.dataset = dataset;
         this.mount = dataset.mount();
         this.plan = plan;
-        this.top = dataset.namespace().getAttr(mount, draft, 0);
+        this.transfers = transfers;
+        this.top = dataset.namespace().getAttr(mount, draft.inode(), 0);
+        this.baseVersion = draft.baseVersion();
+        this.syncs = transfers.syncs.apply(plan.uploads.size());
     }
 
     /** Makes all changes that need no upload. */
-    void rearrange() {
+    void rearrange() throws IOException {
         // A moved file waits under a temporary name, because its old and its new directory may replace each other.
         Set<String> moved = new TreeSet<>(plan.moves.values());
-        moved.forEach(old -> add(Change.rename(mount, at(old), aside(old), Mutation.RenameMode.NO_REPLACE), 0));
+        for (String old : moved) {
+            change(() -> add(Change.rename(mount, at(old), aside(old), Mutation.RenameMode.NO_REPLACE), 0));
+        }
         for (String path : plan.removals.descendingSet()) {
             if (!moved.contains(path)) {
-                add(Item.isDirectory(plan.stored.item(path))
+                change(() -> add(Item.isDirectory(plan.stored.item(path))
                         ? Change.removeDir(mount, at(path))
-                        : Change.unlink(mount, at(path)), 0);
+                        : Change.unlink(mount, at(path)), 0));
             }
         }
-        plan.creations.forEach(path -> create(path, plan.folder.details(path).mode(), top));
-        plan.moves
-                .forEach((path, old) -> add(Change.rename(mount, aside(old), at(path), Mutation.RenameMode.NO_REPLACE),
-                        NamespaceLimits.MAX_PATH_BYTES));
-        plan.reused.forEach(this::write);
-        flush();
+        for (String path : plan.creations) {
+            change(() -> create(path, plan.folder.details(path).mode(), top));
+        }
+        for (Map.Entry<String, String> move : plan.moves.entrySet()) {
+            change(() -> add(
+                    Change.rename(mount, aside(move.getValue()), at(move.getKey()), Mutation.RenameMode.NO_REPLACE),
+                    NamespaceLimits.MAX_PATH_BYTES));
+        }
+        for (Map.Entry<String, Content> file : plan.reused.entrySet()) {
+            change(() -> write(file.getKey(), file.getValue()));
+        }
+        commit(takeBatch());
     }
 
-    void upload(Transfers transfers) throws IOException {
+    void upload() throws IOException {
         try {
             transfers.forEach("uploading", plan.folder, plan.uploads,
                     path -> upload(path, transfers.listener::advance));
         } catch (IOException e) {
             // The next push reuses the files that are complete.
-            flush();
+            commit(takeBatch());
             throw e;
         }
-        flush();
+        commit(takeBatch());
     }
 
     private void upload(String path, LongConsumer progress) throws IOException {
         if (plan.folder.item(path).size() <= MAX_INLINE_BYTES) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             plan.folder.copy(path, bytes, progress);
-            write(path, bytes.size() == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray()));
+            change(() -> write(path, bytes.size() == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray())));
             return;
         }
-        StagedContent blobs = dataset.contents().stage(top.inode());
+        StagedContent blobs = dataset.contents().stage(top.inode(), syncs::covers);
+        Content content;
         try {
             plan.folder.copy(path, blobs, progress);
-            uploaded(path, blobs.finish(), blobs);
+            content = blobs.finish();
         } catch (IOException | RuntimeException e) {
             blobs.close();
             throw e;
         }
+        change(() -> {
+            batch.add(blobs);
+            write(path, content);
+        });
     }
 
-    private synchronized void uploaded(String path, Content content, StagedContent blobs) {
-        write(path, content);
-        staged.add(blobs);
-        uploadBytes += content.size();
-        if (uploadBytes >= MAX_UNCOMMITTED_UPLOAD_BYTES) {
-            flush();
+    /** Adds the steps of one entry to the batch. The thread that fills a batch commits it, while the others fill the next one. */
+    private void change(Runnable steps) throws IOException {
+        DraftBatch full;
+        synchronized (this) {
+            steps.run();
+            if (!batch.isFull()) {
+                return;
+            }
+            full = takeBatch();
+        }
+        commit(full);
+    }
+
+    private synchronized DraftBatch takeBatch() {
+        DraftBatch taken = batch;
+        batch = new DraftBatch();
+        return taken;
+    }
+
+    private void commit(DraftBatch taken) throws IOException {
+        try (taken) {
+            if (taken.hasUploads()) {
+                syncs.sync();
+            }
+            synchronized (commitLock) {
+                taken.commit(dataset.namespace());
+            }
         }
     }
 
-    private synchronized void write(String path, Content content) {
+    private void write(String path, Content content) {
         Item item = plan.folder.item(path);
         String old = plan.predecessor(path);
         String checksum = Content.SHA256_PREFIX + item.digest();
@@ -117,7 +154,7 @@ final class DraftWriter implements AutoCloseable {
         } else {
             Attributes was = plan.stored.attributes(old);
             if (was.linkCount() > 1) {
-                separate(path, was);
+                separate(path, old, was);
             }
             if (item.applyTo(was.mode()) != was.mode()) {
                 add(Change.of(
@@ -138,16 +175,15 @@ final class DraftWriter implements AutoCloseable {
     }
 
     /** Replaces a hard link by a file with the same attributes, so that a write does not change the other names. */
-    private void separate(String path, Attributes was) {
-        flush();
-        List<Xattr> xattrs = dataset.namespace().stat(mount, at(path), Set.of(Stat.Part.XATTRS), 0).xattrs();
+    private void separate(String path, String old, Attributes was) {
+        List<Xattr> xattrs = dataset.namespace().stat(mount, at(old), Set.of(Stat.Part.XATTRS), baseVersion).xattrs();
         add(Change.unlink(mount, at(path)), 0);
         create(path, was.mode(), was);
         xattrs.forEach(xattr -> add(Change
                 .of(new Mutation.SetXattr(mount, 0, xattr.name(), xattr.value(), Mutation.XattrMode.ANY)).at(at(path)),
                 xattr.value().length));
         // A write removes an outdated ETag only if an earlier transaction has set it.
-        flush();
+        batch.endTransaction();
     }
 
     private void create(String path, int mode, Attributes owner) {
@@ -166,29 +202,14 @@ final class DraftWriter implements AutoCloseable {
         return at(Staging.PREFIX + FileTree.fingerprint(path));
     }
 
-    private synchronized void add(Change step, long payloadBytes) {
-        steps.add(step);
-        batchBytes += payloadBytes + Objects.requireNonNull(step.path()).bytes().length;
-        if (steps.size() >= MAX_BATCH_STEPS || batchBytes >= MAX_BATCH_BYTES) {
-            flush();
-        }
+    private void add(Change step, long payloadBytes) {
+        batch.add(step, payloadBytes);
     }
 
-    private synchronized void flush() {
-        if (!steps.isEmpty()) {
-            dataset.namespace().transact(List.copyOf(steps), null);
-        }
-        steps.clear();
-        batchBytes = 0;
-        uploadBytes = 0;
-        staged.forEach(StagedContent::committed);
-        close();
-    }
-
-    /** Aborts the uploads that no file refers to. */
     @Override
-    public synchronized void close() {
-        staged.forEach(StagedContent::close);
-        staged.clear();
+    public void close() {
+        try (syncs) {
+            takeBatch().close();
+        }
     }
 }

@@ -9,7 +9,6 @@ import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
 /** The listing of a tree, whose files are hashed only when needed. After the listing, several threads may read different files. */
 public abstract class FileTree {
     private static final int BUFFER_BYTES = 256 << 10;
+    /** Creating a digest takes longer than hashing a short text. */
+    private static final ThreadLocal<MessageDigest> FINGERPRINTS = ThreadLocal.withInitial(FileTree::sha256);
 
     /**
      * The unversioned properties of an entry.
@@ -42,7 +44,7 @@ public abstract class FileTree {
     /** The permissions for a copy of the top directory. */
     int topMode = 0755;
     private boolean hasReportedAcl;
-    private final Map<String, Details> details = new HashMap<>();
+    private final Map<String, Details> details = new ConcurrentHashMap<>();
 
     FileTree() {}
 
@@ -160,7 +162,7 @@ public abstract class FileTree {
 
     /** Returns a file name that identifies a text. */
     public static String fingerprint(String text) {
-        return HexFormat.of().formatHex(sha256().digest(text.getBytes(UTF_8)), 0, 16);
+        return HexFormat.of().formatHex(FINGERPRINTS.get().digest(text.getBytes(UTF_8)), 0, 16);
     }
 
     private static MessageDigest sha256() {

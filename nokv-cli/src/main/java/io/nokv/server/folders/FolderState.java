@@ -19,10 +19,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -39,6 +39,7 @@ public final class FolderState implements AutoCloseable {
     /** The name of the state's directory in a folder. */
     public static final String DIRECTORY = ".nokv";
     private static final String FORMAT = "nokv folder 1";
+    private static final int CHECKSUM_BUFFER_BYTES = 64 << 10;
 
     /** The tree that the folder last pushed or pulled; empty if there is none. */
     NavigableMap<String, Item> base = new TreeMap<>();
@@ -49,6 +50,9 @@ public final class FolderState implements AutoCloseable {
     private @Nullable NavigableMap<String, Item> intended;
     /** The label of an unfinished push; empty for a pull. */
     private String intendedLabel = "";
+    /** The draft of an unfinished push, and the base version that it has until it is merged. */
+    private long intendedDraft;
+    private long intendedDraftVersion;
     private long databaseId;
     private final Set<String> mountPoints = new TreeSet<>();
     private final Path directory;
@@ -84,7 +88,7 @@ public final class FolderState implements AutoCloseable {
                 // A pull would otherwise delete the files that the backup lacks, and this folder may have their last copy.
                 listener.notice(
                         "ignoring the base of this folder, because the database has been restored from a backup");
-                state.setBase(Map.of());
+                state.setBase(new TreeMap<>());
             }
             state.databaseId = database == 0 ? state.databaseId : database;
             return state;
@@ -121,27 +125,26 @@ public final class FolderState implements AutoCloseable {
                 }
             }
             intended = null;
-        } else {
-            for (TreeRef tree : tracesOfPush(dataset)) {
-                StoredTree published = StoredTree.list(dataset.contents(), tree.directory(), tree.version());
-                published.exclude(folder.skipped);
-                published.hash(digests, (path, item) -> item.hasSizeOf(next.get(path)), transfers);
-                if (RelativePaths.differing(published.items, next).isEmpty()) {
-                    setBase(next);
-                }
-            }
+        } else if (wasPublished(next, dataset, folder, transfers)) {
+            setBase(next);
         }
         if (lock != null) {
             save();
         }
     }
 
-    /** Returns the trees that an interrupted push may have published: that of its label, or, as the label may be retired, the bases of its drafts. */
-    private List<TreeRef> tracesOfPush(Dataset dataset) {
+    /** Returns whether an interrupted push has published its tree. Its label shows that, or, as the label may be retired, the base of its draft. */
+    private boolean wasPublished(Map<String, Item> next, Dataset dataset, FileTree folder, Transfers transfers)
+            throws IOException {
         SnapshotInfo snapshot = dataset.labelled(intendedLabel);
-        return snapshot != null
-                ? List.of(new TreeRef(dataset.mount(), dataset.find(snapshot.readVersion()), snapshot.readVersion()))
-                : Staging.drafts(dataset, id).stream().map(DraftInfo::base).toList();
+        if (snapshot == null) {
+            return Staging.drafts(dataset, id).stream().map(DraftInfo::base)
+                    .anyMatch(merged -> merged.directory() == intendedDraft && merged.version() > intendedDraftVersion);
+        }
+        StoredTree published = dataset.list(snapshot.readVersion());
+        published.exclude(folder.skipped);
+        published.hash(digests, (path, item) -> item.hasSizeOf(next.get(path)), transfers);
+        return RelativePaths.differing(published.items, next).isEmpty();
     }
 
     /** Fails if entries of the base are missing from a directory that has lost its file system. */
@@ -159,13 +162,21 @@ public final class FolderState implements AutoCloseable {
                 .containsAll((path.isEmpty() ? base : RelativePaths.below(base, path)).keySet());
     }
 
-    /** Records the base that a command is about to reach. The label is that of a push, or empty for a pull. */
-    void intend(Map<String, Item> next, String label) {
+    /** Records the base that a pull is about to reach. */
+    void intendPull(SortedMap<String, Item> next) {
         intended = new TreeMap<>(next);
-        intendedLabel = label;
+        intendedLabel = "";
     }
 
-    void setBase(Map<String, Item> next) {
+    /** Records the base that a push reaches when it merges the draft with the base {@code draftBase}. */
+    void intendPush(SortedMap<String, Item> next, String label, TreeRef draftBase) {
+        intended = new TreeMap<>(next);
+        intendedLabel = label;
+        intendedDraft = draftBase.directory();
+        intendedDraftVersion = draftBase.version();
+    }
+
+    void setBase(SortedMap<String, Item> next) {
         base = new TreeMap<>(next);
         intended = null;
     }
@@ -193,6 +204,8 @@ public final class FolderState implements AutoCloseable {
             out.writeBoolean(intended != null);
             if (intended != null) {
                 out.writeUTF(intendedLabel);
+                out.writeLong(intendedDraft);
+                out.writeLong(intendedDraftVersion);
                 write(out, intended);
             }
             out.writeInt(digests.size());
@@ -230,10 +243,8 @@ public final class FolderState implements AutoCloseable {
     }
 
     private void read() throws IOException {
-        try (CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(Files.newInputStream(file)),
-                new CRC32());
-                DataInputStream in = new DataInputStream(checked)) {
-            if (!in.readUTF().equals(FORMAT)) {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            if (!hasValidChecksum() || !in.readUTF().equals(FORMAT)) {
                 throw unusable(null);
             }
             id = in.readUTF();
@@ -241,6 +252,8 @@ public final class FolderState implements AutoCloseable {
             base = readItems(in);
             if (in.readBoolean()) {
                 intendedLabel = in.readUTF();
+                intendedDraft = in.readLong();
+                intendedDraftVersion = in.readLong();
                 intended = readItems(in);
             }
             for (int left = in.readInt(); left > 0; left--) {
@@ -249,11 +262,19 @@ public final class FolderState implements AutoCloseable {
             for (int left = in.readInt(); left > 0; left--) {
                 mountPoints.add(in.readUTF());
             }
-            if (checked.getChecksum().getValue() != in.readLong()) {
-                throw unusable(null);
-            }
         } catch (EOFException | UTFDataFormatException | IllegalArgumentException e) {
             throw unusable(e);
+        }
+    }
+
+    private boolean hasValidChecksum() throws IOException {
+        try (CheckedInputStream checked = new CheckedInputStream(Files.newInputStream(file), new CRC32())) {
+            byte[] buffer = new byte[CHECKSUM_BUFFER_BYTES];
+            DataInputStream in = new DataInputStream(checked);
+            for (long left = Files.size(file) - Long.BYTES; left > 0; left -= buffer.length) {
+                in.readFully(buffer, 0, (int) Math.min(left, buffer.length));
+            }
+            return checked.getChecksum().getValue() == in.readLong();
         }
     }
 

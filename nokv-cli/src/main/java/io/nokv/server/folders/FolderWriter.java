@@ -1,6 +1,7 @@
 package io.nokv.server.folders;
 
 import io.nokv.content.MissingBytesException;
+import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -14,27 +15,43 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The writes of a pull. Files are downloaded into the folder's own directory, and renamed into place after all of them have been verified. */
 final class FolderWriter {
+    /** The bytes after which a download starts a shared sync, so that the disk writes while the other downloads go on. */
+    private static final long MAX_UNSYNCED_BYTES = 64 << 20;
+    private static final Map<Integer, FileAttribute<Set<PosixFilePermission>>> PERMISSIONS = new ConcurrentHashMap<>();
+
     private final LocalTree folder;
     private final StoredTree stored;
     private final Transfers transfers;
+    private final SharedSyncs syncs;
+    private final AtomicLong fetchedBytes = new AtomicLong();
+    /** The downloads of interrupted pulls. */
+    private final Set<Path> leftovers = new HashSet<>();
     final Path downloads;
 
-    FolderWriter(LocalTree folder, StoredTree stored, Transfers transfers) throws IOException {
+    FolderWriter(LocalTree folder, StoredTree stored, Transfers transfers, SharedSyncs syncs) throws IOException {
+        this.syncs = syncs;
         this.folder = folder;
         this.stored = stored;
         this.transfers = transfers;
         this.downloads = folder.top.resolve(FolderState.DIRECTORY).resolve("downloads");
         FolderState.createPrivate(folder.top.resolve(FolderState.DIRECTORY));
         FolderState.createPrivate(downloads);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(downloads)) {
+            files.forEach(leftovers::add);
+        }
     }
 
     /** Returns the mode of a new entry before the umask. A file keeps the permissions of the one that it replaces. */
@@ -48,9 +65,10 @@ final class FolderWriter {
     }
 
     static FileAttribute<Set<PosixFilePermission>> permissions(int mode) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(IntStream.range(0, 9)
-                .mapToObj(bit -> (mode & (0400 >> bit)) == 0 ? "-" : "rwx".substring(bit % 3, bit % 3 + 1))
-                .collect(Collectors.joining())));
+        return PERMISSIONS.computeIfAbsent(mode & 0777,
+                _ -> PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(IntStream.range(0, 9)
+                        .mapToObj(bit -> (mode & (0400 >> bit)) == 0 ? "-" : "rwx".substring(bit % 3, bit % 3 + 1))
+                        .collect(Collectors.joining()))));
     }
 
     private Path download(String path) {
@@ -64,11 +82,14 @@ final class FolderWriter {
      */
     boolean fetch(String path, @Nullable String equal) throws IOException {
         Path file = download(path);
-        boolean isLeftOver = LocalTree.hasBytesOf(file, stored.item(path));
+        boolean isSyncedLater = syncs.covers(downloads);
+        boolean isLeftOver = leftovers.contains(file) && LocalTree.hasBytesOf(file, stored.item(path));
         if (isLeftOver) {
             transfers.listener.advance(stored.item(path).size());
         } else {
-            Files.deleteIfExists(file);
+            if (leftovers.contains(file)) {
+                Files.deleteIfExists(file);
+            }
             try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(file,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions(mode(path))))) {
                 if (equal == null) {
@@ -81,13 +102,19 @@ final class FolderWriter {
             }
         }
         Files.setLastModifiedTime(file, FileTime.from(stored.details(path).mtimeNs(), TimeUnit.NANOSECONDS));
-        // After a power cut, a file that lost its bytes would count as a local change, and be pushed.
-        FolderState.sync(file);
+        long size = stored.item(path).size();
+        if (!isSyncedLater) {
+            FolderState.sync(file);
+        } else if (fetchedBytes.getAndAdd(size) % MAX_UNSYNCED_BYTES + size >= MAX_UNSYNCED_BYTES) {
+            syncs.sync();
+        }
         return !isLeftOver && equal == null;
     }
 
     /** Gives these paths their stored state, durably. */
     void apply(NavigableSet<String> paths) throws IOException {
+        // After a power cut, a file that lost its bytes would count as a local change, and be pushed.
+        syncs.sync();
         transfers.listener.phase("updating " + folder.top, 0);
         for (String path : paths.descendingSet()) {
             Item old = folder.items.get(path);
@@ -98,15 +125,21 @@ final class FolderWriter {
             }
         }
         for (String path : paths) {
-            if (stored.items.containsKey(path)) {
+            if (Item.isDirectory(stored.items.get(path))) {
                 place(path);
             }
         }
+        transfers.forEach(
+                paths.stream().filter(path -> stored.items.containsKey(path) && !Item.isDirectory(stored.item(path)))
+                        .toList(),
+                this::place);
         for (String directory : paths.stream().map(RelativePaths::parent).collect(Collectors.toSet())) {
-            if (directory.isEmpty() || Item.isDirectory(folder.items.get(directory))) {
+            if ((directory.isEmpty() || Item.isDirectory(folder.items.get(directory)))
+                    && !syncs.covers(folder.top.resolve(directory))) {
                 FolderState.sync(folder.top.resolve(directory));
             }
         }
+        syncs.sync();
         try (DirectoryStream<Path> unused = Files.newDirectoryStream(downloads)) {
             for (Path file : unused) {
                 Files.delete(file);

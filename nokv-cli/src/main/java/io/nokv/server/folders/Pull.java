@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +102,13 @@ public final class Pull {
     /** Returns the files that were downloaded. */
     private Collection<String> write(StoredTree stored, List<String> files, Map<String, String> localByDigest)
             throws IOException {
-        FolderWriter writer = new FolderWriter(folder, stored, transfers);
+        try (SharedSyncs syncs = transfers.syncs.apply(files.size())) {
+            return write(stored, files, localByDigest, new FolderWriter(folder, stored, transfers, syncs));
+        }
+    }
+
+    private Collection<String> write(StoredTree stored, List<String> files, Map<String, String> localByDigest,
+            FolderWriter writer) throws IOException {
         NameCollisions.check(Stream.of(Stream.of(FolderState.DIRECTORY), folder.skipped.stream(),
                 Stream.concat(folder.items.keySet().stream(), taken.stream())
                         .filter(path -> result(path, stored) != null))
@@ -114,7 +121,7 @@ public final class Pull {
         });
         // The base also needs the digests of the stored files that have lost a conflict.
         stored.hash(state.digests, (_, _) -> true, transfers);
-        state.intend(stored.items, "");
+        state.intendPull(stored.items);
         state.save(folder, stored);
         writer.apply(taken);
         state.setBase(stored.items);

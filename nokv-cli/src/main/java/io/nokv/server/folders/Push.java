@@ -3,6 +3,7 @@ package io.nokv.server.folders;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One push. It makes a draft of the dataset equal to the folder, and merges it with a label on condition that the dataset is unchanged. So the label has
- * exactly the folder's files.
+ * One push. It writes the folder's differences into a draft of the dataset, and merges it with a label on condition that the dataset is unchanged. So the
+ * label has exactly the folder's files.
  */
 public final class Push {
     private static final int MAX_ATTEMPTS = 3;
@@ -171,7 +172,8 @@ public final class Push {
     private long publish(PushPlan plan, List<Long> earlier) throws IOException {
         CommitLabel label = Objects.requireNonNull(options.label);
         transfers.listener.phase("preparing", 0);
-        long draft = createDraft(plan.stored.version);
+        DraftInfo created = createDraft(plan);
+        long draft = created.inode();
         MergeOptions merge = MergeOptions.DEFAULT.withLabel(label);
         try {
             namespace.drafts().merge(dataset.mount(), draft, merge.asDryRun(), _ -> {});
@@ -179,12 +181,12 @@ public final class Push {
             staging.drop(draft);
             throw e;
         }
-        try (DraftWriter writer = new DraftWriter(dataset, draft, plan)) {
+        try (DraftWriter writer = new DraftWriter(dataset, created, plan, transfers)) {
             writer.rearrange();
             earlier.forEach(staging::drop);
-            writer.upload(transfers);
+            writer.upload();
         }
-        state.intend(folder.items, label.name());
+        state.intendPush(folder.items, label.name(), created.base());
         state.save(folder, plan.stored);
         transfers.listener.phase("publishing", 0);
         MergeResult result = namespace.drafts().merge(dataset.mount(), draft, merge.requiringUnchangedOrigin(true),
@@ -205,14 +207,15 @@ public final class Push {
     }
 
     /** Creates a draft of the listed version, or of a new directory. */
-    private long createDraft(long version) {
+    private DraftInfo createDraft(PushPlan plan) {
+        long version = plan.stored.version;
         long origin = dataset.find(version);
         if (origin != 0) {
-            return staging.create(origin, version);
+            return staging.create(origin, version, plan.neededPaths());
         }
         MutationResult created = namespace
                 .apply(Change.create(dataset.mount(), dataset.path(), NewInode.directory(folder.topMode))
                         .creatingParents(NewInode.directory(0755)).when(Condition.absent()), null);
-        return staging.create(created.entry().inode(), created.version());
+        return staging.create(created.entry().inode(), created.version(), null);
     }
 }

@@ -45,8 +45,12 @@ final class PushLimits {
         plan.folder.items.keySet()
                 .forEach(path -> EntryPath.of(Bytes.concat(dataset.path().bytes(), ("/" + path).getBytes(UTF_8))));
         List<Quota> quotas = dataset.namespace().quotas(dataset.mount());
+        if (quotas.stream().allMatch(quota -> quota.limitBytes() == 0 && quota.limitInodes() == 0)) {
+            return;
+        }
         Amount tree = Amount.of(plan.folder.items.values().stream());
-        Amount draft = tree.minus(Amount.of(leftovers.stream().flatMap(old -> old.items.values().stream())));
+        Amount draft = Amount.of(plan.draftItems())
+                .minus(Amount.of(leftovers.stream().flatMap(old -> old.items.values().stream())));
         Amount net = tree.minus(Amount.of(plan.stored.items.values().stream()));
         Map<Long, Amount> growth = new HashMap<>();
         directoriesOn(dataset, dataset.path()).forEach(scope -> growth.put(scope, net));

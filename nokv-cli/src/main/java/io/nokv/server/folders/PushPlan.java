@@ -1,8 +1,12 @@
 package io.nokv.server.folders;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Drafts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -86,6 +90,35 @@ final class PushPlan {
                 moves.put(path, equal.remove());
             }
         });
+    }
+
+    /** Returns the paths of the stored entries that the draft needs, or null if they are too many for a partial draft. */
+    @Nullable
+    List<byte[]> neededPaths() {
+        List<byte[]> paths = needed().stream().map(path -> path.getBytes(UTF_8)).toList();
+        return paths.stream().mapToLong(path -> path.length + 1L).sum() <= Drafts.MAX_SELECTED_BYTES ? paths : null;
+    }
+
+    /** Returns the entries that the draft has just before its merge. */
+    Stream<Item> draftItems() {
+        if (neededPaths() == null) {
+            return folder.items.values().stream();
+        }
+        return Stream.concat(written(), removals.stream())
+                .flatMap(path -> Stream.concat(Stream.of(path), RelativePaths.ancestors(path).stream())).distinct()
+                .filter(folder.items::containsKey).map(folder::item);
+    }
+
+    private Stream<String> written() {
+        return Stream.of(creations, moves.keySet(), reused.keySet(), uploads).flatMap(Collection::stream);
+    }
+
+    /** Returns the stored entries that change, and the stored directories that get new ones. */
+    private Set<String> needed() {
+        Set<String> paths = new HashSet<>(removals);
+        written().map(path -> stored.items.containsKey(path) ? path : RelativePaths.parent(path))
+                .filter(stored.items::containsKey).forEach(paths::add);
+        return paths;
     }
 
     /** Returns the stored entry whose attributes a path of the folder keeps, or null. */

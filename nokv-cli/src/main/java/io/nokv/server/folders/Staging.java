@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The drafts of one folder's pushes. Each attempt has its own, and reuses the contents of those that interruptions have left. */
 record Staging(Dataset dataset, EntryPath directory, String folderId) {
@@ -37,14 +38,15 @@ record Staging(Dataset dataset, EntryPath directory, String folderId) {
         }
     }
 
-    long create(long origin, long version) {
+    /** @param paths the entries that the draft needs, or null for all */
+    DraftInfo create(long origin, long version, @Nullable List<byte[]> paths) {
         Namespace namespace = dataset.namespace();
         try {
-            return namespace.drafts()
-                    .create(dataset.mount(), origin, version,
-                            namespace.lookupPath(dataset.mount(), directory.bytes(), true, 0).inode(),
-                            FileName.of(PREFIX + folderId + "-" + UUID.randomUUID()), _ -> {})
-                    .inode();
+            long parent = namespace.lookupPath(dataset.mount(), directory.bytes(), true, 0).inode();
+            FileName name = FileName.of(PREFIX + folderId + "-" + UUID.randomUUID());
+            return paths == null
+                    ? namespace.drafts().create(dataset.mount(), origin, version, parent, name, _ -> {})
+                    : namespace.drafts().createPartial(dataset.mount(), origin, version, parent, name, paths, _ -> {});
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.NOT_FOUND) {
                 throw e;

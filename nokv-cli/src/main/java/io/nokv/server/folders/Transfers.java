@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 
 /** The parallel execution of the phases of a push or pull, and their progress. Thread-safe. */
 public final class Transfers {
@@ -28,16 +30,28 @@ public final class Transfers {
     }
 
     final Listener listener;
+    /** Returns the syncs for writing a number of files. */
+    final LongFunction<SharedSyncs> syncs;
     private final int threads;
 
     public Transfers(int threads, Listener listener) {
+        this(threads, listener, SharedSyncs::forFiles);
+    }
+
+    Transfers(int threads, Listener listener, LongFunction<SharedSyncs> syncs) {
+        this.syncs = syncs;
         this.threads = threads;
         this.listener = listener;
     }
 
-    /** Runs a task for files of a tree. After a failure it starts no further task, and waits for the running ones. */
+    /** Starts a phase that runs a task for files of a tree. */
     void forEach(String phase, FileTree tree, Collection<String> paths, Task task) throws IOException {
         listener.phase(phase, paths.stream().mapToLong(path -> tree.item(path).size()).sum());
+        forEach(paths, task);
+    }
+
+    /** Runs a task for each path. After a failure it starts no further task, and waits for the running ones. */
+    void forEach(Collection<String> paths, Task task) throws IOException {
         Queue<String> waiting = new ConcurrentLinkedQueue<>(paths);
         List<Future<?>> workers = new ArrayList<>();
         try (ExecutorService pool = Executors

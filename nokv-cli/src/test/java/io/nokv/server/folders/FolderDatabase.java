@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.kv.KvOptions;
+import io.nokv.load.posix.SharedSyncs;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
@@ -20,6 +21,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 
 /** A database without a retention window or a trash period, whose pushes and pulls a test can interrupt at every call and every file. */
 final class FolderDatabase implements AutoCloseable, Transfers.Listener {
@@ -44,6 +46,7 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
     final MountContents contents;
     final Path blobs;
     Step step = _ -> {};
+    LongFunction<SharedSyncs> syncs = SharedSyncs::forFiles;
     private final Database database;
     private String phase = "";
 
@@ -78,7 +81,8 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
                 ContentOptions.DEFAULT)) {
             Dataset dataset = new Dataset(own, PATH);
             try (FolderState state = FolderState.open(folder.resolve(FolderState.DIRECTORY), dataset, false, this)) {
-                return body.run(LocalTree.list(folder, List.of(blobs), this), dataset, state, new Transfers(1, this));
+                return body.run(LocalTree.list(folder, List.of(blobs), this), dataset, state,
+                        new Transfers(1, this, syncs));
             }
         } finally {
             step = _ -> {};

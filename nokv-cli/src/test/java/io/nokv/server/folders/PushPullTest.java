@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.folders.FolderDatabase.Killed;
@@ -31,6 +32,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -176,18 +178,80 @@ class PushPullTest {
     }
 
     @Test
-    void interruptedCommandsResume() throws IOException {
-        for (int i = 0; i < 300; i++) {
-            write(a, "many/" + i, "file " + i);
+    void interruptedCommandsResumeAfterAPowerCut() throws IOException {
+        for (int i = 0; i < 1_100; i++) {
+            write(a, "many/" + i, large(i));
         }
-        db.killIn("uploading", 280);
+        VolatileDisk blobs = new VolatileDisk(db.blobs);
+        db.syncs = _ -> blobs;
+        db.killIn("uploading", 1_090);
         assertThrows(Killed.class, () -> db.push(a, "v2"));
         assertEquals(List.of("v1"), db.labels());
-        assertEquals(50, db.push(a, "v2").files());
-        db.killIn("downloading", 280);
+        assertEquals(1, blobs.syncs);
+        assertTrue(blobs.cutPower() > 0);
+        assertEquals(100, db.push(a, "v2").files());
+        assertEquals(0, blobs.cutPower());
+
+        VolatileDisk folder = new VolatileDisk(Files.createDirectory(b));
+        db.syncs = _ -> folder;
+        db.killIn("downloading", 100);
         assertThrows(Killed.class, () -> db.pull(b, "v2", Policy.FAIL));
-        assertTrue(db.pull(b, "v2", Policy.FAIL).files() < 50);
+        assertTrue(folder.cutPower() > 0);
+        db.killIn("downloading", 1_080);
+        assertThrows(Killed.class, () -> db.pull(b, "v2", Policy.FAIL));
+        db.killIn("updating", 500);
+        assertThrows(Killed.class, () -> db.pull(b, "v2", Policy.FAIL));
+        assertEquals(0, folder.cutPower());
+        assertEquals(0, db.pull(b, "v2", Policy.FAIL).files());
         assertEquals(read(a), read(b));
+    }
+
+    @Test
+    void aDraftHasOnlyTheChangedEntriesUnlessTheirPathsAreTooMany() throws IOException {
+        String deep = ("n".repeat(250) + "/").repeat(14);
+        for (int i = 0; i < 300; i++) {
+            write(a, deep + i, "");
+        }
+        db.push(a, "v2");
+        List<Integer> sizes = new ArrayList<>();
+        FolderDatabase.Step measure = _ -> sizes.add(StoredTree.list(db.contents,
+                db.namespace.drafts().list(MOUNT).getFirst().inode(), db.namespace.readVersion()).items.size());
+        write(a, "d/x", large("other"));
+        write(a, "d/new/z", "z");
+        db.onceIn("publishing", measure);
+        db.push(a, "v3");
+        Folders.delete(a.resolve("n".repeat(250)));
+        db.onceIn("publishing", measure);
+        db.push(a, "v4");
+        assertEquals(List.of(4, 5), sizes);
+        db.pull(b, "v4", Policy.FAIL);
+        assertEquals(read(a), read(b));
+    }
+
+    @Test
+    void aChangeOutsideThePartialDraftStopsThePush() throws IOException {
+        for (String phase : List.of("preparing", "uploading")) {
+            write(a, "y", phase);
+            db.onceIn(phase, _ -> store("d/" + phase, MountContents.EMPTY));
+            assertEquals(Set.of("d/" + phase), db.push(a, "v2").conflicts());
+            db.pull(a, null, Policy.FAIL);
+        }
+        assertEquals(List.of("v1"), db.labels());
+    }
+
+    @Test
+    void aPublishedPushIsRecognizedAfterItsLabelWasRetired() throws IOException {
+        write(a, "y", "2");
+        db.step = _ -> {
+            if (db.labels().contains("v2")) {
+                throw new Killed();
+            }
+        };
+        assertThrows(Killed.class, () -> db.push(a, "v2"));
+        SnapshotInfo label = db.namespace.resolveVersion(MOUNT, "v2", FolderDatabase.PATH).snapshot();
+        db.namespace.retireSnapshot(MOUNT, label.rootInode(), label.readVersion(), true);
+        write(a, "y", "3");
+        assertEquals(Set.of(), db.push(a, "v3").conflicts());
     }
 
     @Test

@@ -2,7 +2,9 @@ package io.nokv.content.store;
 
 import io.nokv.fsmeta.api.BlobId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The blobs of one mount, each named {@code XX/ID} by its id and the id's first two digits. {@code toString} returns the address. Thread-safe. */
@@ -30,6 +32,15 @@ public interface BlobStore {
 
     /** Stores a new blob durably. */
     void write(BlobId blob, byte[] bytes, int length) throws IOException;
+
+    /**
+     * Stores a new blob, and may leave its sync to the caller.
+     *
+     * @param isSyncedLater receives the blob's local directory, and returns whether the caller will sync that whole file system
+     */
+    default void write(BlobId blob, byte[] bytes, int length, Predicate<Path> isSyncedLater) throws IOException {
+        write(blob, bytes, length);
+    }
 
     /** Returns the size of a blob, or -1 if it does not exist. */
     long size(BlobId blob) throws IOException;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A blob store in a directory. Only {@link #create} creates that directory, because a missing one may be a volume that is not mounted. */
@@ -122,9 +123,19 @@ public final class DirectoryStore implements BlobStore {
 
     @Override
     public void write(BlobId blob, byte[] bytes, int length) throws IOException {
+        write(blob, bytes, length, directory -> false);
+    }
+
+    @Override
+    public void write(BlobId blob, byte[] bytes, int length, Predicate<Path> isSyncedLater) throws IOException {
         try {
-            write(prepare(blob), bytes, length);
-            force(shard(blob));
+            Path file = prepare(blob);
+            Path shard = shard(blob);
+            boolean syncs = !isSyncedLater.test(shard);
+            write(file, bytes, length, syncs);
+            if (syncs) {
+                force(shard);
+            }
         } catch (IOException e) {
             // Java reports an errno only as text.
             if (!String.valueOf(e.getMessage()).matches("(?is).*(no space left|quota exceeded).*")) {
@@ -136,12 +147,14 @@ public final class DirectoryStore implements BlobStore {
         }
     }
 
-    private static void write(Path file, byte[] bytes, int length) throws IOException {
+    private static void write(Path file, byte[] bytes, int length, boolean syncs) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (int done = 0; done < length;) {
                 done += channel.write(ByteBuffer.wrap(bytes, done, Math.min(length - done, TRANSFER_BYTES)));
             }
-            channel.force(false);
+            if (syncs) {
+                channel.force(false);
+            }
         }
     }
 
@@ -214,7 +227,7 @@ public final class DirectoryStore implements BlobStore {
         // Other processes never see a partial file.
         Path draft = root.resolve(OWNER + "." + UUID.randomUUID());
         try {
-            write(draft, text, text.length);
+            write(draft, text, text.length, true);
             if (replace) {
                 Files.move(draft, root.resolve(OWNER), StandardCopyOption.ATOMIC_MOVE);
             } else {

@@ -29,6 +29,9 @@ public final class FileSystems {
     private static final Set<Long> SHARED_TYPES = Set.of(NFS_MAGIC, 0xFF534D42L, 0xFE534D42L, 0x65735546L, 0x01021997L,
             0x00C36400L, 0x0BD00BD0L, 0x47504653L, 0x19830326L, 0x01161970L, 0x7461636FL);
 
+    /** The types on which syncfs(2) is as durable as an fsync of each file: ext4, XFS and Btrfs. FUSE, for one, ignores the call. */
+    private static final Set<Long> WHOLLY_SYNCED_TYPES = Set.of(0xEF53L, 0x58465342L, 0x9123683EL);
+
     private record Status(long type, long flags) {}
 
     private FileSystems() {}
@@ -52,6 +55,11 @@ public final class FileSystems {
     public static boolean isShared(byte[] path) {
         Status status = status(path);
         return status != null && SHARED_TYPES.contains(status.type);
+    }
+
+    static boolean syncsAsAWhole(byte[] path) {
+        Status status = status(path);
+        return status != null && WHOLLY_SYNCED_TYPES.contains(status.type);
     }
 
     private static @Nullable Status status(byte[] path) {
