@@ -198,7 +198,8 @@ class AccessControlTest {
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",
                         "txn.mergeDraft", "txn.labelCommit", "views.put",
-                        "sources.change", "rollback", "drafts.create", "drafts.attach", "drafts.merge", "drafts.drop",
+                        "sources.change", "rollback", "drafts.create", "drafts.createPartial", "drafts.attach",
+                        "drafts.merge", "drafts.drop",
                         "retention.keepsHistory", "retention.setKeepsHistory", "retention.narrow",
                         "retention.estimateSpace"),
                 refusals.keySet());
