@@ -26,13 +26,15 @@ import java.util.stream.Stream;
  * column NAME ; COLUMN ; ...      the columns of entries that have a type
  * widens NAME ; NAME ; ...        other types that may stand where a type is wanted
  * words NAME ; SQL ; ...          interchangeable pieces of SQL
+ * more NAME ; TEXT ; ...          further values of a type, or further words
  * each T ; NAME ; ...             the types for which the following lines with a T (or U, V) are repeated
  * NAME := abs({int4}) {sum} 1     a form of a type, with holes for expressions and words
  * NAME := f({int4}) ==> g({1})    the same, with other SQL for PostgreSQL that refers to the holes by position
  * </pre>
  *
  * <p>
- * A line that starts with {@code nokv:} or {@code postgresql:} applies to that dialect only. A form of {@code inexact} is never an operand,
+ * A line that starts with {@code nokv:} or {@code postgresql:} applies to that dialect only. Before that, {@code micros:} restricts it to
+ * PostgreSQL mode, and {@code millis:} to a database without the mode. A form of {@code inexact} is never an operand,
  * and a form of {@code statement} is a whole query.
  */
 final class ExpressionGrammar {
@@ -63,9 +65,11 @@ final class ExpressionGrammar {
     private final Map<String, List<String>> variables = new HashMap<>();
     private final Set<String> otherTypes = new HashSet<>();
 
-    ExpressionGrammar(Dialect dialect) {
+    ExpressionGrammar(Dialect dialect, boolean postgresMode) {
         List<List<Form>> lines = new ArrayList<>();
-        for (String line : FILES.stream().flatMap(ExpressionGrammar::lines).toList()) {
+        for (String line : FILES.stream().flatMap(ExpressionGrammar::lines)
+                .filter(each -> !each.startsWith(postgresMode ? "millis: " : "micros: "))
+                .map(each -> each.replaceFirst("^(millis|micros): ", "")).toList()) {
             Matcher only = Pattern.compile("(nokv|postgresql): (.*)").matcher(line);
             if (!only.matches()) {
                 read(line, lines);
@@ -110,6 +114,8 @@ final class ExpressionGrammar {
             case "type" -> types.put(head[1], new SqlType(head[1], Integer.parseInt(head[2]), items));
             case "column" -> columns.put(head[1], items);
             case "widens" -> narrower.put(head[1], items);
+            case "more" ->
+                (types.containsKey(head[1]) ? types.get(head[1]).values() : words.get(head[1])).addAll(items);
             case "each" -> variables.put(head[1], items);
             case "words" -> {
                 if (words.put(head[1], items) != null) {

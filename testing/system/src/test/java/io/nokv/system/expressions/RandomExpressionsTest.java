@@ -37,9 +37,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random expressions have PostgreSQL's values and types, with literals and with parameters, in both dialects and over both protocols.
+ * Random expressions have PostgreSQL's values and types, with literals and with parameters, in both dialects, over both protocols, and with and without PostgreSQL mode.
  * {@code -Dnokv.statements=1000000} compares that many. {@code -Dnokv.show=REJECTED,UNCHECKED} also prints the statements with these verdicts.
  */
 @Tag(Tier.INTEGRATION)
@@ -60,9 +62,6 @@ final class RandomExpressionsTest {
     static final List<Logger> QUIET = Stream.of("org.apache.calcite", "io.zonky.test", "Iterator")
             .map(Logger::getLogger).toList();
 
-    private final Map<Dialect, ExpressionGrammar> grammars = Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV),
-            Dialect.POSTGRESQL,
-            new ExpressionGrammar(Dialect.POSTGRESQL));
     private final AtomicLong next = new AtomicLong(FIRST);
     private final Map<Sessions.Verdict, Long> withLiterals = new ConcurrentSkipListMap<>();
     private final Map<Sessions.Verdict, Long> withParameters = new ConcurrentSkipListMap<>();
@@ -70,6 +69,7 @@ final class RandomExpressionsTest {
 
     @Test
     void everyFunctionAndOperatorIsGenerated() {
+        Map<Dialect, ExpressionGrammar> grammars = grammars(true);
         String vocabulary = (grammars.get(Dialect.NOKV).vocabulary() + " "
                 + grammars.get(Dialect.POSTGRESQL).vocabulary()).toUpperCase(Locale.ROOT);
         Set<String> missing = new TreeSet<>();
@@ -85,9 +85,10 @@ final class RandomExpressionsTest {
         assertEquals(Set.of(), missing, "add forms for these to src/test/resources/expressions");
     }
 
-    @Test
+    @ParameterizedTest(name = "PostgreSQL mode: {0}")
+    @ValueSource(booleans = {false, true})
     @Tag(Tier.SYSTEM)
-    void expressionsHavePostgresValuesAndTypes(@TempDir Path directory) throws Exception {
+    void expressionsHavePostgresValuesAndTypes(boolean postgresMode, @TempDir Path directory) throws Exception {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
@@ -100,16 +101,24 @@ final class RandomExpressionsTest {
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()),
                     postgres.port());
-            nokv.database().namespace().enablePostgresMode();
+            if (postgresMode) {
+                nokv.database().namespace().enablePostgresMode();
+            }
             insertRows(ports);
+            Map<Dialect, ExpressionGrammar> grammars = grammars(postgresMode);
             for (Future<Void> thread : threads
-                    .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports)))) {
+                    .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports, grammars)))) {
                 thread.get();
             }
         }
         System.out.println(summary());
         assertTrue(differences.isEmpty(),
                 () -> differences.size() + " differences; the first is\n" + differences.iterator().next());
+    }
+
+    private static Map<Dialect, ExpressionGrammar> grammars(boolean postgresMode) {
+        return Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV, postgresMode), Dialect.POSTGRESQL,
+                new ExpressionGrammar(Dialect.POSTGRESQL, postgresMode));
     }
 
     static int port(String address) {
@@ -135,7 +144,8 @@ final class RandomExpressionsTest {
         }
     }
 
-    private Void compareAll(Sessions.Ports ports) throws IOException, SQLException {
+    private Void compareAll(Sessions.Ports ports, Map<Dialect, ExpressionGrammar> grammars)
+            throws IOException, SQLException {
         Map<String, Sessions> sessions = new HashMap<>();
         try {
             for (long index; (index = next.getAndIncrement()) < FIRST + STATEMENTS
