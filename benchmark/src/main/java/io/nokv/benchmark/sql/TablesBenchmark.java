@@ -179,8 +179,12 @@ public final class TablesBenchmark implements Callable<Integer> {
             execute(connection, "SET statement_timeout = '" + timeoutSeconds + "s'");
             settle.run();
             List<QueryTiming> timings = new ArrayList<>();
-            for (Map.Entry<String, String> query : queries.entrySet()) {
-                timings.add(QueryTiming.measure(connection, query.getKey(), query.getValue(), queryMillis));
+            // The first round is a warm-up, so that the early queries do not pay for compiling the code of all.
+            for (int round = 0; round < 2; round++) {
+                timings.clear();
+                for (Map.Entry<String, String> query : queries.entrySet()) {
+                    timings.add(QueryTiming.measure(connection, query.getKey(), query.getValue(), queryMillis / 2));
+                }
             }
             return timings;
         }
