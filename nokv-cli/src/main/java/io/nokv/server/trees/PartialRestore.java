@@ -12,8 +12,12 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.server.backup.BackupMount;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.relation.TypeUses;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +30,28 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
     /** The numbers of restored entries and tables. */
     public record Counts(long entries, int tables) {}
 
-    /** Restores one table, and returns its name. */
+    /** Restores one table with the types that the target lacks, and returns its name. */
     public String table(String name, boolean withGrants) {
         try (NamespaceView view = source.namespace().view(source.version())) {
             TableReader reader = view.tables(source.name());
             StoredTable table = Optional.ofNullable(reader.find(name))
                     .or(() -> Optional.ofNullable(reader.find(name.toLowerCase(Locale.ROOT))))
                     .orElseThrow(() -> missingTable(name));
-            TableCopy copy = new TableCopy(source, reader, target, List.of(table), false);
+            List<StoredTable> tables = new ArrayList<>();
+            List<String> existing = new ArrayList<>();
+            for (StoredTable type : typesOf(table, reader)) {
+                if (isFree(type.name())) {
+                    tables.add(type);
+                } else {
+                    existing.add(type.name());
+                }
+            }
+            tables.add(table);
+            TableCopy copy = new TableCopy(source, reader, target, tables, false);
             copy.check(input + " table");
+            existing.forEach(type -> target.warn("type " + type + " is not restored, because its name exists in mount "
+                    + target.mount + "; if that type differs from the backup's, convert its columns with ALTER TABLE "
+                    + table.name() + " ALTER c TYPE " + type + " USING c::text::" + type));
             if (!source.isOriginal(target.create())) {
                 target.warn("any inode numbers in table " + table.name() + " are those of mount " + source.name()
                         + " in the backup, and may belong to other files in mount " + target.mount);
@@ -42,6 +59,27 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             copy.run(withGrants);
             target.reportUnknownUsers();
             return table.name();
+        }
+    }
+
+    private List<StoredTable> typesOf(StoredTable table, TableReader reader) {
+        return !DefinitionCodec.needsFormat6(table.definition())
+                ? List.of()
+                : TypeUses.of(DefinitionCodec.decode(source.name(), table)).stream().map(reader::find)
+                        .filter(Objects::nonNull).toList();
+    }
+
+    /** Returns whether no relation of the target has a name. {@link TableCopy#check} reports all other obstacles. */
+    private boolean isFree(String name) {
+        try {
+            target.namespace.restoreMount(target.mount, new MountRestore.Check(input + " type", List.of(name), 0, 0));
+            return true;
+        } catch (NamespaceException e) {
+            return switch (e.reason()) {
+                case ALREADY_EXISTS -> false;
+                case MOUNT_NOT_FOUND, UNSUPPORTED -> true;
+                default -> throw e;
+            };
         }
     }
 

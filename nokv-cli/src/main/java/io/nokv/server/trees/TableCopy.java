@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.server.backup.BackupMount;
 import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.TableDefinition;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -135,6 +136,8 @@ final class TableCopy {
         Map<String, Integer> grants = new TreeMap<>();
         // An old snapshot must not undo a revocation that the backup has.
         StoredTable latest = from.latest(table);
+        boolean isType = DefinitionCodec.needsFormat6(table.definition())
+                && DefinitionCodec.decode(source.name(), table).kind() == TableDefinition.Kind.TYPE;
         if (latest == null) {
             latest = withGrants ? table : copy;
             if (!withGrants && (table.owner() != Principals.NO_ID || !table.grants().isEmpty())) {
@@ -145,7 +148,10 @@ final class TableCopy {
             source.granteeName(grant.grantee())
                     .forEach(name -> grants.merge(name, grant.privileges(), (a, b) -> a | b));
         }
-        if (!isOfMount && !grants.isEmpty()) {
+        if (isType) {
+            // Everybody may use a type.
+            grants.put(TableRestore.PUBLIC, StoredTable.SELECT);
+        } else if (!isOfMount && !grants.isEmpty()) {
             target.warn("table " + table.name() + " gets its former grants for " + String.join(", ", grants.keySet())
                     + "; revoke any that no longer apply");
         }

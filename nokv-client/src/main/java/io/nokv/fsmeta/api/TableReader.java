@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.api;
 
+import io.nokv.base.codec.Slice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,12 @@ public interface TableReader {
         byte[] key();
 
         byte[] value();
+
+        /** Works like {@link #value}, perhaps without a copy. The bytes are valid until the next step, and must not be changed. */
+        default void lendValue(Slice into) {
+            byte[] value = value();
+            into.set(value, 0, value.length);
+        }
 
         @Override
         void close();

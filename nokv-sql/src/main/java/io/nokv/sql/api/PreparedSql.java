@@ -33,6 +33,14 @@ public interface PreparedSql {
         return false;
     }
 
+    /**
+     * Returns whether it is a query that an event loop may attempt, although it is not {@linkplain #isBrief brief} for all data. The execution then ends
+     * with {@code WaitFree.WouldWait} unless it is over after a few rows.
+     */
+    default boolean mayBeBrief() {
+        return false;
+    }
+
     /** Returns whether it is a query without side effects, which can be executed again if its response is lost. */
     default boolean isRepeatable() {
         return false;
@@ -78,6 +86,11 @@ public interface PreparedSql {
      * @param holdsRowLocks as {@link SqlSession#holdsRowLocks}
      */
     default boolean startsShort(boolean holdsRowLocks) {
+        return false;
+    }
+
+    /** Returns whether its plan also serves the texts that differ from it only in their integers. */
+    default boolean sharesPlan() {
         return false;
     }
 

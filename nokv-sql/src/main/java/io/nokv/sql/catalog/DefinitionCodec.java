@@ -33,6 +33,7 @@ public final class DefinitionCodec {
     private static final int CHECK_DIALECTS = 3;
     /** Has no payload. It keeps release 0.5.0 from taking a sequence or a type for a table. */
     private static final int NOT_A_TABLE = 4;
+    private static final int DEFAULT_DIALECT = 5;
 
     private DefinitionCodec() {}
 
@@ -94,6 +95,14 @@ public final class DefinitionCodec {
         }
         if (table.kind() != TableDefinition.Kind.TABLE) {
             out.number(NOT_A_TABLE);
+        }
+        for (int i = 0; i < table.fields().size(); i++) {
+            Dialect dialect = table.fields().get(i).dialect();
+            if (dialect != null) {
+                out.number(DEFAULT_DIALECT);
+                out.number(i);
+                out.text(dialect.name());
+            }
         }
         return out.bytes.toByteArray();
     }
@@ -195,6 +204,7 @@ public final class DefinitionCodec {
         return switch (tag) {
             case ENUM_COLUMN -> withEnum(table, in);
             case CHECK_DIALECTS -> withDialects(table, in);
+            case DEFAULT_DIALECT -> withDefaultDialect(table, in);
             case NOT_A_TABLE -> table;
             case REFERENCES -> table.with(references(in, table.columns().size()));
             default -> throw new IllegalArgumentException("unknown section " + tag);
@@ -219,6 +229,15 @@ public final class DefinitionCodec {
                     dialect == null ? null : Dialect.valueOf(dialect)));
         }
         return table.with(table.columns(), table.fields(), List.copyOf(checks));
+    }
+
+    private static TableDefinition withDefaultDialect(TableDefinition table, Input in) {
+        int position = in.integer();
+        List<Field> fields = new ArrayList<>(table.fields());
+        Field field = fields.get(position);
+        fields.set(position, new Field(field.id(), field.label(), field.initial(), field.missing(), field.identity(),
+                field.sequence(), Dialect.valueOf(in.text())));
+        return table.with(table.columns(), List.copyOf(fields), table.checks());
     }
 
     private static References references(Input in, int columns) {

@@ -129,7 +129,8 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
     public Column shown(String table) {
         return hasExactTimes()
                 ? new Column(name, table, id, timeDigits(), 0, nullable, remarks)
-                : new Column(name, table, id.external(), precision, scale, nullable, remarks);
+                : new Column(name, table, id.external(), precision, hasElementModifier() ? 0 : scale, nullable,
+                        remarks);
     }
 
     /**
@@ -151,8 +152,24 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
         return !hasExactTimes() ? 3 : modifier() < 0 ? 6 : modifier();
     }
 
+    /** Returns whether the column is an array whose elements have a length or a precision. Its {@code scale} is then their {@link #modifier}. */
+    public boolean hasElementModifier() {
+        return scale > 0 && (id == Column.Type.VARCHAR_ARRAY || id == Column.Type.DECIMAL_ARRAY);
+    }
+
+    /** Returns a column for the elements of an array that {@link #hasElementModifier}. */
+    public TableColumn element() {
+        int packed = scale - Integer.BYTES;
+        return id == Column.Type.VARCHAR_ARRAY
+                ? of(name, Column.Type.VARCHAR, packed, 0, true)
+                : of(name, Column.Type.DECIMAL, packed >> Short.SIZE, packed & 0xFFFF, true);
+    }
+
     /** Returns PostgreSQL's type modifier, or -1. */
     public int modifier() {
+        if (hasElementModifier()) {
+            return scale;
+        }
         return hasExactTimes() ? scale - timeScale(0) : PostgresType.modifier(id, precision, scale);
     }
 

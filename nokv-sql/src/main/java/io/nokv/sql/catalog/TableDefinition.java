@@ -5,6 +5,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -100,9 +101,16 @@ public record TableDefinition(String name, String label, String comment, List<Ta
      * @param initial the text of the default expression; a call of {@code nextval} if the column has a sequence
      * @param missing the value in rows that were stored before the column was added, in PostgreSQL's text form in UTC; null for NULL
      * @param sequence null unless it is a serial or identity column
+     * @param dialect the dialect of {@code initial}; null for that of the writer
      */
     public record Field(int id, String label, @Nullable String initial, @Nullable String missing, Identity identity,
-            @Nullable SequenceDefinition sequence) {}
+            @Nullable SequenceDefinition sequence, @Nullable Dialect dialect) {
+        /** Creates a field whose default means the same in every dialect. */
+        public Field(int id, String label, @Nullable String initial, @Nullable String missing, Identity identity,
+                @Nullable SequenceDefinition sequence) {
+            this(id, label, initial, missing, identity, sequence, null);
+        }
+    }
 
     /**
      * An index, or a PRIMARY KEY or UNIQUE constraint. A temporary table builds only the unique ones. The primary key of a permanent table orders its rows.
@@ -154,7 +162,9 @@ public record TableDefinition(String name, String label, String comment, List<Ta
     }
 
     public List<String> columnNames() {
-        return columns.stream().map(TableColumn::name).toList();
+        String[] names = new String[columns.size()];
+        Arrays.setAll(names, i -> columns.get(i).name());
+        return List.of(names);
     }
 
     public List<Index> uniqueIndexes() {
@@ -163,12 +173,19 @@ public record TableDefinition(String name, String label, String comment, List<Ta
 
     /** Returns the primary key, or null if the table has none. */
     public @Nullable Index primaryKey() {
-        return indexes.stream().filter(Index::primary).findFirst().orElse(null);
+        for (Index index : indexes) {
+            if (index.primary) {
+                return index;
+            }
+        }
+        return null;
     }
 
     /** Returns the indexes that have a key space of their own, in the order of {@link StoredTable#spaces}. */
     public List<Index> secondaryIndexes() {
-        return indexes.stream().filter(index -> !index.primary).toList();
+        List<Index> secondary = new ArrayList<>(indexes);
+        secondary.removeIf(Index::primary);
+        return secondary;
     }
 
     /** Returns the key space of a permanent table's index. That of the primary key holds the rows. */

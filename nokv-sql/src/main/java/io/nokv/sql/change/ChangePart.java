@@ -3,6 +3,8 @@ package io.nokv.sql.change;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.parse.Change;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,5 +34,15 @@ public record ChangePart(@Nullable Change change, Operator query, @Nullable Oper
     /** Returns whether it changes a table other than a temporary one. */
     public boolean changesNamespace() {
         return change != null && !change.isTemporary();
+    }
+
+    /** Returns whether one of some parts satisfies a condition. */
+    public static boolean any(List<ChangePart> parts, Predicate<ChangePart> condition) {
+        for (ChangePart part : parts) {
+            if (condition.test(part)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

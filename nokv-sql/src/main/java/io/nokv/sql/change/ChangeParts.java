@@ -74,7 +74,7 @@ public final class ChangeParts implements AutoCloseable {
         if (!hasSeveralParts && parts.getFirst().isPlainInsert() && parts.getFirst().changesNamespace()) {
             // It reads nothing, and a frozen view would record each of its writes.
             run(parts.getFirst(), (NamespaceTxn) execution.views().current());
-        } else if (parts.stream().anyMatch(ChangePart::changesNamespace)) {
+        } else if (ChangePart.any(parts, ChangePart::changesNamespace)) {
             NamespaceTxn txn = (NamespaceTxn) execution.views().current();
             try (NamespaceView before = txn.frozenView()) {
                 execution.views().readFrom(before);

@@ -101,7 +101,8 @@ final class TableChanges {
 
     private void applyAll(Cursor rows) {
         int[] given = positions(change);
-        List<int[]> ofActions = change.actions().stream().map(action -> positions(action.change())).toList();
+        List<int[]> ofActions = new ArrayList<>(0);
+        change.actions().forEach(action -> ofActions.add(positions(action.change())));
         for (Object[] row = rows.next(); row != null; row = rows.next()) {
             execution.tick();
             if (returned.areWanted()) {
@@ -131,7 +132,11 @@ final class TableChanges {
     }
 
     private int[] positions(Change of) {
-        return of.given().stream().mapToInt(columns::indexOf).toArray();
+        int[] positions = new int[of.given().size()];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = columns.indexOf(of.given().get(i));
+        }
+        return positions;
     }
 
     private void insert(Object[] source, int offset, int[] given) {

@@ -12,6 +12,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.Identifiers;
+import io.nokv.sql.relation.TypeUses;
 import io.nokv.sql.table.KeyCodec;
 import io.nokv.sql.type.EnumType;
 import java.time.ZoneOffset;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * The statements about enum types. A table has a copy of each type that its columns use, so a change of the type replaces those definitions too. Each
@@ -38,18 +38,9 @@ record EnumCommands(SessionContext context, SessionPlans plans, DefinitionRun ru
         return type;
     }
 
-    /** Returns the lower-case names of the types that a table's columns, defaults and checks use. */
-    private static List<String> usedBy(TableDefinition table) {
-        return table.kind() != TableDefinition.Kind.TABLE
-                ? List.of()
-                : Stream.concat(table.enums().stream().map(type -> TableDraft.lower(type.name())),
-                        table.expressions().flatMap(text -> StoredText.ofExpression(text).types().stream())).distinct()
-                        .toList();
-    }
-
     /** Makes the commit of a table's definition conflict with a concurrent change of a type that it uses, as the write of a row would. */
     static void dependOnTypes(TableWriter writer, TableDefinition table, long tableId) {
-        for (String name : usedBy(table)) {
+        for (String name : TypeUses.of(table)) {
             StoredTable type = writer.find(name);
             if (type != null) {
                 writer.forConstraints().write(type, type.rowSpace(),
@@ -101,7 +92,7 @@ record EnumCommands(SessionContext context, SessionPlans plans, DefinitionRun ru
     private List<TableDefinition> dependents(TableDefinition type) {
         return run.txn().tables(mount()).forConstraints().list().stream()
                 .map(table -> DefinitionCodec.decode(mount(), table))
-                .filter(table -> usedBy(table).contains(type.name())).toList();
+                .filter(table -> TypeUses.of(table).contains(type.name())).toList();
     }
 
     private String describe(TableDefinition table) {
@@ -148,7 +139,7 @@ record EnumCommands(SessionContext context, SessionPlans plans, DefinitionRun ru
                         new TableDefinition.Field(field.id(), field.label(),
                                 label == null ? field.initial() : Identifiers.literal(relabel.apply(label)),
                                 field.missing() == null ? null : relabel.apply(field.missing()), field.identity(),
-                                field.sequence()));
+                                field.sequence(), field.dialect()));
             }
         }
         return table.with(columns, fields, table.checks());

@@ -53,7 +53,7 @@ record LiteralStatement(String sql, Prepared shared, List<Object> values) implem
         });
         List<Column.Type> types = Collections.nCopies(values.size(), Column.Type.INTEGER);
         try {
-            Prepared shared = plans.prepareStatement(text, types);
+            Prepared shared = plans.prepareShared(text, types);
             return shared.tables().hasTable() && shared.views().isEmpty() && shared.parameters().equals(types)
                     ? new LiteralStatement(sql, shared, values)
                     : null;
@@ -89,6 +89,16 @@ record LiteralStatement(String sql, Prepared shared, List<Object> values) implem
     @Override
     public boolean isBrief() {
         return shared.isBrief();
+    }
+
+    @Override
+    public boolean mayBeBrief() {
+        return shared.mayBeBrief();
+    }
+
+    @Override
+    public boolean sharesPlan() {
+        return true;
     }
 
     @Override

@@ -248,6 +248,10 @@ public final class NokvSqlEngine implements SqlEngine {
         }
     }
 
+    PlanCache plans() {
+        return plans;
+    }
+
     /** Parses a statement without planning it. */
     void checkSyntax(String sql, BooleanSupplier cancelled) {
         requireOpen();

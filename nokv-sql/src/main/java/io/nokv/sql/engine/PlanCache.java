@@ -21,8 +21,10 @@ import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Plans by text, declared parameter types, dialect and temporary relations, 64 MiB at most. The stored views and permanent tables of a plan are checked at each use. Thread-safe. */
 final class PlanCache {
@@ -67,6 +69,13 @@ final class PlanCache {
         }
     }
 
+    /** Returns a cached plan over the tables of a mount, or null. Its definitions may be outdated. */
+    @Nullable
+    Prepared find(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
+            StoredRelations stored) {
+        return plans.getIfPresent(new Key(sql, declared, dialect, temporary, stored.searchPath(), stored.mount()));
+    }
+
     /** Plans on a miss, without holding anything: two sessions may plan the same text once each. */
     Prepared get(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
             StoredRelations stored, BooleanSupplier cancelled) {
@@ -87,7 +96,8 @@ final class PlanCache {
             plan = new Prepared(planned, declared, dialect, stored.searchPath(), temporary, relations.usedViews(),
                     relations.absentViews(),
                     tables, relations.versionParameters(), new SharedReservation(memory.sessions(),
-                            planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()));
+                            planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()),
+                    new AtomicBoolean());
         }
         if (plan.memory().tryRetain()) {
             plans.put(plan.tables().isEmpty() ? shared : ofMount, plan);

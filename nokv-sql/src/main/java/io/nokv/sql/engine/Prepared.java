@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
@@ -27,11 +28,12 @@ import java.util.stream.IntStream;
  * @param tables the permanent tables that it uses
  * @param versions the indexes of the parameters that are versions
  * @param memory the size of the plan, which is reserved while the cache or a session keeps it
+ * @param wasLong whether an execution has exceeded the limits of a {@link LoopAttempt}
  */
 record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, SearchPath path,
         TempDefinitions temporary,
         Map<String, ViewDefinition> views, Set<String> absentViews, TableUses tables, BitSet versions,
-        SharedReservation memory) implements PreparedSql {
+        SharedReservation memory, AtomicBoolean wasLong) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {
         return plan.parameters();
@@ -60,6 +62,12 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
     @Override
     public boolean isBrief() {
         return plan.brief() && !plan.locks() && !dependsOnViews() && !tables.isHistorical() && !isSessionLocal();
+    }
+
+    @Override
+    public boolean mayBeBrief() {
+        return plan.cheap() && plan.readsOnlyTables() && isRepeatable() && !dependsOnViews() && !tables.isHistorical()
+                && !wasLong.get();
     }
 
     @Override

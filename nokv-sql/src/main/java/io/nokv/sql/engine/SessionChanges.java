@@ -310,7 +310,7 @@ final class SessionChanges {
 
     /** The temporary tables change only when the changes of the namespace have succeeded, and in autocommit mode are committed. */
     private SqlResult changeInParts(Run run, List<ChangePart> parts, TempSchema base, boolean returnsRows) {
-        boolean ofNamespace = parts.stream().anyMatch(ChangePart::changesNamespace);
+        boolean ofNamespace = ChangePart.any(parts, ChangePart::changesNamespace);
         boolean commits = ofNamespace && !transaction.inBlock();
         AtomicReference<SqlResult> result = new AtomicReference<>();
         AtomicReference<TempSchema> written = new AtomicReference<>();
@@ -327,8 +327,11 @@ final class SessionChanges {
         Supplier<TempSchema> execute = () -> {
             TempTables.requireWithinLimit(base);
             if (ofNamespace) {
-                transaction.requireWritable("change " + parts.stream().filter(ChangePart::changesNamespace)
-                        .map(part -> Objects.requireNonNull(part.change()).tableName()).findFirst().orElseThrow());
+                for (ChangePart part : parts) {
+                    if (part.changesNamespace()) {
+                        transaction.requireWritable("change " + Objects.requireNonNull(part.change()).tableName());
+                    }
+                }
                 result.set(commits ? changeAlone(run, statement::apply) : inBlock(run, statement::apply));
                 if (!commits) {
                     // The count of the main statement says nothing about the other parts.
@@ -345,7 +348,7 @@ final class SessionChanges {
             }
             return Objects.requireNonNull(written.get());
         };
-        if (parts.stream().anyMatch(ChangePart::changesTemporary)) {
+        if (ChangePart.any(parts, ChangePart::changesTemporary)) {
             changeTemporary(execute);
         } else {
             var _ = execute.get();

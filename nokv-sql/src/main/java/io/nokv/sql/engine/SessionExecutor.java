@@ -29,6 +29,7 @@ import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.expr.TimeValues;
@@ -262,6 +263,14 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     private SqlResult run(Prepared prepared, Run run) {
+        if (WaitFree.isHere() && !prepared.isBrief()) {
+            if (engine.isOfCluster()) {
+                // Most scans would wait for another node.
+                prepared.wasLong().set(true);
+                WaitFree.refuse();
+            }
+            return query(run, execution -> new LoopAttempt(prepared, execution));
+        }
         return prepared.startsShort(transaction.holdsRowLocks()) && !engine.ports().scheduler().mayWorkLong()
                 ? ShortAttempt.run(context, run, this::run)
                 : run(run);
@@ -289,7 +298,7 @@ final class SessionExecutor implements SqlExecutor {
         return StatementTime.limit(engine.ports().clock(), run.timeoutMillis(),
                 () -> plan.changes()
                         ? changes.change(run)
-                        : plan.locks() || plan.claims() ? changes.lockingQuery(run) : query(run));
+                        : plan.locks() || plan.claims() ? changes.lockingQuery(run) : query(run, plan.operator()));
     }
 
     /** Runs a query to its end, and then stores the sequences that it has set. */
@@ -311,12 +320,12 @@ final class SessionExecutor implements SqlExecutor {
         }
     }
 
-    private SqlResult query(Run run) {
+    private SqlResult query(Run run, Operator operator) {
         NamespaceView own = context.ownView();
         Execution execution = null;
         try {
             execution = context.start(run, own == null ? transaction.begin() : own);
-            return active.result(run, execution, run.plan().operator().open(execution), own);
+            return active.result(run, execution, operator.open(execution), own);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             if (execution != null) {
                 active.ended(run.statementId(), execution);

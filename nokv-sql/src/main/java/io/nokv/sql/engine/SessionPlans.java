@@ -27,11 +27,12 @@ import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.temp.TempSequence;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
-import java.time.ZoneId;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionPlans {
     /** A statement is planned at most this many times while others keep altering its tables. */
     private static final int MAX_PLANS = 10;
+    private static final int MAX_SHARED_CHANGES = 16;
     /** The limit for the argument of AS OF. It may be computed when no statement is running that the client could cancel. */
     private static final long VERSION_TIMEOUT_MILLIS = 30_000;
 
@@ -47,6 +49,7 @@ final class SessionPlans {
     private final TempTables temporary;
     /** The relations for a statement whose parameters have no values yet. */
     private final StoredRelations unbound;
+    private final Set<String> sharedChanges = new HashSet<>();
     private boolean computesVersion;
 
     SessionPlans(SessionContext context) {
@@ -142,13 +145,9 @@ final class SessionPlans {
         return new SequenceDefinition.Position(state.value(), state.isCalled());
     }
 
-    ZoneId zone() {
-        return context.state().zone();
-    }
-
-    /** Returns the dialect to record with a new check, or null while the stored format has no place for it. */
+    /** Returns the dialect to record with a new check or default, or null while the stored format has no place for it. */
     @Nullable
-    Dialect dialectOfChecks(boolean isTemporary) {
+    Dialect recordedDialect(boolean isTemporary) {
         return isTemporary || context.transaction.begin().tables(unbound.mount()).hasFormat(6)
                 ? context.dialect()
                 : null;
@@ -163,6 +162,28 @@ final class SessionPlans {
     /** Plans a statement of the client. */
     Prepared prepareStatement(String sql, List<Column.Type> declared) {
         return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound(true));
+    }
+
+    /**
+     * Works like {@link #prepareStatement} for the text of a {@link LiteralStatement}. A change that this session has planned before is not compared with
+     * the current definitions. It has no columns to describe, and its execution compares them anyway.
+     */
+    Prepared prepareShared(String sql, List<Column.Type> declared) {
+        Prepared plan = sharedChanges.contains(sql)
+                ? context.engine.plans().find(sql, declared, context.dialect(), temporary.current().definitions(),
+                        unbound)
+                : null;
+        if (plan != null && !plan.tables().wasStale()) {
+            return plan;
+        }
+        plan = prepareStatement(sql, declared);
+        if (sharedChanges.size() == MAX_SHARED_CHANGES) {
+            sharedChanges.clear();
+        }
+        if (plan.plan().changes()) {
+            sharedChanges.add(sql);
+        }
+        return plan;
     }
 
     static boolean requestsKeys(@Nullable String sql) {
@@ -239,7 +260,10 @@ final class SessionPlans {
             StoredRelations stored) {
         try {
             return context.engine.plan(sql,
-                    declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared), in,
+                    Collections.frequency(declared, Column.Type.NULL) == declared.size()
+                            ? List.of()
+                            : List.copyOf(declared),
+                    in,
                     definitions, stored, context.active::isEnding);
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);

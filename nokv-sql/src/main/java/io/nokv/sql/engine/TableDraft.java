@@ -14,6 +14,7 @@ import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.ExpressionText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ final class TableDraft {
         String label;
         @Nullable
         String initial;
+        @Nullable
+        Dialect dialect;
         @Nullable
         String missing;
         Identity identity = Identity.NONE;
@@ -114,6 +117,7 @@ final class TableDraft {
             TableDefinition.Field old = table.fields().get(i);
             Field field = new Field(old.id(), old.label(), table.columns().get(i));
             field.initial = old.initial();
+            field.dialect = old.dialect();
             field.missing = old.missing();
             field.identity = old.identity();
             field.sequence = old.sequence();
@@ -196,7 +200,7 @@ final class TableDraft {
         for (int i = 0; i < model.fields().size(); i++) {
             TableDefinition.Field original = model.fields().get(i);
             Field field = fields.get(i);
-            if (model.columns().get(i).hasExactTimes()) {
+            if (model.columns().get(i).hasExactTimes() || model.columns().get(i).hasElementModifier()) {
                 field.column = model.columns().get(i);
             }
             SequenceDefinition sequence = original.sequence();
@@ -209,6 +213,7 @@ final class TableDraft {
                 addSequence(field, sequence.restartedAt(sequence.start()));
             } else if (sharesDefault) {
                 setDefault(field, original.initial());
+                field.dialect = original.dialect();
             }
             field.column = field.column.withRemarks(like.withComments() ? model.columns().get(i).remarks() : "");
         }
@@ -236,7 +241,7 @@ final class TableDraft {
         }
     }
 
-    /** Returns a declared type without the modifiers that a table ignores. */
+    /** Returns a declared type without the modifiers that a table ignores, or that it applies itself to the elements of an array. */
     private static String storedType(String declared, TableColumn column) {
         Column.Type element = column.id().element();
         Column.Type scalar = element == null ? column.id() : element;
@@ -334,6 +339,7 @@ final class TableDraft {
             throw SqlState.NOT_SUPPORTED.failure("a default can call nextval only for the sequence of its own column")
                     .withHint("use an identity column, or run ALTER SEQUENCE ... OWNED BY before SET DEFAULT");
         }
+        field.dialect = null;
         if (expression == null || drawn != null) {
             field.initial = drawn == null ? null : SequenceFunctions.nextValueOf(drawn, false);
             return;
@@ -344,10 +350,14 @@ final class TableDraft {
         String type = switch (field.column.id()) {
             case TIMESTAMP -> "timestamptz";
             case TIMESTAMP_ARRAY -> "timestamptz[]";
+            case LOCAL_TIMESTAMP -> "timestamp";
+            case DATE -> "date";
+            case TIME -> "time";
             default -> "text";
         };
-        field.initial = TimeLiterals.withOffsets(ExpressionText.withConstants(expression, List.of()), plans.zone(),
+        field.initial = plans.columnRules().pinnedDefault(ExpressionText.withConstants(expression, List.of()),
                 probe -> plans.prepare("SELECT " + cast(probe, type), List.of()));
+        field.dialect = ColumnRules.isPlainLiteral(field.initial) ? null : plans.recordedDialect(temporary);
     }
 
     /** A line break ends a comment in the expression. */
@@ -480,14 +490,15 @@ final class TableDraft {
                 && (now.precision() <= 0
                         || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
         convertsRows |= set.using() != null || !keepsValues || now.hasExactTimes() != old.hasExactTimes()
-                || now.timeDigits() < old.timeDigits();
+                || now.timeDigits() < old.timeDigits() || (now.hasElementModifier() && now.scale() != old.scale());
         if (!Objects.equals(old.enumType(), now.enumType())) {
             convertsRows = true;
             if (field.initial != null) {
                 newDefaults.add(field.label);
             }
         }
-        field.source = converted(Objects.requireNonNullElse(set.using(), field.source), set.type(), now.id());
+        field.source = converted(Objects.requireNonNullElse(set.using(), field.source),
+                now.hasElementModifier() ? storedType(set.type(), now) : set.type(), now.id());
         SequenceDefinition sequence = field.sequence;
         if (sequence != null && (field.identity != Identity.NONE || (SequenceDefinition.TYPES.contains(old.id())
                 && SequenceDefinition.TYPES.indexOf(now.id()) > SequenceDefinition.TYPES.indexOf(old.id())))) {
@@ -577,7 +588,7 @@ final class TableDraft {
         for (Field field : fields) {
             if (!convertsRows && field.needsDefault) {
                 Prepared value = plans.prepare("SELECT " + field.source, List.of());
-                convertsRows = value.plan().isVolatile();
+                convertsRows = value.plan().isVolatile() || field.column.hasElementModifier();
                 String text = convertsRows ? null : constant.apply(value);
                 // The rewrite rejects a text that is too long, unless there are no rows.
                 convertsRows |= text != null && field.column.id() == Column.Type.VARCHAR && field.column.precision() > 0
@@ -634,7 +645,8 @@ final class TableDraft {
         TableDefinition table = new TableDefinition(lower(label), label, comment, columns,
                 fields.stream().map(field -> new TableDefinition.Field(field.id, field.label, field.initial,
                         convertsRows ? null : field.missing, field.identity,
-                        field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name())))
+                        field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name()),
+                        field.initial == null ? null : field.dialect))
                         .toList(),
                 constraints.indexes(columns), constraints.checks(names), onCommit, nextId,
                 constraints.references(names), null);
@@ -652,8 +664,8 @@ final class TableDraft {
 
     /** Returns a new check in a form that means the same in every session. */
     private TableDefinition.Check pinned(TableDefinition.Check check, TableDefinition table) {
-        return new TableDefinition.Check(check.name(), TimeLiterals.withOffsets(check.expression(), plans.zone(),
+        return new TableDefinition.Check(check.name(), plans.columnRules().pinnedCheck(check.expression(),
                 probe -> plans.validate("SELECT 1 FROM " + qualified(table) + " WHERE (" + probe + "\n)", table, null)),
-                check.columns(), plans.dialectOfChecks(temporary));
+                check.columns(), plans.recordedDialect(temporary));
     }
 }

@@ -135,6 +135,11 @@ public final class MeasuredOperator implements StreamingOperator {
         return measured.fragment();
     }
 
+    @Override
+    public double expectedRows(Execution execution) {
+        return measured.expectedRows(execution);
+    }
+
     public Counts counts(Execution execution) {
         return execution.memos().stateOf(this, Counts::new);
     }

@@ -22,6 +22,11 @@ public interface Operator {
         return null;
     }
 
+    /** Returns the number of rows that an execution has estimated for this operator, or 0. */
+    default double expectedRows(Execution execution) {
+        return 0;
+    }
+
     /** Returns the fragment that computes the rows of this operator in the regions, or null if the operators above it cannot run there. */
     default Fragment fragment() {
         return null;

@@ -9,11 +9,16 @@ public final class RowKey {
 
     public RowKey(Object[] values) {
         this.values = values;
+        this.hash = hash(values);
+    }
+
+    /** Returns the hash of the key with these values. */
+    public static int hash(Object[] values) {
         int h = 1;
         for (Object value : values) {
             h = 31 * h + Values.hash(value);
         }
-        this.hash = h;
+        return h;
     }
 
     /** The hash of the key that has the values of these fields, -1 for NULL. */

@@ -101,6 +101,9 @@ public final class RowOperators {
                 request) -> new Over(input.open(x, request.through(part -> filter(part, condition)))) {
                     @Override
                     public Object[] next() {
+                        if (condition instanceof StagedFilter staged && input instanceof StagedFilter.Source source) {
+                            return source.next(staged);
+                        }
                         Object[] row = input.next();
                         while (row != null && !condition.holds(row, x)) {
                             x.tick();
@@ -156,13 +159,13 @@ public final class RowOperators {
         return new Projection(input, null, _ -> function::apply);
     }
 
-    /** As {@link #project}, for plain fields. */
+    /** As {@link #project}, for plain fields. The field -1 is NULL. */
     public static Operator fields(Operator input, int[] fields) {
         List<EntryColumn> columns = input.entryColumns();
         RowFunction pick = row -> {
             Object[] out = new Object[fields.length];
             for (int i = 0; i < out.length; i++) {
-                out[i] = row[fields[i]];
+                out[i] = fields[i] < 0 ? null : row[fields[i]];
             }
             return out;
         };

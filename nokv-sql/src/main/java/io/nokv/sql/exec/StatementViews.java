@@ -4,6 +4,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
@@ -27,6 +28,11 @@ public final class StatementViews {
     /** The last result of {@link #withoutTrash}, and its argument. */
     private @Nullable NamespaceView tables;
     private @Nullable NamespaceView tablesSource;
+
+    /** The last result of {@link #readerOf}, and its arguments. */
+    private @Nullable TableReader reader;
+    private @Nullable NamespaceView readerView;
+    private String readerMount = "";
 
     /** @param current the statement's view, which the caller closes */
     StatementViews(LocalNamespace namespace, NamespaceView current) {
@@ -97,6 +103,17 @@ public final class StatementViews {
             throw SqlState.NULL_NOT_ALLOWED.failure("the timestamp in FOR SYSTEM_TIME AS OF must not be NULL");
         }
         return tablesAt(frame.versionAsOf(TimeValues.millis(timestamp)));
+    }
+
+    /** Returns the permanent tables of a view. Successive lookups share the reader, and thus its checks of privileges. */
+    @SuppressWarnings("ReferenceEquality") // The cache is for one instance.
+    public TableReader readerOf(NamespaceView view, String mount) {
+        if (reader == null || readerView != view || !readerMount.equals(mount)) {
+            reader = view.tables(mount);
+            readerView = view;
+            readerMount = mount;
+        }
+        return reader;
     }
 
     public NamespaceView tablesAt(long version) {

@@ -224,18 +224,18 @@ public final class Arithmetic {
     /** NULL in, NULL out. */
     static Expr strict(Expr a, One f) {
         return (row, frame) -> {
-            Object x = a.eval(row, frame);
+            Object x = Constant.eval(a, row, frame);
             return x == null ? null : f.of(x);
         };
     }
 
     static Expr strict(Expr a, Expr b, Two f) {
         return (row, frame) -> {
-            Object x = a.eval(row, frame);
+            Object x = Constant.eval(a, row, frame);
             if (x == null) {
                 return null;
             }
-            Object y = b.eval(row, frame);
+            Object y = Constant.eval(b, row, frame);
             return y == null ? null : f.of(x, y);
         };
     }

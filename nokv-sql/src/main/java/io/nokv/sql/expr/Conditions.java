@@ -3,7 +3,11 @@ package io.nokv.sql.expr;
 import com.google.common.collect.Range;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.calcite.avatica.util.ByteString;
 import org.apache.calcite.rex.RexUnknownAs;
 import org.apache.calcite.sql.SqlKind;
@@ -19,14 +23,39 @@ public final class Conditions {
 
     static Expr comparison(SqlKind kind, Expr a, Expr b) {
         return switch (kind) {
-            case EQUALS -> Arithmetic.strict(a, b, (x, y) -> Values.same(x, y));
-            case NOT_EQUALS -> Arithmetic.strict(a, b, (x, y) -> !Values.same(x, y));
-            case LESS_THAN -> Arithmetic.strict(a, b, (x, y) -> Values.compare(x, y) < 0);
-            case LESS_THAN_OR_EQUAL -> Arithmetic.strict(a, b, (x, y) -> Values.compare(x, y) <= 0);
-            case GREATER_THAN -> Arithmetic.strict(a, b, (x, y) -> Values.compare(x, y) > 0);
-            case GREATER_THAN_OR_EQUAL -> Arithmetic.strict(a, b, (x, y) -> Values.compare(x, y) >= 0);
+            case EQUALS -> new Comparison(a, b, false, true, false);
+            case NOT_EQUALS -> new Comparison(a, b, true, false, true);
+            case LESS_THAN -> new Comparison(a, b, true, false, false);
+            case LESS_THAN_OR_EQUAL -> new Comparison(a, b, true, true, false);
+            case GREATER_THAN -> new Comparison(a, b, false, false, true);
+            case GREATER_THAN_OR_EQUAL -> new Comparison(a, b, false, true, true);
             default -> throw new AssertionError(kind);
         };
+    }
+
+    /** A comparison, with its result for each order of the operands. */
+    private record Comparison(Expr a, Expr b, boolean ifLess, boolean ifEqual, boolean ifGreater) implements Expr {
+        @Override
+        public Object eval(Object[] row, Frame frame) {
+            Object x = Constant.eval(a, row, frame);
+            Object y = x == null ? null : Constant.eval(b, row, frame);
+            return y == null ? null : (Object) test(x, y);
+        }
+
+        @Override
+        public boolean holds(Object[] row, Frame frame) {
+            Object x = Constant.eval(a, row, frame);
+            Object y = x == null ? null : Constant.eval(b, row, frame);
+            return y != null && test(x, y);
+        }
+
+        private boolean test(Object x, Object y) {
+            if (ifLess == ifGreater) {
+                return Values.same(x, y) == ifEqual;
+            }
+            int order = Values.compare(x, y);
+            return order < 0 ? ifLess : order == 0 ? ifEqual : ifGreater;
+        }
     }
 
     static Expr and(Expr[] terms) {
@@ -139,6 +168,13 @@ public final class Conditions {
     static Expr search(Expr value, Sarg<?> sarg) {
         Interval[] intervals = intervals(sarg).toArray(Interval[]::new);
         Object whenNull = sarg.nullAs == RexUnknownAs.UNKNOWN ? null : (Object) (sarg.nullAs == RexUnknownAs.TRUE);
+        if (Stream.of(intervals).allMatch(each -> each.low instanceof String && each.isPoint())) {
+            Set<Object> texts = Stream.of(intervals).map(Interval::low).collect(Collectors.toCollection(HashSet::new));
+            return (row, frame) -> {
+                Object x = Constant.eval(value, row, frame);
+                return x == null ? whenNull : (Object) texts.contains(x);
+            };
+        }
         boolean disjoint = isDisjoint(intervals);
         return (row, frame) -> {
             Object x = value.eval(row, frame);

@@ -2,9 +2,11 @@ package io.nokv.sql.expr;
 
 import static io.nokv.sql.expr.Arithmetic.strict;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +43,7 @@ public final class ExprCompiler {
     public Expr compile(RexNode node) {
         return switch (node) {
             case RexInputRef ref -> new InputField(positionOf.applyAsInt(ref.getIndex()));
-            case RexLiteral literal -> {
-                Object value = value(literal);
-                yield (_, _) -> value;
-            }
+            case RexLiteral literal -> new Constant(value(literal));
             case OuterValue outer -> {
                 int slot = outer.slot();
                 int field = outer.field();
@@ -57,9 +56,9 @@ public final class ExprCompiler {
             case RexFieldAccess _ ->
                 throw SqlState.NOT_SUPPORTED
                         .failure("this form of correlated subquery is not supported; rewrite it as a join");
-            case RexCall call when SqlTypeUtil.isDatetime(call.getType()) && !call.getOperands().isEmpty()
+            case RexCall call when isTime(call.getType()) && !call.getOperands().isEmpty()
                     && isConstant(call) -> {
-                // The planner cannot fold a time that depends on the session's zone.
+                // The planner cannot fold a time that depends on the session's zone, or that has no literal.
                 Expr constant = charged(call);
                 yield (_, frame) -> frame.once(constant);
             }
@@ -101,6 +100,11 @@ public final class ExprCompiler {
             case SYMBOL -> literal.getValue();
             default -> throw SqlState.NOT_SUPPORTED.failure("literal of type " + type + " is not supported");
         };
+    }
+
+    private static boolean isTime(RelDataType type) {
+        return SqlTypeUtil.isDatetime(type) || NamedType.idOf(type) == Column.Type.LOCAL_TIMESTAMP
+                || NamedType.idOf(type) == Column.Type.INTERVAL;
     }
 
     /** Returns whether an expression has one value throughout an execution. The parameters of a batch change within one. */

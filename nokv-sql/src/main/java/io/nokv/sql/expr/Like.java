@@ -1,6 +1,8 @@
 package io.nokv.sql.expr;
 
 import io.nokv.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
 
 /** LIKE without backtracking blow-up: greedy over the last '%', so at most text times pattern steps. */
 public final class Like {
@@ -11,6 +13,9 @@ public final class Like {
     /** A power of two. */
     private static final int STEPS_PER_TICK = 4096;
 
+    /** A search for the segments of a pattern has no check point, so it is limited to short patterns and texts. */
+    private static final int MAX_SEARCHED_LENGTH = 64;
+
     /** Code points, {@link #ANY_RUN} or {@link #ANY_ONE}. */
     private final int[] pattern;
     private final boolean ignoreCase;
@@ -19,13 +24,47 @@ public final class Like {
     /** The required start of the text if the pattern demands nothing else; otherwise null. */
     private final String start;
 
+    /** The texts between the {@code %} of a short pattern without other wildcards; otherwise null. */
+    private final String[] segments;
+
     private Like(int[] pattern, boolean ignoreCase) {
+        this.segments = ignoreCase ? null : segments(pattern);
         this.pattern = pattern;
         this.ignoreCase = ignoreCase;
         this.suffix = ignoreCase ? null : suffix(pattern);
         boolean isPlainPrefix = !ignoreCase && isPrefixOnly()
                 && java.util.Arrays.stream(pattern).allMatch(c -> c < Character.MIN_SURROGATE);
         this.start = isPlainPrefix ? prefix() : null;
+    }
+
+    private static String[] segments(int[] pattern) {
+        if (pattern.length > MAX_SEARCHED_LENGTH) {
+            return null;
+        }
+        List<String> segments = new ArrayList<>();
+        StringBuilder segment = new StringBuilder();
+        for (int c : pattern) {
+            if (c == ANY_RUN) {
+                segments.add(segment.toString());
+                segment.setLength(0);
+            } else if (c < 0 || c >= Character.MIN_SURROGATE) {
+                return null;
+            } else {
+                segment.append((char) c);
+            }
+        }
+        segments.add(segment.toString());
+        return segments.size() < 2 ? null : segments.toArray(String[]::new);
+    }
+
+    private boolean hasSegments(String text) {
+        int at = text.startsWith(segments[0]) ? segments[0].length() : -1;
+        for (int i = 1; i < segments.length - 1 && at >= 0; i++) {
+            int found = text.indexOf(segments[i], at);
+            at = found < 0 ? -1 : found + segments[i].length();
+        }
+        String last = segments[segments.length - 1];
+        return at >= 0 && text.length() - at >= last.length() && text.endsWith(last);
     }
 
     /** Not with characters of two chars: one could be found in the middle of another. */
@@ -126,6 +165,9 @@ public final class Like {
         }
         if (suffix != null) {
             return text.endsWith(suffix);
+        }
+        if (segments != null && text.length() <= STEPS_PER_TICK) {
+            return hasSegments(text);
         }
         int steps = 0;
         int t = 0;

@@ -37,6 +37,9 @@ public final class LocalTimes {
 
     /** The instant at which the clocks show {@code wall}. */
     public static long ofWall(long wall, ZoneId zone) {
+        if (ZoneOffset.UTC.equals(zone)) {
+            return wall;
+        }
         return Infinity.is(wall)
                 ? wall
                 : instant(LocalDateTime.ofEpochSecond(Math.floorDiv(wall, 1000L),

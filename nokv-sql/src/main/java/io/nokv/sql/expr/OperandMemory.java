@@ -1,6 +1,8 @@
 package io.nokv.sql.expr;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.limit.RowMemory;
+import io.nokv.sql.type.NamedType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -29,7 +31,8 @@ final class OperandMemory {
             case BOOLEAN, TINYINT, SMALLINT, INTEGER, BIGINT, DECIMAL, FLOAT, REAL, DOUBLE, DATE, TIME, TIMESTAMP,
                     TIMESTAMP_WITH_LOCAL_TIME_ZONE, SYMBOL, NULL ->
                 false;
-            default -> !isString(node);
+            default -> !isString(node) && NamedType.idOf(node.getType()) != Column.Type.LOCAL_TIMESTAMP
+                    && NamedType.idOf(node.getType()) != Column.Type.INTERVAL;
         };
     }
 

@@ -103,6 +103,60 @@ public final class ValueCodec {
         return row;
     }
 
+    /** Returns the position after the value that starts at {@code at}. Fails with CORRUPTION if it exceeds {@code end}. */
+    public static int after(byte[] bytes, int at, int end) {
+        int tag = at + 1 < end ? bytes[at] : -1;
+        int next = Integer.MAX_VALUE;
+        if (tag == INTEGER || tag == BIGINT) {
+            next = afterVarint(bytes, at + 1, end);
+        } else if (tag == UTF8 && bytes[at + 1] >= 0) {
+            next = at + 2 + bytes[at + 1];
+        } else if (tag == DECIMAL && bytes[at + 1] >= 0) {
+            next = afterVarint(bytes, at + 2 + bytes[at + 1], end);
+        } else if (tag == DOUBLE) {
+            next = at + 1 + Double.BYTES;
+        }
+        return next <= end ? next : afterAny(bytes, at, end);
+    }
+
+    private static int afterVarint(byte[] bytes, int from, int end) {
+        int at = from;
+        while (at < end && bytes[at] < 0) {
+            at++;
+        }
+        return at + 1;
+    }
+
+    private static int afterAny(byte[] bytes, int at, int end) {
+        ByteReader in = new ByteReader(bytes, at, end - at);
+        skip(in);
+        return in.position();
+    }
+
+    /** Decodes the value from {@code at} to {@code end}, which {@link #after} has returned. */
+    public static @Nullable Object read(byte[] bytes, int at, int end) {
+        int tag = bytes[at];
+        if ((tag == INTEGER || tag == BIGINT) && end - at <= Long.BYTES) {
+            long raw = 0;
+            for (int i = end - 1; i > at; i--) {
+                raw = (raw << 7) | (bytes[i] & 0x7F);
+            }
+            long value = (raw >>> 1) ^ -(raw & 1);
+            return tag == INTEGER ? (Object) (int) value : (Object) value;
+        }
+        if (tag == UTF8 && bytes[at + 1] >= 0) {
+            return new String(bytes, at + 2, end - at - 2, StandardCharsets.UTF_8);
+        }
+        if (tag == DECIMAL && bytes[at + 1] > 0 && bytes[at + 1] <= Long.BYTES && end == at + 3 + bytes[at + 1]) {
+            long unscaled = bytes[at + 2];
+            for (int i = at + 3; i < end - 1; i++) {
+                unscaled = (unscaled << Byte.SIZE) | (bytes[i] & 0xFF);
+            }
+            return BigDecimal.valueOf(unscaled, (bytes[end - 1] >>> 1) ^ -(bytes[end - 1] & 1));
+        }
+        return read(new ByteReader(bytes, at, end - at));
+    }
+
     /** Skips one value without decoding it. */
     public static void skip(ByteReader in) {
         int tag = in.u8();

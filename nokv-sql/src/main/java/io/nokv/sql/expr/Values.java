@@ -47,6 +47,12 @@ public final class Values {
         if (a == null || b == null) {
             return a == b;
         }
+        if (a instanceof Long x && b instanceof Long y) {
+            return x.longValue() == y.longValue();
+        }
+        if (a instanceof String x && b instanceof String y) {
+            return x.equals(y);
+        }
         if (a.getClass() == b.getClass()
                 && !(a instanceof BigDecimal || a instanceof Double || a instanceof byte[] || a instanceof Datum)) {
             return a.equals(b);
@@ -59,10 +65,12 @@ public final class Values {
         if (value instanceof String || value instanceof Long) {
             return value.hashCode();
         }
+        if (value instanceof Integer i) {
+            return Long.hashCode(i);
+        }
         return switch (value) {
             case null -> 0;
             case byte[] bytes -> Arrays.hashCode(bytes);
-            case Integer i -> Long.hashCode(i);
             case Double d when d == (long) (double) d -> Long.hashCode((long) (double) d);
             case BigDecimal d -> hashDecimal(d);
             case Datum datum -> datum.type().hash(datum);
@@ -72,14 +80,19 @@ public final class Values {
 
     /** Approximate heap bytes of a value in a row. */
     public static long weight(Object value) {
-        return switch (value) {
-            case null -> 4;
-            case String s -> 48 + (s.length() >= LARGE_LENGTH && !isLatin1(s) ? 2L : 1L) * s.length();
-            case byte[] bytes -> 24 + bytes.length;
-            case BigDecimal d -> 48 + d.precision() / 2;
-            case Datum datum -> datum.weight();
-            default -> 20;
-        };
+        if (value == null) {
+            return 4;
+        }
+        if (value instanceof Long || value instanceof Integer) {
+            return 20;
+        }
+        if (value instanceof String s) {
+            return 48 + (s.length() >= LARGE_LENGTH && !isLatin1(s) ? 2L : 1L) * s.length();
+        }
+        if (value instanceof BigDecimal d) {
+            return 48 + d.precision() / 2;
+        }
+        return value instanceof byte[] bytes ? 24 + bytes.length : value instanceof Datum datum ? datum.weight() : 20;
     }
 
     /** Returns the weight of a long string, an array or a JSON value, and 0 for other values. */
@@ -147,11 +160,10 @@ public final class Values {
     }
 
     public static BigDecimal decimal(Number n) {
-        return switch (n) {
-            case BigDecimal d -> d;
-            case Double d -> new BigDecimal(d);
-            default -> BigDecimal.valueOf(n.longValue());
-        };
+        if (n instanceof BigDecimal d) {
+            return d;
+        }
+        return n instanceof Double d ? new BigDecimal(d) : BigDecimal.valueOf(n.longValue());
     }
 
     private static int hashDecimal(BigDecimal d) {

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.RowLockRequest.Outcome;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.catalog.TableDefinition;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -51,8 +52,9 @@ sealed interface RowLock {
 
         @Override
         public List<Outcome> request(NamespaceTxn txn, List<RowLock> rows, Mode mode, Policy policy, int wanted) {
-            return txn.tables(table.mount()).lockKeys(table.table(), space,
-                    rows.stream().map(row -> ((Key) row).key).toList(), mode, policy, wanted);
+            List<byte[]> keys = new ArrayList<>(rows.size());
+            rows.forEach(row -> keys.add(((Key) row).key));
+            return txn.tables(table.mount()).lockKeys(table.table(), space, keys, mode, policy, wanted);
         }
 
         @Override
@@ -81,7 +83,8 @@ sealed interface RowLock {
         @Override
         public List<Outcome> request(NamespaceTxn txn, List<RowLock> rows, Mode mode, Policy policy, int wanted) {
             TableWriter storage = txn.tables(mount()).forConstraints();
-            List<byte[]> keys = rows.stream().map(row -> ((ConstraintKey) row).key.key).toList();
+            List<byte[]> keys = new ArrayList<>(rows.size());
+            rows.forEach(row -> keys.add(((ConstraintKey) row).key.key));
             return mode == Mode.SHARE
                     ? storage.lockGuards(key.table.table(), key.space, keys)
                     : storage.lockKeys(key.table.table(), key.space, keys, mode, policy, wanted);

@@ -15,7 +15,9 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.SelectedPaths;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +52,7 @@ public final class StatementLocks {
     /** Whether each row was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
     private final Map<Request, Boolean> decided = new HashMap<>();
     private final int maxExclusive;
+    private final Set<Long> writtenTables = new HashSet<>();
     private int lockedExclusively;
     private boolean skippedChanged;
     private Restart restart = Restart.NONE;
@@ -187,7 +190,14 @@ public final class StatementLocks {
     public static void lockForWriting(Execution execution, TableWriter storage, StoredTable table) {
         if (execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks) {
             locks.lockTable(execution, storage, table, Mode.WRITE, Policy.WAIT);
+            locks.writtenTables.add(table.id());
         }
+    }
+
+    /** Returns whether {@link #lockForWriting} has locked a table for an execution. */
+    static boolean writes(Execution execution, StoredTable table) {
+        return execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks
+                && locks.writtenTables.contains(table.id());
     }
 
     /**
@@ -214,8 +224,9 @@ public final class StatementLocks {
     }
 
     private static List<RowLock> constraintKeys(TableDefinition.Stored table, long space, List<byte[]> keys) {
-        return keys.stream().<RowLock>map(key -> new RowLock.ConstraintKey(new RowLock.Key(table, space, key)))
-                .toList();
+        List<RowLock> locks = new ArrayList<>(keys.size());
+        keys.forEach(key -> locks.add(new RowLock.ConstraintKey(new RowLock.Key(table, space, key))));
+        return locks;
     }
 
     /** Locks a key that no row of a table can have. It excludes only the other callers of this method. */
@@ -226,6 +237,13 @@ public final class StatementLocks {
 
     /** Locks a permanent table. Ends the attempt if the table has changed after the statement's version. */
     public void lockTable(Execution execution, TableWriter storage, StoredTable table, Mode mode, Policy policy) {
+        if (awaitTable(execution, storage, table, mode, policy) == Outcome.CHANGED) {
+            throw concurrentUpdate(Restart.KEEPING_LOCKS);
+        }
+    }
+
+    /** Locks a permanent table, and returns LOCKED or CHANGED. */
+    Outcome awaitTable(Execution execution, TableWriter storage, StoredTable table, Mode mode, Policy policy) {
         long since = clock.monotonicNanos();
         Outcome outcome = storage.lockTable(table, mode, policy);
         while (outcome == Outcome.BUSY || outcome == Outcome.DEADLOCK) {
@@ -233,9 +251,7 @@ public final class StatementLocks {
             execution.cancellation().tickOfWait();
             outcome = storage.lockTable(table, mode, policy);
         }
-        if (outcome == Outcome.CHANGED) {
-            throw concurrentUpdate(Restart.KEEPING_LOCKS);
-        }
+        return outcome;
     }
 
     private void lockAll(Execution execution, List<RowLock> rows, Mode mode, Policy policy) {

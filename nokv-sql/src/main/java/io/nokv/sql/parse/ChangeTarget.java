@@ -263,6 +263,10 @@ final class ChangeTarget {
 
     /** Returns the default of a column. In the namespace, NULL leaves the value to the server. */
     SqlNode defaultOf(TableColumn column, SqlParserPos position) {
+        int at = definition == null ? -1 : definition.columnNames().indexOf(column.name());
+        if (at >= 0 && relations.foreignDefault(definition, at) instanceof SqlNode planned) {
+            return planned;
+        }
         String text = definition != null ? definition.defaults().get(column.name()) : switch (column.name()) {
             case "mount" -> "CURRENT_CATALOG";
             case "scope", "directory" -> Long.toString(Namespace.ROOT_INODE);

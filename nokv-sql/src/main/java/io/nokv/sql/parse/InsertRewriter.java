@@ -273,10 +273,11 @@ final class InsertRewriter {
     /** Returns a proposed value with the length and scale of its column, so that it equals the value that an earlier INSERT has stored. */
     private SqlNode asStored(TableColumn column) {
         SqlNode value = field(SOURCE, column.name());
-        return target.definition() == null || (column.precision() <= 0 && !column.id().hasTimes())
-                ? value
-                : Assignments.converted(value, "FIT(" + column.precision() + ", " + column.scale() + ")",
-                        each -> Constraints.conform(column, each));
+        return target.definition() == null
+                || (column.precision() <= 0 && !column.id().hasTimes() && !column.hasElementModifier())
+                        ? value
+                        : Assignments.converted(value, "FIT(" + column.precision() + ", " + column.scale() + ")",
+                                each -> Constraints.conform(column, each));
     }
 
     private SqlNode sameKey(List<String> key, List<String> available) {

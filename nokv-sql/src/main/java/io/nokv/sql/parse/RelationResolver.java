@@ -24,4 +24,8 @@ public interface RelationResolver {
      * @param columns the lower-case names of the columns that it used when it was defined
      */
     SqlNode expression(String text, List<String> columns);
+
+    /** Returns a call that computes a column's default in the dialect of its definition. Returns null if its text can be part of this statement. */
+    @Nullable
+    SqlNode foreignDefault(TableDefinition table, int column);
 }

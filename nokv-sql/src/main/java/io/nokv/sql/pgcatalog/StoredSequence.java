@@ -1,30 +1,44 @@
 package io.nokv.sql.pgcatalog;
 
-import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.Sequence;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.lock.SequenceLocks;
 import io.nokv.sql.temp.TempSequence;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A permanent sequence in one execution. Its values follow from a stored counter. */
-record StoredSequence(Execution execution, StoredTable table, long counter,
-        SequenceDefinition definition) implements Sequence {
+final class StoredSequence implements Sequence {
+    private final Execution execution;
+    private final StoredTable table;
+    private final long counter;
+    private final SequenceDefinition definition;
+    /** The sequence in its latest definition, which is locked. Null until the first value is drawn. */
+    private @Nullable StoredSequence latest;
+
+    private StoredSequence(Execution execution, TableDefinition holder, int column) {
+        this.execution = execution;
+        this.table = Objects.requireNonNull(holder.stored()).table();
+        this.counter = holder.counterOf(column);
+        this.definition = Objects.requireNonNull(holder.fields().get(column).sequence());
+    }
+
     /** Returns the sequence with a lower-case name, or null. */
     static @Nullable StoredSequence find(Execution execution, String name) {
-        TableDefinition table = StoredTables.ofSequence(execution.views().current(), execution.mount(), name);
-        if (table == null) {
-            return null;
-        }
-        int column = table.columnOfSequence(name);
-        return new StoredSequence(execution, Objects.requireNonNull(table.stored()).table(), table.counterOf(column),
-                Objects.requireNonNull(table.fields().get(column).sequence()));
+        return in(execution, StoredTables.ofSequence(execution.views().current(), execution.mount(), name), name);
+    }
+
+    private static @Nullable StoredSequence in(Execution execution, @Nullable TableDefinition holder, String name) {
+        int column = holder == null ? -1 : holder.columnOfSequence(name);
+        return holder == null || column < 0 ? null : new StoredSequence(execution, holder, column);
     }
 
     /** Returns the state of the sequence, for which the user needs the privilege SELECT. */
@@ -38,22 +52,46 @@ record StoredSequence(Execution execution, StoredTable table, long counter,
     public long next() {
         TempSequence assigned = AssignedSequences.of(execution).map(all -> all.byName().get(definition.name()))
                 .orElse(null);
-        long value = assigned != null ? assigned.next() : definition.valueAfter(count());
+        long value = assigned != null ? assigned.next() : draw();
         execution.terms().workspace().lastValues().put(counter, value);
         return value;
     }
 
-    private long count() {
+    /** An earlier definition would repeat the values of its successor, so the statement's version does not apply here. */
+    private long draw() {
         if (execution.terms().session().readOnly() || execution.namespace().isReadOnly()) {
             throw SqlState.READ_ONLY_TRANSACTION.failure("cannot execute nextval() in a read-only transaction");
         }
-        NamespaceTxn txn = execution.views().transaction();
-        if (txn != null) {
-            return txn.tables(execution.mount()).nextValues(table, counter, 1)[0];
+        SequenceLocks locks = SequenceLocks.of(execution);
+        latest = latest == null ? locked(locks) : latest;
+        long value = latest.definition.valueAfter(locks.tables().nextValues(latest.table, latest.counter, 1)[0]);
+        if (latest.counter != counter) {
+            execution.terms().workspace().lastValues().put(latest.counter, value);
         }
-        try (NamespaceTxn own = execution.namespace().begin()) {
-            return own.tables(execution.mount()).nextValues(table, counter, 1)[0];
+        return value;
+    }
+
+    private StoredSequence locked(SequenceLocks locks) {
+        StoredTable holder = locks.lock(table);
+        if (holder != null && holder.version() == table.version()) {
+            return this;
         }
+        String name = definition.name();
+        StoredSequence changed = holder == null
+                ? null
+                : in(execution, DefinitionCodec.decode(execution.mount(), holder), name);
+        if (changed != null) {
+            return changed;
+        }
+        // OWNED BY moves a sequence into the definition of a table.
+        try (NamespaceView now = execution.namespace().view(0)) {
+            changed = in(execution, StoredTables.ofSequence(now, execution.mount(), name), name);
+        }
+        if (changed == null || changed.table.id() == table.id()) {
+            throw SqlState.UNDEFINED_TABLE
+                    .failure("sequence \"" + name + "\" was dropped or renamed by a concurrent transaction");
+        }
+        return changed.locked(locks);
     }
 
     @Override

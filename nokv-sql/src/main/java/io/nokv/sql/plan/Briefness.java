@@ -1,21 +1,34 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.plan.physical.PlanNode;
+import io.nokv.sql.plan.rel.Volatility;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rel.core.Join;
+import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.core.Sort;
+import org.apache.calcite.rel.core.TableScan;
+import org.apache.calcite.rel.core.Union;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 
 /** Tells plans that are over after some microseconds whatever the parameters are. What is not known to be so is not. */
 final class Briefness {
     private static final Set<String> OPERATORS = Set.of("Get", "TableLookup", "Project", "Filter", "Limit", "Values",
             "Empty");
     private static final int MOST_VALUES = 16;
+    private static final Set<SqlKind> AGGREGATES = EnumSet.of(SqlKind.COUNT, SqlKind.SUM, SqlKind.SUM0, SqlKind.MIN,
+            SqlKind.MAX, SqlKind.AVG);
 
     /** Their time does not grow with their arguments, or hardly. */
     private static final Set<SqlKind> CALLS = EnumSet.of(SqlKind.EQUALS, SqlKind.NOT_EQUALS, SqlKind.LESS_THAN,
@@ -23,7 +36,7 @@ final class Briefness {
             SqlKind.NOT, SqlKind.IS_NULL, SqlKind.IS_NOT_NULL, SqlKind.IS_TRUE, SqlKind.IS_NOT_TRUE, SqlKind.PLUS,
             SqlKind.MINUS, SqlKind.TIMES, SqlKind.CAST);
     private static final Set<String> FUNCTIONS = Set.of("INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_FOR", "NOKV_TEXT",
-            "NOKV_MOUNT_OF", "CURRENT_CATALOG");
+            "NOKV_MOUNT_OF", "CURRENT_CATALOG", "CURRENT_TIMESTAMP", "NOW");
 
     private Briefness() {}
 
@@ -40,8 +53,30 @@ final class Briefness {
         return expressions.brief;
     }
 
+    /** Returns whether a query and its subqueries only filter, join, group and sort permanent tables, and call no function that reads paths. */
+    static boolean readsOnlyTables(RelNode query) {
+        AtomicBoolean only = new AtomicBoolean(true);
+        Volatility.walk(query, rel -> {
+            only.compareAndSet(true, switch (rel) {
+                case TableScan scan ->
+                    scan.getTable().unwrap(TableDefinition.Relation.class) instanceof TableDefinition.Relation relation
+                            && !relation.table().isTemporary();
+                case Filter _,Project _,Join _,Sort _,Union _ -> true;
+                case Aggregate aggregate -> aggregate.getGroupSets().size() == 1
+                        && aggregate.getAggCallList().stream()
+                                .allMatch(call -> AGGREGATES.contains(call.getAggregation().getKind()));
+                default -> false;
+            });
+            return only.get();
+        }, node -> only.compareAndSet(true,
+                !(node instanceof RexCall call && call.getOperator().getName().contains("INODE"))));
+        return only.get();
+    }
+
     static boolean isBrief(RexCall call) {
-        return CALLS.contains(call.getKind()) || FUNCTIONS.contains(call.getOperator().getName());
+        return CALLS.contains(call.getKind()) || FUNCTIONS.contains(call.getOperator().getName())
+                || (call.getOperator().getName().equals("CAST")
+                        && SqlTypeUtil.isDatetime(call.getOperands().getFirst().getType()));
     }
 
     private static final class Expressions extends RelHomogeneousShuttle {

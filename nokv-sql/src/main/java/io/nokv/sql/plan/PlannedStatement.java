@@ -22,32 +22,35 @@ import java.util.function.Predicate;
  * @param isVolatile whether it calls a volatile function, or one with side effects
  * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
+ * @param readsOnlyTables whether all its rows come from permanent tables
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  * @param padded the positions of the CHAR(n) columns in the result of a query
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
         OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean publishes,
         boolean isVolatile,
-        boolean usesPaths,
-        boolean cheap, StatementFragments fragments, List<ChangePart> parts, List<Integer> padded) {
+        boolean usesPaths, boolean cheap, boolean readsOnlyTables, StatementFragments fragments, List<ChangePart> parts,
+        List<Integer> padded) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
             OuterSlots outerSlots, Change change, boolean brief, List<Integer> padded) {
         this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, false, false,
-                null,
+                false, null,
                 List.of(), padded);
     }
 
     PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean mergesOrLabels,
             boolean callsVolatile,
-            boolean byPaths, boolean isCheap, List<ChangePart> changes) {
+            boolean byPaths, boolean isCheap, boolean ofTables, List<ChangePart> changes) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
-                claimsChanges, mergesOrLabels, callsVolatile, byPaths, isCheap, all, changes, padded);
+                claimsChanges, mergesOrLabels, callsVolatile, byPaths, isCheap, ofTables, all, changes, padded);
     }
 
     /** Returns the plan for a transaction block. There, a statement that publishes writes to the transaction, as one that claims does. */
     public PlannedStatement inBlock() {
-        return publishes ? with(fragments, locks, true, true, isVolatile, usesPaths, cheap, parts) : this;
+        return publishes
+                ? with(fragments, locks, true, true, isVolatile, usesPaths, cheap, readsOnlyTables, parts)
+                : this;
     }
 
     /** Returns whether the statement or an item of its WITH clause changes a table. */
@@ -57,11 +60,6 @@ public record PlannedStatement(String sql, List<Column> columns, List<Column.Typ
 
     /** Returns whether a part of the statement satisfies a condition. */
     public boolean hasPart(Predicate<ChangePart> condition) {
-        for (ChangePart part : parts) {
-            if (condition.test(part)) {
-                return true;
-            }
-        }
-        return false;
+        return ChangePart.any(parts, condition);
     }
 }

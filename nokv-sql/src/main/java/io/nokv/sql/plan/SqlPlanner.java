@@ -24,6 +24,7 @@ import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.CheckClauses;
 import io.nokv.sql.parse.ExplainOptions;
+import io.nokv.sql.parse.ForeignDefault;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.GivenRows;
 import io.nokv.sql.parse.IndexStatement;
@@ -89,7 +90,7 @@ public final class SqlPlanner {
     private static final long COLD_DEADLINE_NANOS = 60_000_000_000L;
 
     private final SqlGrammar grammar;
-    /** The grammars for CHECK constraints, each of which keeps the dialect of its definition. */
+    /** The grammars for CHECK constraints and defaults, each of which keeps the dialect of its definition. */
     private final Map<Dialect, SqlGrammar> grammars = new ConcurrentHashMap<>();
     private final Clock clock;
     private final boolean plain;
@@ -129,7 +130,7 @@ public final class SqlPlanner {
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
                     .with(fragments, statement.locks || statement.claims, statement.claims, statement.publishes,
                             statement.isVolatile,
-                            statement.usesPaths, statement.cheap, statement.changes);
+                            statement.usesPaths, statement.cheap, statement.readsOnlyTables, statement.changes);
             warm = true;
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
@@ -206,6 +207,7 @@ public final class SqlPlanner {
         private boolean isVolatile;
         private boolean usesPaths;
         private boolean cheap = true;
+        private boolean readsOnlyTables = true;
 
         OneStatement(String sql, List<Column.Type> declared, StatementRelations relations, BooleanSupplier cancelled,
                 PlanningMemory memory) {
@@ -215,6 +217,7 @@ public final class SqlPlanner {
             this.declared = declared;
             this.sql = sql;
             this.deadline = new Deadline(cancelled);
+            relations.planDefaultsWith(this::foreignDefault);
         }
 
         PlannedStatement plan() {
@@ -338,6 +341,24 @@ public final class SqlPlanner {
             return groups.size() == 1 ? groups.values().iterator().next() : merged(groups, all.size());
         }
 
+        private @Nullable SqlNode foreignDefault(TableDefinition table, int column) {
+            Dialect dialect = table.fields().get(column).dialect();
+            if (dialect == null || dialect == Dialect.exact(SqlPlanner.this.grammar.types())) {
+                return null;
+            }
+            List<Column.Type> ofStatement = parameters;
+            ForeignDefault foreign = new ForeignDefault(table, column);
+            Operator query = convert(foreign.query(relations), List.of(),
+                    grammars.computeIfAbsent(dialect, SqlGrammar::new)).plan.operator();
+            parameters = ofStatement;
+            grammar = SqlPlanner.this.grammar;
+            return foreign.call((_, frame) -> {
+                try (Cursor cursor = query.open((Execution) frame)) {
+                    return cursor.next()[0];
+                }
+            });
+        }
+
         /** Returns one row with the fields of several operators of one row, each at its positions. */
         private static Operator merged(Map<List<Integer>, Operator> groups, int width) {
             return execution -> {
@@ -383,6 +404,7 @@ public final class SqlPlanner {
                                 "use plain EXPLAIN, or run EXPLAIN ANALYZE on"
                                         + " a SELECT with the same WHERE clause");
             }
+            readsOnlyTables = false;
             locks &= options.analyze();
             claims &= options.analyze();
             publishes &= options.analyze();
@@ -473,6 +495,7 @@ public final class SqlPlanner {
                 usesPaths |= PathUse.in(validated, rewritten.change());
             }
             cheap &= CheapExpressions.in(converted.rel);
+            readsOnlyTables &= Briefness.readsOnlyTables(converted.rel);
             MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().definition() != null
                     ? MountScope.apply(converted.rel, null, null, grammar.catalog())
                     : MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(), grammar.catalog());

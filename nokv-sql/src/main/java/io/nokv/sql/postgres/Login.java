@@ -152,7 +152,7 @@ final class Login {
         Reply.authentication(buffer, 0, NOTHING);
         session.transaction().settings().report((name, value) -> Reply.parameterStatus(buffer, name, value));
         Reply.backendKey(buffer, process, secret);
-        return new PostgresSession(session, out, engine.serverMemory());
+        return new PostgresSession(session, out, engine.serverMemory(), out.scheduler());
     }
 
     private static Map<String, String> parseOptions(String text) {

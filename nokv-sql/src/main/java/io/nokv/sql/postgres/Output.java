@@ -48,6 +48,10 @@ final class Output {
         this.scheduler = scheduler;
     }
 
+    Scheduler scheduler() {
+        return scheduler;
+    }
+
     /** For the next message. */
     ByteBuf buffer() {
         if (buffer == null) {

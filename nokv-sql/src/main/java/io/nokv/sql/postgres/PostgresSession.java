@@ -3,6 +3,8 @@ package io.nokv.sql.postgres;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.Backend;
@@ -48,6 +50,8 @@ final class PostgresSession implements AutoCloseable {
     private final MemoryPool rowPool;
     private final PreparedStatements statements;
     private final Portals portals;
+    private final Scheduler scheduler;
+    private final ShortWork shortWork = new ShortWork();
     /** The settings as ParameterStatus last reported them. */
     private Settings reported;
     /** Whether messages are discarded until Sync, after an error. */
@@ -66,7 +70,8 @@ final class PostgresSession implements AutoCloseable {
     /** The number of ReadyForQuery messages so far. */
     private final AtomicLong completed = new AtomicLong();
 
-    PostgresSession(Session session, Output out, ServerMemory budget) {
+    PostgresSession(Session session, Output out, ServerMemory budget, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.session = session;
         this.out = out;
         this.copyMemory = session.memory().newCharge();
@@ -124,15 +129,25 @@ final class PostgresSession implements AutoCloseable {
     boolean mayTakeLong(Request request) {
         return switch (request) {
             // Drivers send BEGIN together with the first statement, which runs on the same thread.
-            case Request.Query r -> !r.sql().equals("BEGIN");
+            case Request.Query r -> hasBacklog() || !shortWork.isKnown(r.sql());
             case Request.Parse r -> !r.sql().equals("BEGIN");
             case Request.Execute r -> {
                 Portal portal = portals.find(r.portal());
-                yield portal != null && portal.statement.mayTakeLong(inTransaction()) && !startsShort(portal);
+                yield portal != null && portal.statement.mayTakeLong(hasBacklog()) && !startsShort(portal);
             }
             case Request.CopyData _,Request.CopyDone _ -> copying != null;
             default -> false;
         };
+    }
+
+    private boolean hasBacklog() {
+        return inTransaction() && (shortWork.isTransactionLarge() || portals.hasOpenResult());
+    }
+
+    private void executes(Statement statement) {
+        if (statement.prepared() != null || statement.mayTakeLong(false)) {
+            shortWork.executes(!statement.mayTakeLong(false));
+        }
     }
 
     /** A statement that locks or changes rows first reads the rest of all open results. */
@@ -281,6 +296,7 @@ final class PostgresSession implements AutoCloseable {
             reported = settings;
         }
         if (!inTransaction()) {
+            shortWork.transactionEnded();
             writeNotifications();
         }
         Reply.ready(out.buffer(), transaction.status());
@@ -341,7 +357,17 @@ final class PostgresSession implements AutoCloseable {
                 if (severalStatements) {
                     transaction.beginImplicit();
                 }
-                runSimple(preparer.prepare(current, Preparer.NO_TYPES));
+                Statement statement = preparer.prepare(current, Preparer.NO_TYPES);
+                executes(statement);
+                boolean isLong = statement.mayTakeLong(false);
+                if (!severalStatements && statement.prepared() != null) {
+                    shortWork.planned(scriptText, statement.prepared());
+                }
+                if (isLong && !scheduler.mayWorkLong()) {
+                    runOnLongThread(statement);
+                } else {
+                    runSimple(statement);
+                }
             }
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             failInScript(e, current);
@@ -350,6 +376,20 @@ final class PostgresSession implements AutoCloseable {
             scriptText = "";
             ready();
         }
+    }
+
+    /** Runs a simple query that {@link #mayTakeLong} has misjudged, for example because an index was dropped. */
+    private void runOnLongThread(Statement statement) {
+        Promise<Void> done = scheduler.promise();
+        scheduler.executeLong("postgres-statement", () -> {
+            try {
+                runSimple(statement);
+                done.complete(null);
+            } catch (RuntimeException | Error e) {
+                done.fail(e);
+            }
+        });
+        done.await();
     }
 
     private void advance(String statement) {
@@ -532,6 +572,7 @@ final class PostgresSession implements AutoCloseable {
             Reply.plain(out.buffer(), 'I');
             return;
         }
+        executes(portal.statement);
         switch (runner.run(r.portal(), portal, r.maxRows(), last)) {
             case PortalRunner.Completed done -> {
                 if (!(portal.statement.command() instanceof SessionCommand.End) && !done.tag().equals("DISCARD ALL")) {

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
@@ -72,6 +73,7 @@ public final class StatementRelations implements RelationResolver {
     private final Map<String, ViewDefinition> used = new HashMap<>();
     private final Set<String> absent = new HashSet<>();
     private final SchemaBindings bindings = new SchemaBindings();
+    private BiFunction<TableDefinition, Integer, @Nullable SqlNode> defaults = (_, _) -> null;
     private int expanded;
     private int samples;
     private boolean usesTemporary;
@@ -267,6 +269,16 @@ public final class StatementRelations implements RelationResolver {
     @Override
     public SqlNode expression(String text, List<String> columns) {
         return StatementParser.expression(ExpressionText.withConstants(text, columns));
+    }
+
+    /** Sets the planner's implementation of {@link #foreignDefault}. */
+    public void planDefaultsWith(BiFunction<TableDefinition, Integer, @Nullable SqlNode> planner) {
+        defaults = planner;
+    }
+
+    @Override
+    public @Nullable SqlNode foreignDefault(TableDefinition table, int column) {
+        return defaults.apply(table, column);
     }
 
     /** Returns the enum type with a name, which may start with a schema, or null. */

@@ -35,11 +35,13 @@ public final class TableUses {
 
     private final Map<Reference, Use> uses;
     private final boolean isHistorical;
+    private final boolean hasTable;
     private volatile boolean wasStale;
 
     public TableUses(Map<Reference, Use> uses) {
         this.uses = new LinkedHashMap<>(uses);
         this.isHistorical = uses.keySet().stream().anyMatch(reference -> reference.version != null);
+        this.hasTable = uses.values().stream().anyMatch(use -> use.table != null);
     }
 
     /** Returns these uses with the privileges for a change of a permanent table. Only a plain INSERT works without SELECT. */
@@ -68,7 +70,7 @@ public final class TableUses {
 
     /** Returns whether one of the names means a table. */
     public boolean hasTable() {
-        return uses.values().stream().anyMatch(use -> use.table != null);
+        return hasTable;
     }
 
     /** Passes each table whose rows the plan reads without AS OF to {@code action}. */
@@ -98,8 +100,12 @@ public final class TableUses {
 
     /** Returns whether each name still means the same definition. */
     public boolean areCurrent(StoredRelations stored) {
-        return uses.entrySet().stream()
-                .allMatch(use -> Objects.equals(use.getValue().table, stored.table(use.getKey())));
+        for (Map.Entry<Reference, Use> use : uses.entrySet()) {
+            if (!Objects.equals(use.getValue().table, stored.table(use.getKey()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -140,7 +140,7 @@ public record Preparer(SqlExecutor executor, Transaction transaction, Portals po
     }
 
     private static List<Column.Type> declaredTypes(int[] oids) {
-        return Arrays.stream(oids).mapToObj(Preparer::declaredType).toList();
+        return oids.length == 0 ? List.of() : Arrays.stream(oids).mapToObj(Preparer::declaredType).toList();
     }
 
     private static Column.Type declaredType(int oid) {

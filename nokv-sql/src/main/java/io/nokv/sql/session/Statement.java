@@ -28,21 +28,25 @@ public record Statement(String sql, String verb, @Nullable SessionCommand comman
         return command == null && prepared == null;
     }
 
-    /** Returns whether an execution may take longer than some microseconds. */
-    public boolean mayTakeLong(boolean inTransaction) {
+    /**
+     * Returns whether an execution may take longer than some microseconds.
+     *
+     * @param hasBacklog whether the session has open results or a large transaction, on which any statement may have to work
+     */
+    public boolean mayTakeLong(boolean hasBacklog) {
         return command instanceof SessionCommand.Cursor || command instanceof SessionCommand.Copy
                 || command instanceof SessionCommand.Prepare || command instanceof SessionCommand.Execute
                 || command instanceof SessionCommand.Lock || command instanceof SessionCommand.SetConstraints
-                || (prepared != null && (inTransaction || !prepared.isBrief()));
+                || (prepared != null && (hasBacklog || !prepared.isBrief()));
     }
 
     public boolean isQuery() {
         return prepared != null && prepared.kind() == PreparedSql.Kind.QUERY;
     }
 
-    /** Returns whether it reads a few rows by their keys. */
+    /** Returns whether it reads a few rows by their keys, or probably few rows of permanent tables. */
     public boolean isPointQuery() {
-        return isQuery() && prepared.isBrief();
+        return isQuery() && (prepared.isBrief() || prepared.mayBeBrief());
     }
 
     public boolean changes() {

@@ -5,9 +5,12 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.join.HashJoin;
+import io.nokv.sql.exec.join.IntervalIndex.Interval;
 import io.nokv.sql.exec.join.JoinKind;
+import io.nokv.sql.exec.join.JoinRange;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.scratch.RowLog;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sort-merge join in bounded memory. The right rows of one key are kept in a {@link RowLog}, so any number of them may match. Without keys, all
- * right rows form one such group.
+ * right rows form one such group. With a range, the group is sorted by it, and a left row reads only the {@link IntervalBlocks} that it overlaps.
  *
  * @param condition over left and right fields, besides the keys
  * @param keepsOrder whether the result must have the order of the left side, which takes a third sort
@@ -48,6 +51,9 @@ public record ExternalJoin(Operator left, Operator right, HashJoin.Keys keys, in
         private final ExternalJoin join;
         private final Execution x;
         private final int keyFields;
+        private final int rightOffset;
+        private final @Nullable JoinRange range;
+        private IntervalBlocks blocks = new IntervalBlocks();
         private final RowOrder byKey;
         private final Cursor lefts;
         private final Cursor rights;
@@ -70,7 +76,13 @@ public record ExternalJoin(Operator left, Operator right, HashJoin.Keys keys, in
             keyFields = join.keys.left().size();
             byKey = SortedRows.byFields(IntStream.range(0, keyFields));
             lefts = sorted(SortedRows.numbered(join.left), join.keys.left()).open(x);
-            rights = sorted(join.right, join.keys.right()).open(x);
+            range = join.keys.range();
+            List<Expr> rightKey = new ArrayList<>(join.keys.right());
+            if (range != null && range.upper() != null) {
+                rightKey.add(range.upper().right());
+            }
+            rightOffset = rightKey.size();
+            rights = sorted(join.right, rightKey).open(x);
             group = new RowLog(x.terms().workspace().scratch());
             reader = group.reader(null);
         }
@@ -103,7 +115,7 @@ public record ExternalJoin(Operator left, Operator right, HashJoin.Keys keys, in
         /** Takes one step for the left row, and returns the resulting row if there is one. */
         private Object @Nullable [] advance(Object[] current, boolean inGroup) {
             boolean decided = matched && !join.kind.showsRight();
-            if (inGroup && !decided && candidate < group.size()) {
+            if (inGroup && !decided && hasCandidate(current)) {
                 Object[] row = joined(current, reader.get(candidate++));
                 if (join.condition != null && !join.condition.holds(row, x)) {
                     return null;
@@ -126,6 +138,14 @@ public record ExternalJoin(Operator left, Operator right, HashJoin.Keys keys, in
                     : Arrays.copyOfRange(current, keyFields, current.length);
         }
 
+        private boolean hasCandidate(Object[] current) {
+            if (range != null && blocks.startsAt(candidate)) {
+                Interval wanted = range.ofLeft(Arrays.copyOfRange(current, keyFields, current.length), x);
+                candidate = wanted == null ? Integer.MAX_VALUE : blocks.next(candidate, wanted);
+            }
+            return candidate < group.size();
+        }
+
         /** Returns an unmatched row of the group for a FULL join, or else moves to the next group. */
         private Object @Nullable [] leaveGroup() {
             leftover = matchedRights.nextClearBit(leftover);
@@ -143,7 +163,7 @@ public record ExternalJoin(Operator left, Operator right, HashJoin.Keys keys, in
                 row[row.length - 1] = ofLeft[ofLeft.length - 1];
             }
             if (ofRight != null) {
-                System.arraycopy(ofRight, keyFields, row, join.leftFields, join.rightFields);
+                System.arraycopy(ofRight, rightOffset, row, join.leftFields, join.rightFields);
             }
             return row;
         }
@@ -160,9 +180,13 @@ public record ExternalJoin(Operator left, Operator right, HashJoin.Keys keys, in
             reader = group.reader(null);
             matchedRights.clear();
             leftover = 0;
+            blocks = new IntervalBlocks();
             groupKey = rightAhead;
             while (groupKey != null && rightAhead != null && byKey.compare(groupKey, rightAhead) == 0) {
                 group.append(rightAhead);
+                if (range != null) {
+                    blocks.add(range.ofRight(Arrays.copyOfRange(rightAhead, rightOffset, rightAhead.length), x));
+                }
                 rightAhead = rights.next();
             }
         }

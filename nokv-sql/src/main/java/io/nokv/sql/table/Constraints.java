@@ -1,6 +1,7 @@
 package io.nokv.sql.table;
 
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -40,6 +41,10 @@ public final class Constraints {
 
         if (column.enumType() != null) {
             return column.enumType().parse(value.toString(), ZoneOffset.UTC);
+        }
+        if (column.hasElementModifier() && value instanceof ArrayValue array) {
+            TableColumn element = column.element();
+            return array.map(array.elementType(), each -> conform(element, each));
         }
         if (value instanceof Number number) {
             return switch (column.id()) {

@@ -2,7 +2,7 @@ package io.nokv.sql.table;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.sql.catalog.TableColumn;
+import io.nokv.base.codec.Bytes;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
@@ -26,7 +26,7 @@ public final class RowCodec {
 
     /** The position of each column by its ID, or -1 if it is not decoded. */
     private final int[] positions;
-    private final int wantedCount;
+    private final int[] wantedPositions;
     /** The type of each enum column, whose values are stored as their ranks. */
     private final @Nullable EnumType[] enums;
 
@@ -39,15 +39,22 @@ public final class RowCodec {
      */
     public RowCodec(TableDefinition table, @Nullable BitSet wanted, int extraFields) {
         tableName = table.name();
-        enums = table.columns().stream().map(TableColumn::enumType).toArray(EnumType[]::new);
-        ids = table.fields().stream().mapToInt(TableDefinition.Field::id).toArray();
-        positions = new int[Arrays.stream(ids).max().orElse(0) + 1];
+        ids = new int[table.fields().size()];
+        enums = new EnumType[ids.length];
+        int maxId = 0;
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = table.fields().get(i).id();
+            enums[i] = table.columns().get(i).enumType();
+            maxId = Math.max(maxId, ids[i]);
+        }
+        positions = new int[maxId + 1];
         Arrays.fill(positions, -1);
         missing = new Object[ids.length + extraFields];
+        int[] decoded = new int[ids.length];
         int count = 0;
         for (int i = 0; i < ids.length; i++) {
             if (wanted == null || wanted.get(i)) {
-                count++;
+                decoded[count++] = i;
                 positions[ids[i]] = i;
                 String text = table.fields().get(i).missing();
                 missing[i] = text == null
@@ -60,7 +67,7 @@ public final class RowCodec {
                 }
             }
         }
-        wantedCount = count;
+        wantedPositions = Arrays.copyOf(decoded, count);
     }
 
     /** Appends the encoding of a row that has all columns. */
@@ -72,24 +79,85 @@ public final class RowCodec {
     }
 
     public Object[] read(byte[] stored) {
-        ByteReader in = new ByteReader(stored);
-        int version = in.u8();
-        if (version != VERSION) {
-            throw SqlState.CORRUPTION.failure("a row of table " + tableName + " has the unknown format " + version
-                    + "; check that this release is not older than the one that wrote it");
-        }
-        Object[] row = missing.clone();
-        for (int left = wantedCount; left > 0 && in.remaining() > 0;) {
-            int id = in.varint(Integer.MAX_VALUE);
-            if (id < positions.length && positions[id] >= 0) {
-                Object value = ValueCodec.read(in);
-                EnumType labels = enums[positions[id]];
-                row[positions[id]] = labels == null || value == null ? value : labels.withRank((Long) value);
-                left--;
-            } else {
-                ValueCodec.skip(in);
+        Decoder decoder = new Decoder();
+        Object[] row = newRow();
+        decoder.start(stored, 0, stored.length);
+        decoder.complete(row);
+        return row;
+    }
+
+    /** Returns an array for a decoded row. */
+    public Object[] newRow() {
+        return new Object[missing.length];
+    }
+
+    /** A reader of one stored row at a time. It decodes columns on request, and parses the row only as far as they need. Not thread-safe. */
+    public final class Decoder {
+        private static final int UNSEEN = -1;
+        private static final int DECODED = -2;
+
+        /** By position, the start of the column's value, or one of the constants; and its end. */
+        private final int[] starts = new int[ids.length];
+        private final int[] ends = new int[ids.length];
+        private byte[] bytes = Bytes.EMPTY;
+        private int parsed;
+        private int end;
+
+        public void start(byte[] array, int from, int to) {
+            if (from == to || array[from] != VERSION) {
+                throw SqlState.CORRUPTION.failure("a row of table " + tableName + " has the unknown format "
+                        + new ByteReader(array, from, to - from).u8()
+                        + "; check that this release is not older than the one that wrote it");
+            }
+            bytes = array;
+            parsed = from + 1;
+            end = to;
+            for (int position : wantedPositions) {
+                starts[position] = UNSEEN;
             }
         }
-        return row;
+
+        /** Stores one of the wanted columns in {@code row}, unless it has done so since {@link #start}. */
+        public void decode(int position, Object[] row) {
+            if (starts[position] == UNSEEN) {
+                parseThrough(position);
+            }
+            int start = starts[position];
+            if (start >= 0) {
+                Object value = ValueCodec.read(bytes, start, ends[position]);
+                EnumType labels = enums[position];
+                row[position] = labels == null || value == null ? value : labels.withRank((Long) value);
+            } else if (start == UNSEEN) {
+                row[position] = missing[position];
+            }
+            starts[position] = DECODED;
+        }
+
+        /** Stores the remaining wanted columns in {@code row}. */
+        public void complete(Object[] row) {
+            for (int position : wantedPositions) {
+                decode(position, row);
+            }
+        }
+
+        private void parseThrough(int wanted) {
+            int at = parsed;
+            for (int position = -1; position != wanted && at < end;) {
+                int id = bytes[at++];
+                if (id < 0) {
+                    ByteReader in = new ByteReader(bytes, at - 1, end - at + 1);
+                    id = in.varint(Integer.MAX_VALUE);
+                    at = in.position();
+                }
+                int start = at;
+                at = ValueCodec.after(bytes, start, end);
+                position = id < positions.length ? positions[id] : -1;
+                if (position >= 0) {
+                    starts[position] = start;
+                    ends[position] = at;
+                }
+            }
+            parsed = at;
+        }
     }
 }

@@ -207,7 +207,10 @@ public final class StoredRows implements RowStore {
     /** Returns the new key of each buffered row that is not deleted. */
     private byte[][] writeRows() {
         Index primaryKey = table.primaryKey();
-        int inserts = primaryKey != null ? 0 : (int) buffered.stream().filter(row -> row.key == null).count();
+        int inserts = 0;
+        for (int i = 0; primaryKey == null && i < buffered.size(); i++) {
+            inserts += buffered.get(i).key == null ? 1 : 0;
+        }
         long[] numbers = inserts == 0 ? new long[0] : storage.nextValues(stored, place.keyCounter(), inserts);
         int usedNumbers = 0;
         byte[][] newKeys = new byte[buffered.size()][];

@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  * that CASE, BETWEEN and other forms make of one call share its operator, and have one value for each row.
  */
 public final class VolatileCall extends SqlFunction implements SelfCompiled {
-    private static final Set<String> FUNCTIONS = Set.of("RANDOM", "GEN_RANDOM_UUID", "SETSEED", "NEXTVAL", "CURRVAL",
+    /** The name of the call of a default that was planned separately, and may be volatile. */
+    public static final String DEFAULT = "NOKV_VOLATILE_DEFAULT";
+
+    private static final Set<String> FUNCTIONS = Set.of(DEFAULT, "RANDOM", "GEN_RANDOM_UUID", "SETSEED", "NEXTVAL",
+            "CURRVAL",
             "SETVAL", "CLOCK_TIMESTAMP", "ARRAY_SAMPLE", "ARRAY_SHUFFLE",
             "SET_CONFIG", "PG_SLEEP",
             "PG_CANCEL_BACKEND",

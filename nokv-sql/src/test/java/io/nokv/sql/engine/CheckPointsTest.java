@@ -10,6 +10,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.base.port.Waiter;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -70,7 +71,7 @@ class CheckPointsTest {
             fs.file(NamespaceUnderTest.ROOT, "file-" + i);
         }
         engine = NokvSqlEngine.open(fs.namespace(),
-                new Ports(fs.ports.clock(), fs.ports.entropy(), new Counting(), fs.ports.vfs()), 80 * MIB,
+                new Ports(fs.ports.clock(), fs.ports.entropy(), new Counting(), new MemVfs()), 80 * MIB,
                 Long.MAX_VALUE, null);
         session = engine.open(new SessionOptions(NamespaceUnderTest.MOUNT, ""));
     }
@@ -111,6 +112,37 @@ class CheckPointsTest {
     void everyOperatorComesByCheckPoints(int at, String sql) {
         cancelAt = at;
         assertEquals("57014", failure(sql).sqlState());
+    }
+
+    /** A check point follows each 64 rows or comparisons. A loop over all pairs of 4,000 rows would reach 250,000. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            11997; a JOIN b ON b.n BETWEEN a.n AND a.n + 2
+             7999; a JOIN b ON a.n > b.n - 1 AND a.n < b.n + 2
+            11998; a JOIN b ON a.n <= b.n + 1 AND b.n <= a.n + 1
+             7997; a JOIN b ON a.n < b.n AND a.k <= b.k + 9 AND b.n < a.n + 3 AND b.n > 0
+             7998; a JOIN b ON a.k = b.k AND b.n BETWEEN a.n AND a.n + 2
+             4000; a LEFT JOIN b ON b.hole >= a.n AND b.hole < a.n + 1
+             6000; a FULL JOIN b ON a.k = b.k AND b.hole BETWEEN a.n AND a.n
+                1; a WHERE NOT EXISTS (SELECT 1 FROM b WHERE b.n > a.n)
+            """)
+    void aJoinOnARangeWithoutAnIndexIsNotQuadratic(long expected, String from) {
+        for (String table : List.of("a", "b")) {
+            execute("CREATE TABLE " + table + " AS SELECT n * 7 % 4000 AS n, n % 2 AS k,"
+                    + " CASE WHEN n % 2 = 0 THEN n END AS hole FROM generate_series(0, 3999) n").close();
+        }
+        // The second engine has too little memory for a hash table.
+        try (NokvSqlEngine small = NokvSqlEngine.open(fs.namespace(), engine.ports(), MIB / 2, Long.MAX_VALUE, null);
+                SqlSession spills = small.open(new SessionOptions(NamespaceUnderTest.MOUNT, ""))) {
+            for (SqlSession each : List.of(session, spills)) {
+                checkPoints = 0;
+                try (SqlResult result = each.execute(each.prepare("SELECT count(*) FROM " + from), List.of(), 1, 0,
+                        0)) {
+                    assertEquals(expected, result.next()[0]);
+                }
+                assertTrue(checkPoints < 15_000, checkPoints + " check points");
+            }
+        }
     }
 
     @Test

@@ -53,6 +53,17 @@ final class LiteralStatementTest {
         }
     }
 
+    @Test
+    void aRepeatedChangeFollowsTheDefinitionOfItsTable() {
+        String update = "UPDATE t1 SET s = 70000 WHERE id = 1";
+        assertEquals("22003", outcome(update));
+        sql.update("ALTER TABLE t1 ALTER s TYPE int");
+        assertEquals(1, sql.update(session, update));
+        sql.update("DROP TABLE t1");
+        assertEquals("42P01", outcome(update));
+        assertEquals("42P01", outcome(update));
+    }
+
     private String outcome(String statement) {
         sql.update(session, "BEGIN");
         try {

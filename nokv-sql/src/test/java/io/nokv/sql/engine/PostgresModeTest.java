@@ -242,6 +242,37 @@ final class PostgresModeTest {
     }
 
     @Test
+    void todayInADefaultIsTheDayOfItsDefinition() {
+        execute("CREATE TABLE released (d date DEFAULT 'today')");
+        enable();
+        execute("SET TIME ZONE 'Pacific/Kiritimati'",
+                "CREATE TABLE t (d date DEFAULT 'today', l timestamp DEFAULT 'now', i timestamptz DEFAULT 'today', s text DEFAULT 'now')",
+                "INSERT INTO t DEFAULT VALUES", "INSERT INTO released DEFAULT VALUES",
+                "SET TIME ZONE 'Pacific/Pago_Pago'", "INSERT INTO t DEFAULT VALUES",
+                "INSERT INTO released DEFAULT VALUES");
+        check("now", "SELECT s FROM (SELECT DISTINCT * FROM t) x");
+        check("2", "SELECT count(DISTINCT d) FROM released");
+    }
+
+    @Test
+    void arraysEnforceTheModifiersOfTheirElements() {
+        enable();
+        execute("CREATE TABLE t (v varchar(2)[] UNIQUE, n numeric(3, 1)[], w text[])",
+                "INSERT INTO t VALUES ('{ab, NULL, \"c  \"}', '{1.25}', '{abc}')", "CREATE TABLE u (LIKE t)");
+        check("{ab,NULL,\"c \"}{1.3}", "SELECT v::text || n::text FROM t");
+        check("22001", "UPDATE t SET v = w");
+        check("22001", "INSERT INTO u (v) VALUES ('{{abc}}')");
+        check("22003", "INSERT INTO t (n) VALUES ('{100}')");
+        check("22001", "ALTER TABLE t ALTER w TYPE varchar(2)[]");
+        check("22001", "ALTER TABLE t ADD x varchar(2)[] DEFAULT '{abc}'");
+        check("changed 1",
+                "INSERT INTO t (v) VALUES ('{ab, NULL, \"c   \"}') ON CONFLICT (v) DO UPDATE SET n = '{2}'");
+        check("character varying(2)[] numeric(3,1)[] text[]",
+                "SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 ORDER BY attnum");
+        execute("ALTER TABLE t ALTER v TYPE varchar[]", "UPDATE t SET v = w");
+    }
+
+    @Test
     void aConversionNeedsUsingUnlessItIsAnAssignmentCast() {
         List<String> warnings = new ArrayList<>();
         session.sendNoticesTo(warnings::add);

@@ -35,6 +35,8 @@ public final class ProbedEngine implements SqlEngine {
     public final AtomicLong rowsRead = new AtomicLong();
     /** The number of queries whose rows an event loop has read to their end. */
     public final AtomicInteger queriesOnLoop = new AtomicInteger();
+    /** The same for the threads that must not work for long. */
+    public final AtomicInteger queriesOnShortThreads = new AtomicInteger();
     /** The number of {@link TestSql#BLOCKED} queries that are waiting. */
     public final AtomicInteger blocked = new AtomicInteger();
     /** Runs before each statement is planned. */
@@ -50,6 +52,10 @@ public final class ProbedEngine implements SqlEngine {
 
     public ProbedEngine() {
         namespace.registerMount(MOUNT);
+    }
+
+    public void enablePostgresMode() {
+        namespace.enablePostgresMode();
     }
 
     /** Returns the committed size of a file in the root directory, or -1 if it does not exist. */
@@ -140,6 +146,8 @@ public final class ProbedEngine implements SqlEngine {
                 WaitFree.refuse();
             } else if (WaitFree.isHere()) {
                 queriesOnLoop.incrementAndGet();
+            } else if (!scheduler.mayWorkLong()) {
+                queriesOnShortThreads.incrementAndGet();
             }
             return row;
         }

@@ -138,4 +138,50 @@ final class SchemaChangesTest {
         }
     }
 
+    @Test
+    void todayInACheckIsTheDayOfItsDefinition() {
+        assertEquals(DONE, run(a, "SET TIME ZONE 'Pacific/Kiritimati'"));
+        assertEquals(DONE, run(b, "SET TIME ZONE 'Pacific/Pago_Pago'"));
+        assertEquals(DONE, run(a, "CREATE TABLE t (d date CHECK (d = 'today'), i timestamptz CHECK (i = 'tomorrow'),"
+                + " s text CHECK (s = 'today'))"));
+        assertEquals("changed 1", run(a, "INSERT INTO t VALUES ('today', 'tomorrow')"));
+        assertEquals("changed 1", run(b, "UPDATE t SET s = 'today'"));
+        assertEquals("23514", run(b, "UPDATE t SET d = 'today'"));
+    }
+
+    @Test
+    void eachDefaultKeepsTheDialectOfItsDefinition() {
+        assertEquals(DONE, run(a, "SET nokv.dialect = postgresql"));
+        assertEquals(DONE, run(a, "CREATE TABLE t (k int, p text DEFAULT upper('ß'),"
+                + " r text DEFAULT concat(true, gen_random_uuid()))"));
+        assertEquals(DONE, run(b, "ALTER TABLE t ADD n text DEFAULT upper('ß')"));
+        assertEquals(DONE, run(b, "CREATE TABLE u (LIKE t INCLUDING DEFAULTS)"));
+        for (SqlSession writer : List.of(a, b)) {
+            assertEquals("changed 2", run(writer, "INSERT INTO t (k) VALUES (1), (2)"));
+            assertEquals("changed 3", run(writer, "INSERT INTO t SELECT generate_series(1, 3)"));
+            assertEquals("changed 200", run(writer,
+                    "INSERT INTO u VALUES " + "(1, DEFAULT, DEFAULT, DEFAULT), ".repeat(199)
+                            + "(1, DEFAULT, DEFAULT, DEFAULT)"));
+            run(writer, "UPDATE t SET p = DEFAULT, r = DEFAULT, n = DEFAULT WHERE k = 1");
+        }
+        assertEquals("ß-SS-37-410", run(a, "SELECT concat_ws('-', p, n, length(r), count(DISTINCT r))"
+                + " FROM (TABLE t UNION ALL TABLE u) x GROUP BY p, n, length(r)"));
+    }
+
+    @Test
+    void nextvalDrawsFromTheLatestDefinition() {
+        assertEquals(DONE, run(a, "CREATE SEQUENCE s"));
+
+        assertEquals(DONE, run(b, "BEGIN ISOLATION LEVEL REPEATABLE READ"));
+        assertEquals("1", run(b, "SELECT nextval('s')"));
+        assertEquals("2", run(a, "SELECT setval('s', nextval('s'))"));
+        assertEquals("3", run(a, "SELECT nextval('s')"));
+        assertEquals("4", run(b, "SELECT nextval('s')"));
+        assertEquals("4", run(b, "SELECT currval('s')"));
+        assertEquals(DONE, run(a, "CREATE TABLE t (id int)"));
+        assertEquals(DONE, run(a, "ALTER SEQUENCE s RESTART 50 OWNED BY t.id"));
+        assertEquals("50", run(b, "SELECT nextval('s')"));
+        assertEquals(DONE, run(a, "DROP TABLE t"));
+        assertEquals("42P01", run(b, "SELECT nextval('s')"));
+    }
 }

@@ -177,6 +177,15 @@ final class TablePlansTest {
     }
 
     @Test
+    void equalitiesOfThreeColumnsConnectAllTheirTables() {
+        // Only the implied c.id = j.id leads from the small table to the key of jobs, without a scan of boxes for its x.
+        check(1_000, 0,
+                "SELECT count(*) FROM %s WHERE c.id = b.x AND b.x = j.id AND j.priority = b.id AND c.name > 'c2'"
+                        + " AND b.class > 0",
+                "classes c", "boxes b", "jobs j");
+    }
+
+    @Test
     void spillingAndParallelScansGiveTheSameRows() {
         SqlEngine.SessionOptions options = new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester");
         try (NokvSqlEngine small = NokvSqlEngine.open(SQL.fs.namespace(), SQL.ports, 1 << 20, Long.MAX_VALUE, null);

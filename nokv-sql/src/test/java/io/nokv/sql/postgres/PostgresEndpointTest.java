@@ -97,9 +97,14 @@ class PostgresEndpointTest {
 
     /** Bind, Execute and Sync of the statement "get", as one packet. */
     private static byte[] get(String key) {
+        return bindAndExecute("get", key);
+    }
+
+    /** @param statement a name of three letters */
+    private static byte[] bindAndExecute(String statement, String key) {
         byte[] value = key.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(35 + value.length).put((byte) 'B').putInt(19 + value.length)
-                .put("\0get\0".getBytes(StandardCharsets.UTF_8)).putShort((short) 0).putShort((short) 1)
+                .put(("\0" + statement + "\0").getBytes(StandardCharsets.UTF_8)).putShort((short) 0).putShort((short) 1)
                 .putInt(value.length).put(value).putShort((short) 0).put((byte) 'E').putInt(9).put((byte) 0).putInt(0)
                 .put((byte) 'S').putInt(4).array();
     }
@@ -120,6 +125,47 @@ class PostgresEndpointTest {
             c.raw(get("warm"));
             assertEquals(List.of("2", "D 1", "C SELECT 1", "Z T"), c.untilReady());
             assertEquals(1, engine.queriesOnLoop.get());
+        }
+    }
+
+    @Test
+    void theEventLoopAttemptsAQueryOfTablesUntilItProvesLong() throws IOException {
+        try (WireClient c = connect()) {
+            c.send('Q', "CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t SELECT n, repeat('v', 9000 / n / n)"
+                    + " FROM generate_series(1, 2000) n").untilReady();
+            c.send('P', "sum", "SELECT sum(id) FROM t WHERE id <= CAST($1 AS int)", 0)
+                    .send('P', "big", "SELECT a.v FROM t a, t b WHERE a.id = 1 AND b.id <= CAST($1 AS int)", 0)
+                    .send('S')
+                    .untilReady();
+            assertEquals("D 6", execute(c, "sum", "3").get(1));
+            assertEquals(4, execute(c, "big", "1").size());
+            assertEquals(2, engine.queriesOnLoop.get());
+            assertEquals("D 2001000", execute(c, "sum", "2000").get(1));
+            assertEquals(3 + 9, execute(c, "big", "9").size());
+            assertEquals("D 6", execute(c, "sum", "3").get(1));
+            assertEquals(2, engine.queriesOnLoop.get());
+        }
+    }
+
+    private List<String> execute(WireClient c, String statement, String parameter) throws IOException {
+        await(() -> endpoint.inFlight() == 0);
+        c.raw(bindAndExecute(statement, parameter));
+        return c.untilReady();
+    }
+
+    @Test
+    void aSimpleQueryLeavesTheThreadsForShortWorkWhenItLosesItsIndex() throws IOException {
+        engine.enablePostgresMode();
+        try (WireClient c = connect()) {
+            c.send('Q', "CREATE TABLE t AS SELECT 1 AS id; CREATE UNIQUE INDEX by_id ON t (id)").untilReady();
+            for (int expected = 0; expected < 3; expected++) {
+                c.send('Q', "SELECT id FROM t WHERE id = " + expected).untilReady();
+                assertEquals(expected, engine.queriesOnShortThreads.get());
+            }
+            c.send('Q', "DROP INDEX by_id").untilReady();
+            assertEquals(List.of("T", "D 1", "C SELECT 1", "Z I"),
+                    c.send('Q', "SELECT id FROM t WHERE id = 1").untilReady());
+            assertEquals(2, engine.queriesOnShortThreads.get());
         }
     }
 

@@ -140,6 +140,9 @@ final class ImplicitParents {
 
     /** Returns the transaction's entries of the implicit directories whose names {@code view} has too. */
     List<Found> collisions(View view) {
+        if (exposed.isEmpty()) {
+            return List.of();
+        }
         List<Found> own = exposed.stream().map(this::insertedEntry).filter(Objects::nonNull).toList();
         List<Found> collisions = new ArrayList<>();
         for (int from = 0; from < own.size(); from += BATCH) {

@@ -153,6 +153,9 @@ public final class PathDependencies {
      * @param later opens the version to compare with; it is not called if no topic has changed
      */
     public byte @Nullable [] findChanged(Supplier<View> later) {
+        if (ancestors.isEmpty()) {
+            return null;
+        }
         List<byte[]> keys = ancestors.stream()
                 .filter(ancestor -> runner.commitLog().lastChange(ancestor.topic()) > txn.version())
                 .map(Ancestor::key).toList();

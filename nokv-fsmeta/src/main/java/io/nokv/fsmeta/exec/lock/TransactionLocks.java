@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The row locks of one transaction. It is used by the thread of the transaction, and read by the renewal of leases. */
@@ -69,9 +69,18 @@ public final class TransactionLocks implements Leaseholder {
     /** Locks the stored keys of a table; see {@link io.nokv.fsmeta.api.TableWriter#lockKeys}. */
     public List<Outcome> acquireKeys(long mount, List<byte[]> keys, Mode mode, Policy policy, int wanted) {
         return acquire(
-                new LockService.Request(owner, txn.version(), LockIds.claimSpace(mount),
-                        keys.stream().map(LockIds::ofKey).toList(), mode, policy, wanted),
-                (granted, positions) -> findChangedKeys(granted, positions.stream().map(keys::get).toList()));
+                new LockService.Request(owner, txn.version(), LockIds.claimSpace(mount), map(keys, LockIds::ofKey),
+                        mode, policy, wanted),
+                (granted, positions) -> findChangedKeys(granted, map(positions, keys::get)));
+    }
+
+    /** Every statement takes locks, and a stream would cost more than its few elements. */
+    private static <T, R> List<R> map(List<T> items, Function<T, R> function) {
+        List<R> mapped = new ArrayList<>(items.size());
+        for (T item : items) {
+            mapped.add(function.apply(item));
+        }
+        return mapped;
     }
 
     /** See {@link io.nokv.fsmeta.api.TableWriter#lockGuards}. The commit must not check these rows, because other holders add to them. */
@@ -107,10 +116,13 @@ public final class TransactionLocks implements Leaseholder {
         requireNotLost();
         long space = LockIds.claimSpace(mount);
         long first = LockIds.ofKey(key);
-        List<Long> missing = (mode == Mode.WRITE
-                ? LongStream.of((owner >>> 1) % TABLE_SHARDS)
-                : LongStream.range(0, TABLE_SHARDS)).mapToObj(shard -> first + shard)
-                .filter(id -> !held.contains(new Lock(space, id, mode))).toList();
+        long from = mode == Mode.WRITE ? (owner >>> 1) % TABLE_SHARDS : 0;
+        List<Long> missing = new ArrayList<>();
+        for (long shard = from; shard < (mode == Mode.WRITE ? from + 1 : TABLE_SHARDS); shard++) {
+            if (!held.contains(new Lock(space, first + shard, mode))) {
+                missing.add(first + shard);
+            }
+        }
         if (missing.isEmpty()) {
             return Outcome.LOCKED;
         }
@@ -138,9 +150,13 @@ public final class TransactionLocks implements Leaseholder {
             return Collections.nCopies(request.inodes().size(), Outcome.LOCKED);
         }
         locks.keepAlive(owner, this);
-        List<Integer> granted = IntStream.range(0, outcomes.size()).filter(i -> outcomes.get(i) == Outcome.LOCKED)
-                .boxed().toList();
-        List<Lock> all = granted.stream().map(i -> new Lock(mount, request.inodes().get(i), request.mode())).toList();
+        List<Integer> granted = new ArrayList<>(outcomes.size());
+        for (int i = 0; i < outcomes.size(); i++) {
+            if (outcomes.get(i) == Outcome.LOCKED) {
+                granted.add(i);
+            }
+        }
+        List<Lock> all = map(granted, i -> new Lock(mount, request.inodes().get(i), request.mode()));
         int before = held.size();
         List<Lock> added = add(all);
         if (request.mode() != Mode.WRITE && guarded.size() + added.size() > RowLockRequest.MAX_LOCKS) {
@@ -295,7 +311,7 @@ public final class TransactionLocks implements Leaseholder {
     }
 
     private List<Lock> since(int mark) {
-        return held.reversed().stream().limit(Math.max(0, held.size() - mark)).toList();
+        return held.size() <= mark ? List.of() : held.reversed().stream().limit(held.size() - mark).toList();
     }
 
     private void release(List<Lock> some) {

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
+import io.nokv.base.codec.Slice;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -227,7 +228,9 @@ public class StoredTableReader implements TableReader {
         private final View.Rows rows;
         private final byte[] prefix;
         private @Nullable KeyValues batch;
-        private long steps;
+        /** The single rows until the next batch, and their number after an empty one. Keys with a zero byte never come in batches. */
+        private int singleRows = BATCH_ROWS;
+        private int backoff = 1;
 
         /** Whether the current row is that of {@link #rows}, and otherwise its position in the batch. */
         private boolean isOnRow;
@@ -242,10 +245,12 @@ public class StoredTableReader implements TableReader {
         public boolean next() {
             requireOpen.run();
             try {
-                if (isOnRow && ++steps >= BATCH_ROWS) {
+                if (isOnRow && --singleRows <= 0) {
                     batch = batch == null ? new KeyValues(BATCH_ROWS) : batch;
                     batch.clear(BATCH_ROWS);
                     rows.take(prefix, batch);
+                    backoff = batch.count() > 0 ? 1 : Math.min(2 * backoff, BATCH_ROWS);
+                    singleRows = backoff;
                     isOnRow = false;
                     position = -1;
                 }
@@ -275,6 +280,19 @@ public class StoredTableReader implements TableReader {
             }
             try {
                 return rows.value();
+            } catch (NokvException e) {
+                throw NamespaceException.of(e);
+            }
+        }
+
+        @Override
+        public void lendValue(Slice into) {
+            if (!isOnRow && batch != null) {
+                into.set(batch.values(), batch.valueFrom()[position], batch.valueTo()[position]);
+                return;
+            }
+            try {
+                rows.lendValue(into);
             } catch (NokvException e) {
                 throw NamespaceException.of(e);
             }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A join that looks up each left row in a permanent table, until the lookups have cost as much as hashing the table would. It then hashes the table
- * for the remaining rows. So it needs no estimate of its left side, and stays within a constant factor of the better method. Keeps the left order.
+ * for the remaining rows. So it needs no estimate of its left side, and stays within a constant factor of the better method. If there
+ * is an estimate, it switches up to {@link #MAX_FORESIGHT} times earlier. Keeps the left order.
  *
  * @param lookups joins some left rows by lookups
  * @param reads the ways in which {@code hashed} can read the table
@@ -28,8 +29,12 @@ public record AdaptiveJoin(Operator left, UnaryOperator<Operator> lookups, List<
     /** A join on disk costs about this many scans of its table. */
     private static final int EXTERNAL_FACTOR = 32;
 
+    private static final int MAX_FORESIGHT = 8;
+
     /** The progress of one thread. */
     private static final class Progress {
+        private double expectedRows;
+        private long rows;
         private long cost;
         private long nextCount = FIRST_COUNT;
         private boolean isTooLarge;
@@ -40,6 +45,8 @@ public record AdaptiveJoin(Operator left, UnaryOperator<Operator> lookups, List<
     public Cursor open(Execution x, ReadRequest request) {
         Progress own = new Progress();
         Progress helper = new Progress();
+        own.expectedRows = left.expectedRows(x);
+        helper.expectedRows = own.expectedRows;
         return new Running(left.open(x, request.ordered().through(
                 part -> in -> new Running(part.open(in), in, in.isPart() && own.table == null ? helper : own))), x,
                 own);
@@ -89,12 +96,15 @@ public record AdaptiveJoin(Operator left, UnaryOperator<Operator> lookups, List<
         }
 
         private boolean shouldSwitch() {
+            progress.rows++;
             if (progress.cost < progress.nextCount) {
                 return false;
             }
             progress.nextCount = progress.cost + progress.cost / 2;
-            if (TableRead.firstWithin(reads, progress.cost / (progress.isTooLarge ? EXTERNAL_FACTOR : ReadCost.HASH),
-                    x) == null) {
+            double foresight = Math.clamp(progress.expectedRows / progress.rows - 1, 1, MAX_FORESIGHT);
+            if (TableRead.firstWithin(reads, progress.isTooLarge
+                    ? progress.cost / EXTERNAL_FACTOR
+                    : (long) (foresight * progress.cost) / ReadCost.HASH, x) == null) {
                 return false;
             }
             if (progress.isTooLarge) {

@@ -10,16 +10,15 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowKey;
 import io.nokv.sql.exec.StreamingOperator;
-import io.nokv.sql.exec.join.JoinTable.Kept;
 import io.nokv.sql.expr.Expr;
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 
 /**
- * Keeps the right side in a hash table within the budget and streams the left. Without keys it is a nested loop over the
+ * Keeps the right side in a hash table within the budget and streams the left. Without keys or a range it is a nested loop over the
  * kept rows. NULL keys match nothing. Keeps the order of the left side; a FULL join gives unmatched right rows last.
  *
  * <p>The planner cannot know which side is the smaller. When the right one proves long, the left one is read ahead; if that fits, only right rows
@@ -35,8 +34,9 @@ public final class HashJoin implements StreamingOperator {
      *
      * @param computed whether they can fail for a row that another condition leaves out. Such a row meets all of the other side, so the condition of
      *     the join has to compare the keys, too
+     * @param range narrows the rows of one key; null if the condition has no inequality between the sides
      */
-    public record Keys(List<Expr> left, List<Expr> right, boolean computed) {
+    public record Keys(List<Expr> left, List<Expr> right, boolean computed, JoinRange range) {
         /** Null when it cannot be computed. */
         static RowKey of(List<Expr> parts, Object[] row, Execution x) {
             Object[] values = new Object[parts.size()];
@@ -55,7 +55,13 @@ public final class HashJoin implements StreamingOperator {
     /** The right rows that have the key of one left row, which {@code right} sees as the outer row in {@code slot}. */
     public record Lookup(Operator right, int slot) {}
 
-    /** The left side does not fit into the memory for reading ahead. */
+    /** The construction of a result row from two matching rows. */
+    @FunctionalInterface
+    public interface Layout {
+        Object[] join(Object[] left, Object[] right);
+    }
+
+    /** A side does not fit into the memory for it. */
     private static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -73,6 +79,7 @@ public final class HashJoin implements StreamingOperator {
     private final JoinKind kind;
     private final Expr condition;
     private final boolean leftIsLarger;
+    private final Layout layout;
 
     /**
      * @param lookup null when the right side has no access by the keys, or these are computed
@@ -81,6 +88,18 @@ public final class HashJoin implements StreamingOperator {
      */
     public HashJoin(Operator left, Operator right, Lookup lookup, Keys keys, int leftFields, int rightFields,
             JoinKind kind, Expr condition, boolean leftIsLarger) {
+        this(left, right, lookup, keys, leftFields, rightFields, kind, condition, leftIsLarger,
+                (ofLeft, ofRight) -> JoinKind.concat(ofLeft, ofRight, rightFields));
+    }
+
+    /** Returns an inner join of measured sides that has no condition beside its keys. */
+    public static HashJoin inner(Operator left, Operator right, Keys keys, Layout layout) {
+        return new HashJoin(left, right, null, keys, 0, 0, JoinKind.INNER, null, true, layout);
+    }
+
+    private HashJoin(Operator left, Operator right, Lookup lookup, Keys keys, int leftFields, int rightFields,
+            JoinKind kind, Expr condition, boolean leftIsLarger, Layout layout) {
+        this.layout = layout;
         this.leftIsLarger = leftIsLarger;
         this.left = left;
         this.right = right;
@@ -99,18 +118,28 @@ public final class HashJoin implements StreamingOperator {
 
     /** Returns the hash table of the whole right side, or null if it would take more than half of the statement's free memory. */
     JoinTable tryBuild(Execution x) {
-        JoinTable table = new JoinTable(keys, kind);
-        long maxBytes = (x.budget().limit() - x.budget().used()) / 2;
-        try (Cursor cursor = right.open(x)) {
-            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
-                RowKey key = Keys.of(keys.right, row, x);
-                if (table.bytes() > maxBytes || !table.tryAdd(key, row, x)) {
-                    x.budget().release(table.bytes());
-                    return null;
+        long before = x.budget().used();
+        long maxBytes = before + (x.budget().limit() - before) / 2;
+        try {
+            return buildAll(x, (budget, bytes) -> {
+                if (budget.used() > maxBytes || !budget.tryCharge(bytes)) {
+                    throw new TooLong();
                 }
-            }
+            });
+        } catch (TooLong _) {
+            x.budget().release(x.budget().used() - before);
+            return null;
         }
-        return table;
+    }
+
+    /** Reads a long right side on two threads. */
+    private JoinTable buildAll(Execution x, ObjLongConsumer<MemoryBudget> charge) {
+        JoinTable table = new JoinTable(keys);
+        for (Object[] row : AllRows.of(right, x, (row, holder) -> charge.accept(holder.budget(), table.weight(row)))) {
+            x.tick();
+            table.put(table.isHashed() ? Keys.of(keys.right, row, x) : null, row);
+        }
+        return table.seal(x);
     }
 
     /** Joins some left rows with the result of {@link #tryBuild}. */
@@ -136,7 +165,7 @@ public final class HashJoin implements StreamingOperator {
         @Override
         public Object[] next() {
             if (probe == null) {
-                JoinTable table = build();
+                JoinTable table = leftIsLarger ? buildAll(x, MemoryBudget::charge) : build().seal(x);
                 Cursor input = leftRows == null
                         ? left.open(x, request.through(part -> in -> new Probe(table, part.open(in), in)))
                         : Cursor.of(leftRows);
@@ -146,7 +175,7 @@ public final class HashJoin implements StreamingOperator {
         }
 
         private JoinTable build() {
-            JoinTable table = new JoinTable(keys, kind);
+            JoinTable table = new JoinTable(keys);
             if (addScanned(table)) {
                 return table;
             }
@@ -160,7 +189,7 @@ public final class HashJoin implements StreamingOperator {
             try (Cursor cursor = right.open(x)) {
                 for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
                     x.tick();
-                    if (rows++ == x.longScan() && !leftIsLarger && table.isHashed() && kind != JoinKind.FULL) {
+                    if (rows++ == x.longScan() && table.isHashed() && kind != JoinKind.FULL) {
                         readLeftAhead();
                     }
                     if (lookup != null && wanted != null && rows > ROWS_PER_LOOKUP * wanted.size()) {
@@ -176,7 +205,7 @@ public final class HashJoin implements StreamingOperator {
         }
 
         private JoinTable lookedUp() {
-            JoinTable table = new JoinTable(keys, kind);
+            JoinTable table = new JoinTable(keys);
             wanted.forEach((key, leftRow) -> {
                 x.setOuter(lookup.slot, leftRow);
                 try (Cursor cursor = key.hasNull() ? Cursor.empty() : lookup.right.open(x)) {
@@ -237,30 +266,36 @@ public final class HashJoin implements StreamingOperator {
     /** Joins left rows with the table. */
     private final class Probe implements Cursor {
         private final JoinTable table;
+        private final JoinTable.Search candidates;
         private final Cursor input;
         private final Execution x;
+
+        /** The right rows of a FULL join that have a match. */
+        private final BitSet matchedRights = new BitSet(0);
         private Object[] leftRow;
-        private Iterator<Kept> candidates;
         private boolean matched;
-        private Iterator<Kept> leftovers;
+
+        /** The next right row to check for a FULL join; -1 until the left side has ended. */
+        private int leftover = -1;
 
         Probe(JoinTable table, Cursor input, Execution x) {
             this.table = table;
+            this.candidates = table.new Search(x);
             this.input = input;
             this.x = x;
         }
 
         @Override
         public Object[] next() {
-            while (leftovers == null) {
+            while (leftover < 0) {
                 if (leftRow == null) {
                     leftRow = input.next();
                     if (leftRow == null) {
-                        leftovers = kind == JoinKind.FULL ? table.all().iterator() : Collections.emptyIterator();
+                        leftover = kind == JoinKind.FULL ? 0 : table.size();
                         break;
                     }
                     matched = false;
-                    candidates = table.candidates(leftRow, x).iterator();
+                    candidates.start(leftRow);
                 }
                 Object[] row = advance();
                 if (row != null) {
@@ -273,16 +308,15 @@ public final class HashJoin implements StreamingOperator {
         /** The next row that the current left row gives; null when it gives no more, and then it is done with. */
         private Object[] advance() {
             Object[] current = leftRow;
-            while (candidates.hasNext()) {
+            for (int number = candidates.next(); number != JoinTable.NONE; number = candidates.next()) {
                 x.tick();
-                Kept kept = candidates.next();
-                Object[] row = JoinKind.concat(current, kept.row, rightFields);
+                Object[] row = condition == null && !kind.showsRight() ? null : layout.join(current, table.row(number));
                 if (condition != null && !condition.holds(row, x)) {
                     continue;
                 }
                 matched = true;
                 if (kind == JoinKind.FULL) {
-                    kept.matched = true;
+                    matchedRights.set(number);
                 }
                 if (kind.showsRight()) {
                     return row;
@@ -302,22 +336,20 @@ public final class HashJoin implements StreamingOperator {
         }
 
         private Object[] leftover() {
-            while (leftovers.hasNext()) {
-                x.tick();
-                Kept kept = leftovers.next();
-                if (!kept.matched) {
-                    Object[] row = new Object[leftFields + rightFields];
-                    System.arraycopy(kept.row, 0, row, leftFields, rightFields);
-                    return row;
-                }
+            leftover = matchedRights.nextClearBit(leftover);
+            if (leftover >= table.size()) {
+                return null;
             }
-            return null;
+            x.tick();
+            Object[] row = new Object[leftFields + rightFields];
+            System.arraycopy(table.row(leftover++), 0, row, leftFields, rightFields);
+            return row;
         }
 
         @Override
         public void close() {
             input.close();
-            leftovers = Collections.emptyIterator();
+            leftover = table.size();
         }
     }
 }

@@ -10,6 +10,7 @@ import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.join.HashJoin;
 import io.nokv.sql.exec.join.JoinKind;
+import io.nokv.sql.exec.join.JoinRange;
 import io.nokv.sql.exec.joinorder.JoinSearch.Method;
 import io.nokv.sql.exec.joinorder.JoinSearch.Partial;
 import io.nokv.sql.expr.Expr;
@@ -139,7 +140,8 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
                 joined = hashed(left, join, unchecked);
             } else {
                 unchecked.removeIf(each -> input.scan() != null && (each.inputs() & ~(step.required() | added)) == 0);
-                joined = input.kind().showsRight() ? placed(step.after(left), input, 0, width) : step.after(left);
+                Operator stepped = step.after(left, Objects.requireNonNull(previous).rows());
+                joined = input.kind().showsRight() ? placed(stepped, input, 0, width) : stepped;
             }
             for (JoinCondition condition : unchecked) {
                 joined = RowOperators.filter(joined, condition.test());
@@ -170,22 +172,23 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
             if (!computed) {
                 unchecked.removeIf(each -> each.sideOf(added) >= 0);
             }
+            boolean isHashed = join.method() == Method.HASH;
+            JoinRange range = JoinRange
+                    .of(unchecked.stream().map(each -> each.bound(added, isHashed)).filter(Objects::nonNull).toList());
             Operator own = scan(join.input());
-            return join.method() == Method.HASH
-                    ? placed(hashJoin(left, own, new HashJoin.Keys(leftKeys, inputKeys, computed), width, input), input,
-                            0, width)
-                    : placed(
-                            hashJoin(own, left, new HashJoin.Keys(inputKeys, leftKeys, computed), input.width(), input),
-                            input, input.width(), 0);
-        }
-
-        private Operator hashJoin(Operator probe, Operator build, HashJoin.Keys keys, int probeFields,
-                JoinInput input) {
-            int buildFields = width + input.width() - probeFields;
+            Operator probe = isHashed ? left : own;
+            Operator build = isHashed ? own : left;
+            HashJoin.Keys keys = new HashJoin.Keys(isHashed ? leftKeys : inputKeys, isHashed ? inputKeys : leftKeys,
+                    computed, range);
+            int probeFields = isHashed ? width : input.width();
+            Operator external = new ExternalJoin(probe, build, keys, probeFields, width + input.width() - probeFields,
+                    JoinKind.INNER, null, keepsOrder());
             return new Spilling(
-                    new HashJoin(probe, build, null, keys, probeFields, buildFields, JoinKind.INNER, null, true),
-                    new ExternalJoin(probe, build, keys, probeFields, buildFields, JoinKind.INNER, null, keepsOrder()),
-                    input);
+                    HashJoin.inner(probe, build, keys,
+                            isHashed
+                                    ? (joined, row) -> with(joined, row, input)
+                                    : (row, joined) -> with(joined, row, input)),
+                    placed(external, input, isHashed ? 0 : probeFields, isHashed ? probeFields : 0), input);
         }
 
         @Override
@@ -205,5 +208,13 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
             System.arraycopy(row, inputAt, joined, input.offset(), input.width());
             return joined;
         });
+    }
+
+    private static Object[] with(Object[] joined, Object[] row, JoinInput input) {
+        Object[] result = joined.clone();
+        for (int i = 0; i < input.width(); i++) {
+            result[input.offset() + i] = row[i];
+        }
+        return result;
     }
 }

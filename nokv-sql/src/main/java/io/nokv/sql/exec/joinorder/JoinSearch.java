@@ -174,15 +174,23 @@ final class JoinSearch {
         double pairs = left.rows
                 * (size != null ? inputRows[index] : input.kind().showsRight() ? 1 : SUBQUERY_SELECTIVITY);
         double filter = 1;
+        // Of equalities that imply each other, only the least selective one counts.
+        Map<Integer, Double> implied = new HashMap<>();
         for (int i = 0; i < conditions.size(); i++) {
+            int equivalence = conditions.get(i).equivalence();
             if (!conditions.get(i).appliesAt(left.joined, added)) {
                 continue;
             }
-            if (size != null && conditions.get(i).sideOf(added) >= 0) {
+            if (equivalence >= 0 && conditions.get(i).sideOf(added) >= 0) {
+                implied.merge(equivalence, marginal[i], Math::max);
+            } else if (size != null && conditions.get(i).sideOf(added) >= 0) {
                 pairs *= marginal[i];
             } else {
                 filter *= marginal[i];
             }
+        }
+        for (double selectivity : implied.values()) {
+            pairs *= selectivity;
         }
         double rows = Math.max(1, pairs * filter);
         for (JoinStep step : input.steps()) {

@@ -26,19 +26,27 @@ public record JoinStep(long required, Feed feed, Operator join, Cost cost) {
 
     /** A placeholder for the operator that an execution puts before the step. */
     public static final class Feed implements StreamingOperator {
-        private AtomicReference<Operator> source(Execution x) {
+        private record Source(Operator rows, double expected) {}
+
+        private AtomicReference<Source> source(Execution x) {
             return x.memos().stateOf(this, AtomicReference::new);
         }
 
         @Override
         public Cursor open(Execution x, ReadRequest request) {
-            return Objects.requireNonNull(source(x).get()).open(x, request);
+            return Objects.requireNonNull(source(x).get()).rows.open(x, request);
+        }
+
+        @Override
+        public double expectedRows(Execution x) {
+            return Objects.requireNonNull(source(x).get()).expected;
         }
     }
 
-    Operator after(Operator left) {
+    /** @param rows the estimated rows of {@code left} */
+    Operator after(Operator left, double rows) {
         return (StreamingOperator) (x, request) -> {
-            feed.source(x).set(left);
+            feed.source(x).set(new Feed.Source(left, rows));
             return join.open(x, request);
         };
     }

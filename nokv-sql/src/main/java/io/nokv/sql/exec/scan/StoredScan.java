@@ -1,6 +1,7 @@
 package io.nokv.sql.exec.scan;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.Slice;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
@@ -14,6 +15,7 @@ import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StagedFilter;
 import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.bounds.IndexBounds;
 import io.nokv.sql.exec.bounds.PathRange;
@@ -43,6 +45,9 @@ public final class StoredScan implements StreamingOperator, TableRead {
 
     /** The keys of a range are rarely spread evenly, so two threads share it in many parts. */
     private static final int PARTS = 64;
+
+    /** A wide row counts as several for the limits on short work. */
+    private static final int BYTES_PER_TICK = 4 << 10;
 
     private final TableDefinition table;
     private final String mount;
@@ -81,7 +86,7 @@ public final class StoredScan implements StreamingOperator, TableRead {
 
     private TableReader reader(Execution x) {
         NamespaceView view = x.views().tables(asOf, x);
-        TableReader reader = view.tables(mount);
+        TableReader reader = x.views().readerOf(view, mount);
         // The definition was looked up a moment earlier, when a time such as now() meant another version.
         if (asOf != null && x.memos().<Set<Long>>stateOf(stored, HashSet::new).add(view.version())
                 && !Objects.requireNonNull(table.stored()).isVersionOf(reader.find(table.name()))) {
@@ -193,13 +198,15 @@ public final class StoredScan implements StreamingOperator, TableRead {
     }
 
     /** The decoded rows of a cursor over the key space of the rows. */
-    final class Rows implements Cursor {
+    final class Rows implements StagedFilter.Source {
         private final Execution x;
         private final TableReader.Cursor entries;
         private final Set<ByteBuffer> skipped;
         private final RowMemory.Slot slot;
         private final @Nullable PathRange range;
         private @Nullable Consumer<List<Operator>> whenLong;
+        private final RowCodec.Decoder decoder = codec.new Decoder();
+        private final Slice value = new Slice();
         private long count;
         private boolean ended;
 
@@ -225,26 +232,64 @@ public final class StoredScan implements StreamingOperator, TableRead {
 
         @Override
         public Object @Nullable [] next() {
-            do {
-                ended = ended || !entries.next();
-                if (ended) {
-                    return null;
+            return advance() ? completed(codec.newRow()) : null;
+        }
+
+        @Override
+        public Object @Nullable [] next(StagedFilter filter) {
+            Object[] row = null;
+            while (advance()) {
+                row = row == null ? codec.newRow() : row;
+                if (satisfies(filter, row)) {
+                    return completed(row);
                 }
-            } while (!skipped.isEmpty() && skipped.contains(ByteBuffer.wrap(entries.key())));
-            x.tick();
-            byte[] value = entries.value();
-            if (whenLong != null && range != null && count++ >= x.longScan()) {
-                ended = true;
-                whenLong.accept(
-                        parts(reader(x), entries.key(), range.to()).stream().map(part -> part(part, skipped)).toList());
-                return null;
             }
-            slot.set(2L * value.length);
-            Object[] row = codec.read(value);
+            return null;
+        }
+
+        private boolean satisfies(StagedFilter filter, Object[] row) {
+            for (int i = 0; i < filter.conditions().length; i++) {
+                for (int field : filter.fields()[i]) {
+                    decoder.decode(field, row);
+                }
+                if (!filter.conditions()[i].holds(row, x)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private Object[] completed(Object[] row) {
+            decoder.complete(row);
             if (withKey) {
                 row[row.length - 1] = entries.key();
             }
             return row;
+        }
+
+        /** Moves the decoder to the next stored row. */
+        private boolean advance() {
+            do {
+                ended = ended || !entries.next();
+                if (ended) {
+                    return false;
+                }
+            } while (!skipped.isEmpty() && skipped.contains(ByteBuffer.wrap(entries.key())));
+            x.tick();
+            if (whenLong != null && range != null && count++ >= x.longScan()) {
+                ended = true;
+                whenLong.accept(
+                        parts(reader(x), entries.key(), range.to()).stream().map(part -> part(part, skipped)).toList());
+                return false;
+            }
+            entries.lendValue(value);
+            int length = value.to() - value.from();
+            if (length >= BYTES_PER_TICK) {
+                x.tick(length / BYTES_PER_TICK);
+            }
+            slot.set(2L * length);
+            decoder.start(value.array(), value.from(), value.to());
+            return true;
         }
 
         @Override
@@ -322,6 +367,11 @@ public final class StoredScan implements StreamingOperator, TableRead {
         @Override
         public byte[] value() {
             return Objects.requireNonNull(current).value();
+        }
+
+        @Override
+        public void lendValue(Slice into) {
+            Objects.requireNonNull(current).lendValue(into);
         }
 
         @Override
@@ -410,7 +460,10 @@ public final class StoredScan implements StreamingOperator, TableRead {
             values = switch (keys.size()) {
                 case 0 -> List.of();
                 case 1 -> Collections.singletonList(reader.get(stored, inSpace, keys.getFirst()));
-                default -> reader.multiGet(stored, inSpace, keys);
+                default -> {
+                    List<byte @Nullable []> adjacent = ofIndex ? AdjacentKeys.read(reader, stored, keys) : null;
+                    yield adjacent != null ? adjacent : reader.multiGet(stored, inSpace, keys);
+                }
             };
             x.views().addReadCost(keys.isEmpty() ? 0 : ReadCost.request(x) + ReadCost.FETCH * (keys.size() - 1L));
             long bytes = 1;

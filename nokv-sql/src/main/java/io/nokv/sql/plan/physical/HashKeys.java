@@ -2,6 +2,7 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.join.HashJoin;
+import io.nokv.sql.exec.join.JoinRange;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.type.NamedType;
@@ -32,6 +33,7 @@ final class HashKeys {
     private final List<RexNode> right = new ArrayList<>();
     private final List<RexNode> rest;
     private boolean computed;
+    private boolean usesRange = true;
 
     private HashKeys(List<RexNode> conditions, int width) {
         this.conditions = conditions;
@@ -45,6 +47,7 @@ final class HashKeys {
      */
     static HashKeys of(List<RexNode> conditions, int width, boolean plain) {
         HashKeys keys = new HashKeys(conditions, width);
+        keys.usesRange = !plain;
         if (!plain && !keys.take((a, b) -> a instanceof RexInputRef && b instanceof RexInputRef)) {
             keys.computed = keys.take(HashKeys::hashAlike);
         }
@@ -113,10 +116,43 @@ final class HashKeys {
         return !isEmpty();
     }
 
-    private boolean add(RexNode ofLeft, RexNode ofRight) {
+    private boolean areOfSides(RexNode ofLeft, RexNode ofRight) {
         ImmutableBitSet fields = RelOptUtil.InputFinder.bits(ofLeft);
-        boolean fits = !fields.isEmpty() && fields.length() <= width
+        return !fields.isEmpty() && fields.length() <= width
                 && RelOptUtil.InputFinder.bits(ofRight).nextSetBit(0) >= width;
+    }
+
+    /** Returns the lesser and the greater operand of an inequality that can narrow a join, and otherwise an empty list. */
+    static List<RexNode> ascendingOperands(RexNode condition) {
+        if (!(condition instanceof RexCall call) || !RexUtil.isDeterministic(call)) {
+            return List.of();
+        }
+        return switch (call.getKind()) {
+            case LESS_THAN, LESS_THAN_OR_EQUAL -> call.getOperands();
+            case GREATER_THAN, GREATER_THAN_OR_EQUAL -> List.copyOf(call.getOperands()).reversed();
+            default -> List.of();
+        };
+    }
+
+    private JoinRange range() {
+        List<JoinRange.Bound> bounds = new ArrayList<>();
+        for (RexNode condition : rest) {
+            List<RexNode> operands = ascendingOperands(condition);
+            for (int side = 0; side < operands.size(); side++) {
+                RexNode ofLeft = operands.get(side);
+                RexNode ofRight = operands.get(1 - side);
+                if (areOfSides(ofLeft, ofRight)) {
+                    bounds.add(new JoinRange.Bound(ExprCompiler.plain().compile(ofLeft), JoinSizes.fieldOf(ofLeft),
+                            new ExprCompiler(field -> field - width).compile(ofRight), JoinSizes.fieldOf(ofRight),
+                            side == 1));
+                }
+            }
+        }
+        return JoinRange.of(bounds);
+    }
+
+    private boolean add(RexNode ofLeft, RexNode ofRight) {
+        boolean fits = areOfSides(ofLeft, ofRight);
         if (fits) {
             left.add(ofLeft);
             right.add(ofRight);
@@ -130,7 +166,7 @@ final class HashKeys {
 
     HashJoin.Keys compiled() {
         return new HashJoin.Keys(ExprCompiler.plain().compileAll(left),
-                new ExprCompiler(field -> field - width).compileAll(right), computed);
+                new ExprCompiler(field -> field - width).compileAll(right), computed, usesRange ? range() : null);
     }
 
     /** The conditions that are keys, when these are equal columns; else none. */

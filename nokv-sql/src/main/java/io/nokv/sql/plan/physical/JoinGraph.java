@@ -7,8 +7,10 @@ import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.LockingRel;
 import io.nokv.sql.plan.rel.Volatility;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
@@ -26,6 +28,7 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinGraph {
     private static final int MAX_INPUTS = 32;
+
+    /** Each pair of equal columns costs a plan for a lookup. */
+    private static final int MAX_EQUAL_COLUMNS = 4;
 
     /**
      * One input.
@@ -64,12 +70,14 @@ final class JoinGraph {
     private final List<Input> inputs = new ArrayList<>();
     private final List<RexNode> conditions = new ArrayList<>();
     private final List<RexNode> outputs;
+    private final List<List<RexInputRef>> equalColumns = new ArrayList<>();
     private int width;
 
     private JoinGraph(RelNode root) {
         this.root = root;
         this.rex = root.getCluster().getRexBuilder();
         this.outputs = flatten(root);
+        addImpliedEqualities();
     }
 
     /** Returns the graph of a node, or null unless it joins a permanent table and its inputs may be read in any order. */
@@ -152,6 +160,54 @@ final class JoinGraph {
 
     long inputsOf(RexNode node) {
         return inputsOf(List.of(node));
+    }
+
+    /** Returns the two columns of an equality between inner inputs, or an empty list. Between different types, equality may not be transitive. */
+    private List<RexInputRef> equatedColumns(RexNode condition) {
+        return condition.isA(SqlKind.EQUALS) && ((RexCall) condition).getOperands().getFirst() instanceof RexInputRef a
+                && ((RexCall) condition).getOperands().getLast() instanceof RexInputRef b && isInner(a) && isInner(b)
+                && ((SqlTypeUtil.isIntType(a.getType()) && SqlTypeUtil.isIntType(b.getType()))
+                        || SqlTypeUtil.equalSansNullability(a.getType(), b.getType())) ? List.of(a, b) : List.of();
+    }
+
+    private boolean isInner(RexInputRef column) {
+        return inputs.get(Long.numberOfTrailingZeros(inputsOf(column))).kind == JoinKind.INNER;
+    }
+
+    /** Returns the number of the set of equal columns to which an equality belongs, or -1. */
+    int equivalenceOf(RexNode condition) {
+        List<RexInputRef> pair = equatedColumns(condition);
+        return pair.isEmpty() ? -1 : setOf(pair.getFirst());
+    }
+
+    private int setOf(RexInputRef column) {
+        return IntStream.range(0, equalColumns.size()).filter(i -> equalColumns.get(i).contains(column)).findFirst()
+                .orElse(-1);
+    }
+
+    /** Adds {@code a = c} to {@code a = b AND b = c}, so that the join need not go through b. */
+    private void addImpliedEqualities() {
+        List<List<RexInputRef>> written = conditions.stream().map(this::equatedColumns).filter(pair -> !pair.isEmpty())
+                .toList();
+        for (List<RexInputRef> pair : written) {
+            Set<RexInputRef> merged = new LinkedHashSet<>(pair);
+            for (RexInputRef column : pair) {
+                int set = setOf(column);
+                merged.addAll(set < 0 ? List.of() : equalColumns.remove(set));
+            }
+            equalColumns.add(List.copyOf(merged));
+        }
+        for (List<RexInputRef> columns : equalColumns) {
+            for (int i = 0; i < columns.size() && columns.size() <= MAX_EQUAL_COLUMNS; i++) {
+                for (int j = 0; j < i; j++) {
+                    List<RexInputRef> pair = List.of(columns.get(j), columns.get(i));
+                    if (Long.bitCount(inputsOf(List.copyOf(pair))) == 2 && !written.contains(pair)
+                            && !written.contains(pair.reversed())) {
+                        conditions.add(rex.makeCall(SqlStdOperatorTable.EQUALS, pair));
+                    }
+                }
+            }
+        }
     }
 
     /** Adds the inputs and conditions of a node, and returns its fields. */

@@ -120,16 +120,21 @@ final class JoinGraphLowering {
     }
 
     private JoinCondition condition(RexNode condition) {
-        List<JoinCondition.Side> sides = List.of();
-        if (condition instanceof RexCall call && call.isA(SqlKind.EQUALS)) {
-            RexNode a = call.getOperands().getFirst();
-            RexNode b = call.getOperands().getLast();
-            if (HashKeys.areHashable(a, b) && graph.inputsOf(a) != 0 && graph.inputsOf(b) != 0
-                    && (graph.inputsOf(a) & graph.inputsOf(b)) == 0) {
-                sides = List.of(side(a), side(b));
-            }
-        }
-        return new JoinCondition(graph.inputsOf(condition), ExprCompiler.plain().compile(condition), sides);
+        List<RexNode> equal = condition instanceof RexCall call && call.isA(SqlKind.EQUALS)
+                && HashKeys.areHashable(call.getOperands().getFirst(), call.getOperands().getLast())
+                        ? call.getOperands()
+                        : List.of();
+        return new JoinCondition(graph.inputsOf(condition), ExprCompiler.plain().compile(condition), sides(equal),
+                sides(HashKeys.ascendingOperands(condition)), graph.equivalenceOf(condition));
+    }
+
+    /** Returns an empty list unless there are two operands that read different inputs. */
+    private List<JoinCondition.Side> sides(List<RexNode> operands) {
+        long first = operands.isEmpty() ? 0 : graph.inputsOf(operands.getFirst());
+        long second = operands.isEmpty() ? 0 : graph.inputsOf(operands.getLast());
+        return first != 0 && second != 0 && (first & second) == 0
+                ? operands.stream().map(this::side).toList()
+                : List.of();
     }
 
     private JoinCondition.Side side(RexNode node) {

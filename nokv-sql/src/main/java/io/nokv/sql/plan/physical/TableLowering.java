@@ -3,6 +3,8 @@ package io.nokv.sql.plan.physical;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.StagedFilter;
 import io.nokv.sql.exec.scan.AdaptiveScan;
 import io.nokv.sql.exec.scan.IndexUnion;
 import io.nokv.sql.exec.scan.StoredScan;
@@ -21,8 +23,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -59,9 +63,10 @@ final class TableLowering {
         this.leaf = (LeafQuery.UserTableLeaf) query.leaf();
         this.table = leaf.relation().table();
         this.goal = plain ? RowGoal.ALL : ofResult.below(query.projects());
-        ImmutableBitSet result = query.projects() == null
-                ? query.needed()
-                : RelOptUtil.InputFinder.bits(query.projects(), null);
+        int[] fields = neededFields();
+        ImmutableBitSet result = fields != null
+                ? ImmutableBitSet.of(IntStream.of(fields).filter(field -> field >= 0).toArray())
+                : query.projects() == null ? query.needed() : RelOptUtil.InputFinder.bits(query.projects(), null);
         this.wanted = result == null
                 ? null
                 : result.union(RelOptUtil.InputFinder.bits(query.conditions(), null)).toBitSet();
@@ -86,6 +91,16 @@ final class TableLowering {
         this.rivals = preferred.isLookup()
                 ? List.of()
                 : candidates.stream().filter(each -> !preferred.covers(each)).toList();
+    }
+
+    /** Returns the column of each projected field, with -1 for one that is not needed. Returns null unless all fields are columns. */
+    private int @Nullable [] neededFields() {
+        List<RexNode> projects = query.projects();
+        ImmutableBitSet needed = query.needed();
+        return projects == null || needed == null || !projects.stream().allMatch(RexInputRef.class::isInstance)
+                ? null
+                : IntStream.range(0, projects.size())
+                        .map(i -> needed.get(i) ? ((RexInputRef) projects.get(i)).getIndex() : -1).toArray();
     }
 
     /** Returns the access that should supply the order of a goal, or null if a sort is better. */
@@ -142,9 +157,24 @@ final class TableLowering {
         PlanNode node = isPermanent(query) ? permanent() : temporary();
         if (!conditions.isEmpty() && !(isOrdered() && hasRivals())) {
             node = Lowering.filter(node, conditions.size() == 1 ? shown(conditions) : "(" + shown(conditions) + ")",
-                    compile(conditions));
+                    staged(conditions));
         }
-        return query.projects() == null ? node : Lowering.project(node, query.projects(), query.type());
+        PlanNode result = query.projects() == null ? node : Lowering.project(node, query.projects(), query.type());
+        int[] fields = neededFields();
+        // A column that only the conditions read would take memory in a hash table.
+        return fields == null || IntStream.of(fields).allMatch(field -> field >= 0) || !result.name().equals("Project")
+                ? result
+                : new PlanNode(result.name(), result.detail(), result.inputs(), result.type(), result.rows(),
+                        result.ordering(), RowOperators.fields(node.operator(), fields));
+    }
+
+    private Expr staged(List<RexNode> conditions) {
+        return !conditions.stream().allMatch(RexUtil::isDeterministic)
+                || RelOptUtil.InputFinder.bits(conditions, null).length() > table.columns().size()
+                        ? compile(conditions)
+                        : new StagedFilter(ExprCompiler.plain().compileAll(conditions).toArray(Expr[]::new), conditions
+                                .stream().map(each -> RelOptUtil.InputFinder.bits(each).toArray())
+                                .toArray(int[][]::new));
     }
 
     private PlanNode temporary() {

@@ -29,7 +29,7 @@ import org.apache.calcite.util.ImmutableBitSet;
  *
  * @param conditions a conjunction over the leaf's columns
  * @param projects over the leaf's columns; null: all columns as they are
- * @param needed without projects, the columns that anybody looks at: others may be NULL; null: all
+ * @param needed the fields of the result that anybody looks at: others may be NULL; null: all
  * @param type of the result
  */
 public record LeafQuery(Leaf leaf, List<RexNode> conditions, List<RexNode> projects, ImmutableBitSet needed,
@@ -122,7 +122,9 @@ public record LeafQuery(Leaf leaf, List<RexNode> conditions, List<RexNode> proje
 
     /** Nobody looks at other fields of the result than these. */
     public LeafQuery needing(ImmutableBitSet fields) {
-        return projects != null ? this : new LeafQuery(leaf, conditions, null, fields, type);
+        return projects != null && !(leaf instanceof UserTableLeaf)
+                ? this
+                : new LeafQuery(leaf, conditions, projects, fields, type);
     }
 
     List<RexNode> inLeafTerms(List<RexNode> nodes) {

@@ -406,6 +406,22 @@ final class PartialRestoreTest {
     }
 
     @Test
+    void oneTableBringsTheTypesThatTheTargetLacks() {
+        namespace.registerMount("enums");
+        sql("enums", "CREATE TYPE state AS ENUM ('new', 'done')", "CREATE TYPE size AS ENUM ('s', 'l')",
+                "CREATE TYPE unused AS ENUM ()", "CREATE TABLE jobs (s state, z text CHECK (z::size < 'l'))",
+                "CREATE TABLE old (s state)", "INSERT INTO jobs VALUES ('done', 's'), ('new', 's')");
+        nokv("root", "backup " + path("with-enums")).expect(0);
+        String command = "restore " + path("with-enums") + " --mount enums --to-mount enums1 --table ";
+        nokv("root", command + "jobs").expect(0);
+        assertMentions(nokv("root", command + "old").expect(0).err(), "type state is not restored");
+        assertEquals(List.of("size", "state", "new", "running", "done"),
+                sql("enums1", "SELECT typname FROM pg_type WHERE typtype = 'e' ORDER BY 1",
+                        "ALTER TYPE state ADD VALUE 'running' BEFORE 'done'", "INSERT INTO old VALUES ('running')",
+                        "INSERT INTO jobs SELECT s, 's' FROM old", "SELECT s FROM jobs ORDER BY s"));
+    }
+
+    @Test
     void aMountKeepsItsForeignKeysAndOneTableOnlyThoseToItself() {
         namespace.registerMount("keys");
         sql("keys",

@@ -23,11 +23,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** SQL sessions on all nodes add children and remove parents while nodes are killed. Each key space has a region of its own. */
+/** SQL sessions on all nodes add children and remove parents while nodes are killed. Each key space has a region of its own. A second test covers enums and sequences. */
 @Tag(Tier.INTEGRATION)
 class ForeignKeysSimTest {
     private static final String MOUNT = "m";
@@ -50,6 +51,61 @@ class ForeignKeysSimTest {
     private SimulatedCluster cluster;
     private Random random;
     private boolean stopping;
+
+    @Test
+    void typesAndSequencesChangeOnEveryNode() {
+        Seeds.run(ForeignKeysSimTest.class, "typesAndSequencesChangeOnEveryNode", Tier.size(1, 5), (seed, replay) -> {
+            World world = new World(seed, replay);
+            cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(3).withNamespace(),
+                    PlantedBug.NONE);
+            world.run(this::changeTypesAndSequences);
+        });
+    }
+
+    private void changeTypesAndSequences() {
+        cluster.begin();
+        cluster.await("all nodes serve", () -> cluster.serving().size() == 3);
+        cluster.serving().forEach(ClusterProcess::connectRowLocks);
+        cluster.on(1, process -> process.namespace().registerMount(MOUNT));
+        Map<Integer, SqlSession> sessions = new TreeMap<>();
+        BiFunction<Integer, String, Object> on = (node, sql) -> cluster.on(node, process -> {
+            try {
+                return run(sessions.computeIfAbsent(node, _ -> connect(process)), sql);
+            } catch (SqlFailure e) {
+                return e.sqlState();
+            }
+        });
+        on.apply(1, "CREATE TYPE state AS ENUM ('new', 'done')");
+        on.apply(2, "CREATE TABLE states (s state PRIMARY KEY)");
+        on.apply(3, "CREATE TABLE jobs (id serial, s state REFERENCES states)");
+        String insert = "INSERT INTO states VALUES ('running'), ('done'), ('new')";
+        assertEquals("22P02", on.apply(2, insert));
+        on.apply(3, "BEGIN");
+        assertEquals(0L, on.apply(3, "CREATE TABLE late (s state)"));
+        assertEquals(0L, on.apply(1, "ALTER TYPE state ADD VALUE 'running' BEFORE 'done'"));
+        assertEquals("40001", on.apply(3, "COMMIT"));
+        assertEquals(3L, on.apply(2, insert));
+        assertEquals(3L, on.apply(3, "INSERT INTO jobs (s) TABLE states"));
+        assertEquals(0L, on.apply(2, "ALTER TYPE state RENAME VALUE 'new' TO 'queued'"));
+        assertEquals("23503", on.apply(1, "DELETE FROM states WHERE s = 'queued'"));
+
+        on.apply(3, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        assertEquals(3L, on.apply(3, "SELECT count(*) FROM jobs"));
+        on.apply(1, "BEGIN");
+        assertEquals(4L, on.apply(1, "SELECT setval('jobs_id_seq', 4, false)"));
+        assertEquals("55P03", on.apply(2, "SELECT nextval('jobs_id_seq')"));
+        on.apply(1, "COMMIT");
+        assertEquals(4L, on.apply(1, "SELECT nextval('jobs_id_seq')"));
+        assertTrue((Long) on.apply(3, "SELECT nextval('jobs_id_seq')") > 4);
+        on.apply(3, "COMMIT");
+
+        sessions.remove(1);
+        cluster.stores().machine(1).crash();
+        cluster.stores().machine(1).start();
+        cluster.await("the node serves again", () -> cluster.serving().size() == 3);
+        cluster.insist("the labels keep their order", process -> assertEquals("queued running done",
+                run(connect(process), "SELECT string_agg(s::text, ' ' ORDER BY s) FROM jobs JOIN states USING (s)")));
+    }
 
     @Test
     void noRowEverLacksItsParent() {

@@ -111,7 +111,10 @@ final class PlanQueries {
         String from = left + "." + pick(NUMBERS);
         String to = right + "." + pick("id", "c");
         String equal = from + " = " + to;
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(12)) {
+            case 10 -> pick("", left + ".a = " + right + ".a AND ") + from + pick(" >= ", " > ") + to + " AND " + from
+                    + pick(" <= ", " < ") + to + " + 2";
+            case 11 -> to + " <= " + from + " + 1 AND " + from + " < " + to + " + " + right + ".a";
             case 0 -> equal + " AND " + left + ".a" + pick(" = ", " <> ") + right + ".a";
             case 1 -> to + " BETWEEN " + from + " AND " + from + " + 1";
             case 2 -> "(" + equal + " OR " + left + ".c = " + right + ".id)";

@@ -1,0 +1,65 @@
+package io.nokv.sql.lock;
+
+import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.exec.Execution;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locks that keep the definitions of sequences unchanged while an execution draws values. They belong to the statement's transaction. A query that
+ * has none holds them until it ends. Used by one thread.
+ */
+public final class SequenceLocks {
+    private final Execution execution;
+    private final Clock clock;
+    private final long session;
+    private @Nullable NamespaceTxn own;
+
+    private SequenceLocks(Execution execution, Clock clock, long session) {
+        this.execution = execution;
+        this.clock = clock;
+        this.session = session;
+    }
+
+    /** @param session the identity of the session in the lock table */
+    public static void attachTo(Execution execution, Clock clock, long session) {
+        execution.memos().stateOf(SequenceLocks.class, () -> new SequenceLocks(execution, clock, session));
+    }
+
+    public static SequenceLocks of(Execution execution) {
+        return (SequenceLocks) Objects.requireNonNull(execution.memos().stateIfPresent(SequenceLocks.class));
+    }
+
+    /** Returns the tables in the transaction that has the locks. */
+    public TableWriter tables() {
+        return transaction().tables(execution.mount());
+    }
+
+    private NamespaceTxn transaction() {
+        NamespaceTxn txn = execution.views().transaction();
+        if (txn == null && own == null) {
+            own = execution.namespace().begin();
+            execution.memos().onClose(own::close);
+        }
+        txn = txn != null ? txn : Objects.requireNonNull(own);
+        txn.lockAs(session);
+        return txn;
+    }
+
+    /** Waits for a concurrent change of a definition, and holds off further ones. Returns the latest definition, or null if it was dropped. */
+    public @Nullable StoredTable lock(StoredTable holder) {
+        if (StatementLocks.writes(execution, holder)) {
+            // The statement has the lock, and its commit checks the definition.
+            return holder;
+        }
+        TableWriter storage = tables().forConstraints();
+        new StatementLocks(transaction(), clock, execution.terms().session().lockTimeoutMillis(), false, 0)
+                .awaitTable(execution, storage, holder, Mode.WRITE, Policy.WAIT);
+        return storage.latest(holder);
+    }
+}
