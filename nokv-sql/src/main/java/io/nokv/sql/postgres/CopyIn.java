@@ -4,8 +4,8 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.parse.CopyStatement;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +88,7 @@ final class CopyIn implements CopyReceiver {
     /** The client must know the types of the columns. */
     private void tuple(List<byte[]> fields) {
         add(fields.size(),
-                i -> ParameterReader.read(fields.get(i), PostgresType.of(insert.parameters().get(i)).oid(), true,
+                i -> ParameterReader.read(fields.get(i), DataTypes.of(insert.parameters().get(i)).oid(), true,
                         i + 1));
     }
 
