@@ -22,6 +22,7 @@ import io.nokv.kv.gc.SpaceRecovery;
 import io.nokv.kv.gc.TimestampFence;
 import io.nokv.kv.gc.UndoneCommits;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.layout.KeySample;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.mvcc.DeadRows;
 import io.nokv.kv.mvcc.KeyCursor;
@@ -366,6 +367,12 @@ public final class LocalKv implements TransactionalStore {
     public void sample(HeldBytes estimate) {
         requireOpen();
         estimate.sample(engine, Range.ALL, HeldBytes.SAMPLE_BYTES);
+    }
+
+    @Override
+    public List<byte[]> sampleKeys(byte[] from, byte[] to, int count) {
+        requireOpen();
+        return KeySample.of(engine, VersionedKey.versionsBetween(from, to), count).keys();
     }
 
     /** Adds a listener for annotated commits that become durable from now on. */

@@ -141,6 +141,12 @@ public interface TransactionalStore extends AutoCloseable {
     /** Adds a sample of the replaced records to {@code estimate}. */
     void sample(HeldBytes estimate);
 
+    /**
+     * Returns about {@code count} ascending keys that are spread evenly over the stored rows from {@code from} to {@code to}, without reading those rows.
+     * A key may be repeated, and may belong to any version. A small range has few distinct keys, or none.
+     */
+    List<byte[]> sampleKeys(byte[] from, byte[] to, int count);
+
     /** Adds a listener for annotated commits that become durable from now on. */
     void listen(CommitListener listener);
 

@@ -7,6 +7,7 @@ import io.nokv.lsm.wal.LogChannel;
 import io.nokv.lsm.wal.LogConsumer;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 
 /**
@@ -168,6 +169,12 @@ public interface Engine extends AutoCloseable {
      * @param parts at least 2
      */
     List<byte[]> splitKeys(Family family, Range range, int parts);
+
+    /**
+     * Returns small consecutive pieces of a range, each as its last key and about its bytes before compression. It reads the indexes of tables,
+     * and no data.
+     */
+    NavigableMap<byte[], Long> pieces(Family family, Range range);
 
     /** Every batch up to this sequence number is visible to new readers; 0 before the first. */
     long visibleSequence();

@@ -32,7 +32,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The engine put together: {@link Shared} orders writes and shows them, {@link WriteAheadLog} makes them durable,
@@ -489,12 +491,7 @@ final class LsmEngine implements Engine {
 
     @Override
     public long approximateBytes(Family family, Range range) {
-        ReadState state = hold();
-        try {
-            return new RangeSizes(state, tables, family, range).bytes();
-        } finally {
-            state.version().release();
-        }
+        return measure(family, range, RangeSizes::bytes);
     }
 
     @Override
@@ -502,9 +499,18 @@ final class LsmEngine implements Engine {
         if (parts < 2) {
             throw NokvException.invalid("a key range must be split into at least 2 parts, not " + parts);
         }
+        return measure(family, range, sizes -> sizes.splitKeys(parts, tails));
+    }
+
+    @Override
+    public NavigableMap<byte[], Long> pieces(Family family, Range range) {
+        return measure(family, range, sizes -> sizes.pieces(options.tables().shape()));
+    }
+
+    private <T> T measure(Family family, Range range, Function<RangeSizes, T> measurement) {
         ReadState state = hold();
         try {
-            return new RangeSizes(state, tables, family, range).splitKeys(parts, tails);
+            return measurement.apply(new RangeSizes(state, tables, family, range));
         } finally {
             state.version().release();
         }

@@ -5,6 +5,7 @@ import io.nokv.lsm.cursor.EntryCursor;
 import io.nokv.lsm.memtable.Memtable;
 import io.nokv.lsm.point.KeyTails;
 import io.nokv.lsm.table.TableMeta;
+import io.nokv.lsm.table.TableShape;
 import io.nokv.lsm.table.TableStore;
 import io.nokv.lsm.version.TableHandle;
 import io.nokv.lsm.version.Version;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Where the bytes of one range of one family lie, in one held state. Reads indexes and memtables. Not thread-safe. */
@@ -37,7 +39,7 @@ final class RangeSizes {
     long bytes() {
         long[] sum = new long[1];
         if (!range.isEmpty()) {
-            inMemtables((_, bytes) -> sum[0] += bytes);
+            inMemtables(Memtable.ENTRY_OVERHEAD_BYTES, (_, bytes) -> sum[0] += bytes);
             forEachTable(table -> {
                 if (table.meta().within(family, range)) {
                     sum[0] += withValues(table.meta(), table.meta().bytes());
@@ -57,7 +59,7 @@ final class RangeSizes {
         if (range.isEmpty()) {
             return keys;
         }
-        inMemtables((key, bytes) -> pieces.merge(key, bytes, Long::sum));
+        inMemtables(Memtable.ENTRY_OVERHEAD_BYTES, (key, bytes) -> pieces.merge(key, bytes, Long::sum));
         long[] behind = new long[1];
         int[] count = new int[1];
         forEachTable(_ -> count[0]++);
@@ -90,6 +92,26 @@ final class RangeSizes {
         return keys;
     }
 
+    /** See {@link Engine#pieces}. */
+    NavigableMap<byte[], Long> pieces(TableShape shape) {
+        NavigableMap<byte[], Long> pieces = new TreeMap<>(Bytes.ORDER);
+        if (range.isEmpty()) {
+            return pieces;
+        }
+        inMemtables(0, (key, bytes) -> pieces.merge(key, bytes, Long::sum));
+        List<TableHandle> overlapping = new ArrayList<>();
+        forEachTable(overlapping::add);
+        for (TableHandle table : overlapping) {
+            table.reader(tables).pieces(family, range, Math.max(1, PIECES_IN_ALL / overlapping.size()), shape,
+                    (key, bytes) -> {
+                        if (key != null && range.contains(key)) {
+                            pieces.merge(key, bytes, Long::sum);
+                        }
+                    });
+        }
+        return pieces;
+    }
+
     /** So many bytes of a table, and a like share of what it points to in value files. */
     private static long withValues(TableMeta table, long bytes) {
         return bytes + (long) ((double) table.valueBytes() * bytes / table.bytes());
@@ -114,19 +136,19 @@ final class RangeSizes {
         }
     }
 
-    private void inMemtables(Visitor visitor) {
-        inMemtable(state.active(), visitor);
+    private void inMemtables(int entryOverhead, Visitor visitor) {
+        inMemtable(state.active(), entryOverhead, visitor);
         for (ReadState.Full full : state.waiting()) {
             Memtable memtable = full.memtable() instanceof IngestedTables ingested
                     ? ingested.beside()
                     : full.memtable();
             if (memtable != null) {
-                inMemtable(memtable, visitor);
+                inMemtable(memtable, entryOverhead, visitor);
             }
         }
     }
 
-    private void inMemtable(Memtable memtable, Visitor visitor) {
+    private void inMemtable(Memtable memtable, int entryOverhead, Visitor visitor) {
         EntryCursor entries = memtable.cursor(family);
         if (range.from() == null) {
             entries.seekToFirst();
@@ -141,8 +163,7 @@ final class RangeSizes {
             if (range.to() != null && Arrays.compareUnsigned(array, from, to, range.to(), 0, range.to().length) >= 0) {
                 break;
             }
-            bytes += entries.keyLength() + (entries.isTombstone() ? 0 : entries.valueLength())
-                    + Memtable.ENTRY_OVERHEAD_BYTES;
+            bytes += entries.keyLength() + (entries.isTombstone() ? 0 : entries.valueLength()) + entryOverhead;
             if (bytes >= MEMTABLE_PIECE_BYTES) {
                 visitor.piece(Arrays.copyOfRange(array, from, to), bytes);
                 bytes = 0;

@@ -67,6 +67,10 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "enablePostgresMode");
     }
 
+    default VersionLeases versionLeases() {
+        throw NamespaceException.notImplemented(this, "versionLeases");
+    }
+
     default AdvisoryLockSource rowLocks() {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support advisory locks");
     }

@@ -120,6 +120,26 @@ public interface NamespaceView extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Returns up to about {@code count} entries in key order, spread evenly over a directory, without reading all of it. An entry may be repeated. The
+     * result has few distinct entries or none if the directory is small, or if the user may not list it.
+     *
+     * @param directory 0 for the whole mount
+     */
+    default List<EntryKey> sampleEntries(String mount, long directory, int count) {
+        return List.of();
+    }
+
+    /** Works like {@link #sampleEntries} for the extended attributes of a whole mount, and returns their inodes. */
+    default List<Long> sampleXattrs(String mount, int count) {
+        return List.of();
+    }
+
+    /** Returns whether modes can hide entries from the user. Counting a tree then reads all its entries. */
+    default boolean checksModes(String mount) {
+        return false;
+    }
+
     /** Returns whether the rows are in the regions of a cluster. */
     default boolean hasRegions() {
         return false;

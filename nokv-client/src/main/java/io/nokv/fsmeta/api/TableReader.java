@@ -58,6 +58,14 @@ public interface TableReader {
      */
     Cursor scan(StoredTable table, long space, byte @Nullable [] from, byte @Nullable [] to, boolean reverse);
 
+    /**
+     * Returns up to about {@code count} ascending keys of existing rows, spread evenly over the table, without reading all of it. A key may be repeated. A
+     * small table has few distinct keys, or none.
+     */
+    default List<byte[]> sampleKeys(StoredTable table, int count) {
+        return List.of();
+    }
+
     /** Returns the exact size of a table without reading its rows. */
     Size size(StoredTable table);
 

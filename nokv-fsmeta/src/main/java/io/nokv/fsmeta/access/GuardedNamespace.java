@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.api.VersionLeases;
 import java.util.List;
 
 /**
@@ -69,6 +70,11 @@ record GuardedNamespace(LocalNamespace all, Rights rights, CallGuard guard)
     @Override
     public ColumnIndexes columnIndexes() {
         return new GuardedIndexes(all.columnIndexes(), rights);
+    }
+
+    @Override
+    public VersionLeases versionLeases() {
+        return new GuardedLeases(all.versionLeases(), rights);
     }
 
     @Override

@@ -106,6 +106,12 @@ class GuardedTableReader<T extends TableReader> implements TableReader {
     }
 
     @Override
+    public final List<byte[]> sampleKeys(StoredTable table, int count) {
+        requireAny(table, StoredTable.SELECT);
+        return all.sampleKeys(table, count);
+    }
+
+    @Override
     public final Size size(StoredTable table) {
         requireAny(table, StoredTable.ALL);
         return all.size(table);

@@ -230,6 +230,24 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public List<EntryKey> sampleEntries(String mount, long directory, int count) {
+        SubtreeView part = part(mount);
+        return part == null || (directory != 0 && part.lists(directory))
+                ? all.sampleEntries(mount, directory, count)
+                : List.of();
+    }
+
+    @Override
+    public List<Long> sampleXattrs(String mount, int count) {
+        return part(mount) == null ? all.sampleXattrs(mount, count) : List.of();
+    }
+
+    @Override
+    public boolean checksModes(String mount) {
+        return part(mount) != null && rights.identity() != null;
+    }
+
+    @Override
     public boolean hasRegions() {
         return all.hasRegions();
     }

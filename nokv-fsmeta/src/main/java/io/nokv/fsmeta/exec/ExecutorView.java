@@ -45,6 +45,7 @@ import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.InodeScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
+import io.nokv.fsmeta.exec.read.RowSamples;
 import io.nokv.fsmeta.exec.read.SubtreeEntries;
 import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.read.TreeUsage;
@@ -271,6 +272,16 @@ class ExecutorView implements NamespaceView {
     @Override
     public final List<Long> divide(String mount, long from, long to, int parts) {
         return call(() -> DirectoryCounts.divide(reads(mount), from, to, parts));
+    }
+
+    @Override
+    public final List<EntryKey> sampleEntries(String mount, long directory, int count) {
+        return call(() -> RowSamples.entries(sources.runner(), reads(mount), directory, count));
+    }
+
+    @Override
+    public final List<Long> sampleXattrs(String mount, int count) {
+        return call(() -> RowSamples.xattrs(sources.runner(), reads(mount), count));
     }
 
     @Override

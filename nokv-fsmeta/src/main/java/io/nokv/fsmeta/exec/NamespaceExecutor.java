@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.api.VersionLeases;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.journal.JournalService;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -101,6 +102,11 @@ public final class NamespaceExecutor
     @Override
     public Journals journals() {
         return new JournalService(parts.journals, gate::call, gate::change);
+    }
+
+    @Override
+    public VersionLeases versionLeases() {
+        return new ExecutorLeases(parts, gate);
     }
 
     @Override
@@ -198,6 +204,7 @@ public final class NamespaceExecutor
     /** Waits until interrupted restores have finished, all that was removed for good is gone, and the subtree totals are up to date. */
     void awaitReclaimed() {
         parts.restores.await();
+        parts.versionLeases.await();
         parts.reclaimer.await();
         parts.totals.await();
     }

@@ -4,6 +4,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.TableCodec;
+import io.nokv.fsmeta.api.VersionLease;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.LockWaits;
@@ -51,6 +52,7 @@ import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.exec.snapshot.TreeMerges;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
+import io.nokv.fsmeta.exec.snapshot.VersionLeaseTable;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
@@ -64,6 +66,7 @@ import io.nokv.fsmeta.watch.ChangeFeeds;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The wiring of one open namespace. Only {@link NamespaceExecutor} holds it; each part receives just the parts that it uses. */
@@ -112,6 +115,7 @@ final class NamespaceParts {
     final FileLocks fileLocks;
     final MountIndexes indexes;
     final UsageCheck usageCheck;
+    final VersionLeaseTable versionLeases;
     /** Null until the server has provided the encoding of tables. */
     volatile @Nullable TableCodec tableCodec;
 
@@ -182,12 +186,15 @@ final class NamespaceParts {
         fileLocks = new FileLocks(runner, ports, mounts, led, lockWaits, transactions, restoreCompletion::tokenOffset);
         indexes = new MountIndexes(runner, ports, mounts, led, transactions);
         usageCheck = new UsageCheck(runner, ports, mounts, usage, totals, transactions);
+        versionLeases = new VersionLeaseTable(runner, expiry, attempts, mounts, led,
+                () -> new ExecutorTxn(viewSources, changeSets, rowLocks, merges, users, runner, runner.begin()));
     }
 
     private LongStream pinnedVersions(View view, Mounts.Registered mount) {
-        return LongStream.concat(
-                LongStream.concat(Snapshots.versions(view, mount.mount()), DraftTable.pins(view, mount)),
-                LongStream.concat(restores.versions(view, mount), reclaimer.copiedVersions(view, mount)));
+        return Stream.of(Snapshots.versions(view, mount.mount()), DraftTable.pins(view, mount),
+                restores.versions(view, mount), reclaimer.copiedVersions(view, mount),
+                VersionLeaseTable.list(view, mount.name()).stream().mapToLong(VersionLease::version))
+                .flatMapToLong(versions -> versions);
     }
 
     private long countInodes(NamespaceReads reads) {

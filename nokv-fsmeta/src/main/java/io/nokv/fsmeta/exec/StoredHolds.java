@@ -9,6 +9,7 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.exec.snapshot.RestoreJobs;
+import io.nokv.fsmeta.exec.snapshot.VersionLeaseTable;
 import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * The reader of the holds that are stored as rows: those of snapshots, drafts, journals and restore jobs. Garbage collection pulls them from here on every kind
+ * The reader of the holds that are stored as rows: those of snapshots, drafts, leases, journals and restore jobs. Garbage collection pulls them from here on every kind
  * of store, so a feature that promises old versions adds them here and nowhere else. It reads the rows of earlier releases too, and keeps working after
  * the namespace is closed. Thread-safe.
  */
@@ -62,6 +63,7 @@ final class StoredHolds {
                 restores.versions(view, mount).forEach(exact::add);
                 DraftTable.versions(view, mount).forEach(exact::add);
             }
+            VersionLeaseTable.all(view).forEach(lease -> exact.add(lease.version()));
             return new NeededVersions(allFrom, exact);
         });
     }

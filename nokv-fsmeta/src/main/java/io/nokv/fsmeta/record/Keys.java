@@ -174,6 +174,14 @@ public final class Keys {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.POSTGRES_MODE);
     }
 
+    public static byte[] versionLeases() {
+        return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.VERSION_LEASE);
+    }
+
+    public static byte[] versionLease(long id) {
+        return start(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.VERSION_LEASE).orderedUnsigned(id).toBytes();
+    }
+
     /** Returns the key of the {@link RestoreRecord}. */
     public static byte[] restore() {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.RESTORE);

@@ -16,7 +16,7 @@ import java.util.Arrays;
 public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User, RowKey.MountState, RowKey.Fence,
         RowKey.Quota, RowKey.Request, RowKey.Snapshot, RowKey.SnapshotSchedule, RowKey.SnapshotTotals,
         RowKey.ExactSnapshots, RowKey.PostgresMode,
-        RowKey.Restore, RowKey.Draft, RowKey.RecordedPath, RowKey.View,
+        RowKey.Restore, RowKey.Lease, RowKey.Draft, RowKey.RecordedPath, RowKey.View,
         RowKey.Dentry, RowKey.Inode, RowKey.LinkName,
         RowKey.Directory, RowKey.Usage, RowKey.Grant, RowKey.Counter, RowKey.CounterList, RowKey.Reservation,
         RowKey.Totals, RowKey.Journal,
@@ -52,6 +52,9 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
     record SnapshotTotals(long mount, long version, long root, long part) implements RowKey {}
 
     record Draft(long mount, long directory) implements RowKey {}
+
+    /** A lease on a version. All are rows of the registry. */
+    record Lease(long mount, long id) implements RowKey {}
 
     /** @param name the grantee of a grant, and otherwise empty */
     record RecordedPath(long mount, String kind, long directory, String name) implements RowKey {}
@@ -180,6 +183,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case Snapshot s -> "a snapshot of directory " + s.root;
                 case SnapshotSchedule s -> "the snapshot schedule of directory " + s.root;
                 case SnapshotTotals t -> "the subtree totals of the snapshot at version " + t.version;
+                case Lease l -> "the lease " + l.id;
                 case Draft d -> "the draft " + d.directory;
                 case RecordedPath a -> "the recorded path of directory " + a.directory;
                 case ExactSnapshots _ -> "the setting for new snapshots";
@@ -299,6 +303,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 new SnapshotSchedule(ofSettings, in.orderedUnsigned(), in.remaining() == 0 ? 0 : in.orderedUnsigned());
             case SNAPSHOT_TOTALS ->
                 new SnapshotTotals(mount, in.orderedUnsigned(), in.orderedUnsigned(), in.orderedUnsigned());
+            case VERSION_LEASE -> new Lease(mount, in.orderedUnsigned());
             case DRAFT -> new Draft(ofSettings, in.orderedUnsigned());
             case RECORDED_PATH -> new RecordedPath(ofSettings, in.utf8(), in.orderedUnsigned(), in.utf8());
             case EXACT_SNAPSHOTS -> new ExactSnapshots(mount);

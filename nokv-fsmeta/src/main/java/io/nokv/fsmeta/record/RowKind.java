@@ -12,7 +12,7 @@ public enum RowKind {
     RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v'), BLOB('b'), CONTENT('c'), DROP('d'),
     HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), TOTALS('t'), UPLOAD('u'), COLUMN_INDEX('y'),
     BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'),
-    POSTGRES_MODE('m'), DRAFT('f'),
+    POSTGRES_MODE('m'), DRAFT('f'), VERSION_LEASE('l'),
     RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z');
 
     private final int letter;
@@ -67,6 +67,7 @@ public enum RowKind {
             case 'x' -> EXACT_SNAPSHOTS;
             case 'm' -> POSTGRES_MODE;
             case 'f' -> DRAFT;
+            case 'l' -> VERSION_LEASE;
             case 'g' -> RECORDED_PATH;
             case 'h' -> HORIZON;
             case 'k' -> HOLD;

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.LocalStamp;
 import io.nokv.fsmeta.txn.RowErasure;
 import io.nokv.fsmeta.txn.RowIngestion;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -21,6 +22,7 @@ import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.EngineOptions;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,12 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
             local.requireSpace(DiskSpace.AMPLE, null);
             local.ranges().ingest(new Timestamp(version), span.from(), span.to(), keys, value);
         };
+    }
+
+    @Override
+    public List<byte[]> sampleKeys(Span span, int count) {
+        requireFormat(6, "dividing a table into ranges");
+        return kv.sampleKeys(span.from(), span.to(), count);
     }
 
     @Override

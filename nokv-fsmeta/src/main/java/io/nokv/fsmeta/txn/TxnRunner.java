@@ -4,6 +4,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Identifiers;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A transactional, versioned store of byte strings. Thread-safe. Versions are hybrid timestamps: {@code millis << 18 | logical}. */
@@ -116,6 +117,14 @@ public interface TxnRunner extends AutoCloseable {
     /** Returns null if the store can delete rows only one by one. May wait. */
     default @Nullable RowErasure rowErasure() {
         return null;
+    }
+
+    /**
+     * Returns about {@code count} ascending keys that are spread evenly over the stored rows of a span, without reading those rows. A key may be repeated,
+     * and may belong to any version. A small span has few distinct keys, or none.
+     */
+    default List<byte[]> sampleKeys(Span span, int count) {
+        return List.of();
     }
 
     History history();

@@ -27,6 +27,7 @@ import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.fsmeta.api.VersionLeases;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import java.lang.reflect.InvocationTargetException;
@@ -49,7 +50,8 @@ class AccessControlTest {
             "columnIndexes", "prepare",
             "release",
             "restartAt",
-            "journals", "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath", "requireReadAccess");
+            "journals", "versionLeases", "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath",
+            "requireReadAccess");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);
@@ -150,6 +152,7 @@ class AccessControlTest {
         Map<String, String> all = refusals(LocalNamespace.class, seen);
         refusals(Journals.class, seen.journals()).forEach((name, why) -> all.put("journals." + name, why));
         refusals(Sources.class, seen.sources()).forEach((name, why) -> all.put("sources." + name, why));
+        refusals(VersionLeases.class, seen.versionLeases()).forEach((name, why) -> all.put("leases." + name, why));
         refusals(Drafts.class, seen.drafts()).forEach((name, why) -> all.put("drafts." + name, why));
         refusals(StoredViews.class, seen.storedViews()).forEach((name, why) -> all.put("views." + name, why));
         refusals(SnapshotRetention.class, seen.retention()).forEach((name, why) -> all.put("retention." + name, why));

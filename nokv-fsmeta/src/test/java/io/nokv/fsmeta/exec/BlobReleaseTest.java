@@ -92,6 +92,19 @@ class BlobReleaseTest {
     }
 
     @Test
+    void aLeaseOnAVersionHoldsItsBlobs() {
+        try (ContentFixture t = new ContentFixture()) {
+            BlobId blob = t.contents().beginUploads(MOUNT, ROOT, 1, 0).blobs().getFirst();
+            t.file(ROOT, "f", blob);
+            long lease = t.fs.namespace().versionLeases().acquire(MOUNT, 0, 3_600_000, "").id();
+            t.fs.unlink(ROOT, "f");
+            assertEquals(NONE, t.expire());
+            t.fs.namespace().versionLeases().end(MOUNT, lease);
+            assertEquals(Set.of(blob), t.expire());
+        }
+    }
+
+    @Test
     void uploadsEndByLeaseOrAbortAndTheQueueKeepsThemUntilAcknowledged() {
         try (ContentFixture t = new ContentFixture()) {
             List<BlobId> blobs = t.contents().beginUploads(MOUNT, 0, 4, 1_000).blobs();

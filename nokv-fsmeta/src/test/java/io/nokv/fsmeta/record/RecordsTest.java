@@ -72,6 +72,7 @@ class RecordsTest {
     private static byte[] encode(RowKey key) {
         return switch (key) {
             case RowKey.RecordedPath a -> PathRecord.key(a.mount(), a.kind(), a.directory(), a.name());
+            case RowKey.Lease l -> Keys.versionLease(l.id());
             case RowKey.Draft d -> Keys.draft(d.mount(), d.directory());
             case RowKey.SnapshotSchedule s -> Keys.snapshotSchedule(s.mount(), s.root());
             case RowKey.SnapshotTotals t -> Keys.snapshotTotals(t.mount(), t.version(), t.root(), t.part());

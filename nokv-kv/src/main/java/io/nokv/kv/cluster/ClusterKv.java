@@ -65,6 +65,7 @@ public final class ClusterKv implements TransactionalStore {
     private final RangeBatches batches;
     private final LeaderCalls leaderCalls;
     private final SpaceEstimates estimates;
+    private final RegionSamples samples;
     private final Speculation speculation;
     private final RangeErasure erasure;
     private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -96,6 +97,7 @@ public final class ClusterKv implements TransactionalStore {
         this.fragments = new RegionFragments(regions, reads);
         this.batches = new RangeBatches(regions, reads);
         this.estimates = new SpaceEstimates(regions);
+        this.samples = new RegionSamples(regions);
         this.speculation = new Speculation(regions, timestamps, reads, host);
         this.erasure = new RangeErasure(regions);
     }
@@ -287,6 +289,13 @@ public final class ClusterKv implements TransactionalStore {
     public void sample(HeldBytes estimate) {
         requireOpen();
         estimates.addTo(estimate);
+    }
+
+    /** Needs format 6. */
+    @Override
+    public List<byte[]> sampleKeys(byte[] from, byte[] to, int count) {
+        requireOpen();
+        return samples.of(from, to, count);
     }
 
     /** A cluster pushes no commits; see {@link #changeWaiter}. */

@@ -12,6 +12,7 @@ import io.nokv.kv.gc.HeldBytes;
 import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ public abstract sealed class LeasedStore implements TransactionalStore permits P
     private static final System.Logger LOG = System.getLogger(LeasedStore.class.getName());
     /** The fixed size of a row of {@code nokv.past}, with its two index entries. */
     private static final int PAST_ROW_BYTES = 100;
+    private static final int PAGE_BYTES = 8 << 10;
 
     final BackgroundWork background;
     final PeriodicTasks tasks;
@@ -141,6 +143,16 @@ public abstract sealed class LeasedStore implements TransactionalStore permits P
         for (long[] row : lease.query(rows, row -> new long[]{row.getLong(1), row.getLong(2), row.getLong(3)})) {
             estimate.add(row[0], row[1], scale * (PAST_ROW_BYTES + row[2]));
         }
+    }
+
+    /** Reads random pages of the latest rows, and takes few keys of each, because a page has adjacent rows. */
+    @Override
+    public final List<byte[]> sampleKeys(byte[] from, byte[] to, int count) {
+        requireOpen();
+        long stored = lease.query(new Query("SELECT pg_relation_size('nokv.rows')"), row -> row.getLong(1)).getFirst();
+        double percent = Math.min(100, 100.0 * count * PAGE_BYTES / Math.max(1, stored));
+        return lease.query(new Query("SELECT key FROM nokv.rows TABLESAMPLE SYSTEM (" + percent
+                + ") WHERE key >= ? AND key < ? AND random() < 0.03 ORDER BY key", from, to), row -> row.getBytes(1));
     }
 
     /** Returns null: there is no index by version, which every change would pay for. */

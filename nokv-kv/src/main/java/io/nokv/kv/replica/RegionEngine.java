@@ -17,6 +17,7 @@ import io.nokv.lsm.transfer.Export;
 import io.nokv.lsm.wal.LogChannel;
 import io.nokv.lsm.wal.LogConsumer;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 
 /** The engine of a node as the store in one region sees it, to be read: what is applied there. Thread-safe. */
@@ -134,6 +135,11 @@ public class RegionEngine implements Engine {
     @Override
     public List<byte[]> splitKeys(Family family, Range range, int parts) {
         return engine.splitKeys(family, range, parts);
+    }
+
+    @Override
+    public NavigableMap<byte[], Long> pieces(Family family, Range range) {
+        return engine.pieces(family, range);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.nokv.lsm.range.RangeDeletions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One table to read from: the index of its partitions in memory, partitions and blocks through the cache, which keeps them
@@ -500,6 +501,12 @@ public final class TableReader {
      * about {@code limit} at most. In the middle of a range of many partitions, whole partitions are shown.
      */
     public void pieces(Family family, Range range, int limit, PieceVisitor visitor) {
+        pieces(family, range, limit, null, visitor);
+    }
+
+    /** @param raw the shape by which to estimate the bytes before compression; null for the stored bytes */
+    public void pieces(Family family, Range range, int limit, @Nullable TableShape raw, PieceVisitor visitor) {
+        long blockBytes = raw == null ? 0 : raw.blockBytes();
         int first = index.find(family.code(), from(range), Long.MAX_VALUE);
         int last = last(index, family, range);
         int end = Math.min(last + 1, index.pieces());
@@ -507,12 +514,13 @@ public final class TableReader {
         for (int number = first; number < end; number++) {
             boolean inside = number > first && number < last;
             if (inside && limitPerPartition == 1) {
-                show(index, number, number + 1, 1, family, visitor);
+                show(index, number, number + 1, 1, raw == null ? 0 : blockBytes * raw.partitionBlocks(), family,
+                        visitor);
             } else {
                 TableIndex blocks = partition(number, true).blocks;
                 int from = number > first ? 0 : blocks.find(family.code(), from(range), Long.MAX_VALUE);
                 int to = number < last ? blocks.pieces() : Math.min(blocks.pieces(), 1 + last(blocks, family, range));
-                show(blocks, from, to, limitPerPartition, family, visitor);
+                show(blocks, from, to, limitPerPartition, blockBytes, family, visitor);
             }
         }
     }
@@ -528,14 +536,16 @@ public final class TableReader {
                 : index.find(family.code(), range.to(), Long.MAX_VALUE);
     }
 
-    private static void show(TableIndex index, int from, int to, int limit, Family family, PieceVisitor visitor) {
+    /** @param pieceBytes the size of each piece of the index; 0 for its stored size */
+    private static void show(TableIndex index, int from, int to, int limit, long pieceBytes, Family family,
+            PieceVisitor visitor) {
         int step = Math.max(1, (to - from + limit - 1) / limit);
         for (int piece = from; piece < to; piece += step) {
             int next = Math.min(piece + step, to);
             byte[] key = index.lastKey(next - 1);
             boolean inFamily = (key[0] & 0xFF) == family.code();
             visitor.piece(inFamily ? Arrays.copyOfRange(key, 1, key.length) : null,
-                    index.offset(next) - index.offset(piece));
+                    pieceBytes == 0 ? index.offset(next) - index.offset(piece) : pieceBytes * (next - piece));
         }
     }
 }

@@ -101,6 +101,21 @@ public enum TableFunction {
     SET_TABLE_LIMIT("SET_TABLE_LIMIT(mount, limit_bytes)", "Limits the bytes of a mount's permanent tables", true,
             List.of(Parameter.text("mount"), Parameter.number("limit_bytes")), List.of(List.of("mount", "limit_bytes")),
             List.of(), tableUsageColumns()),
+    TABLE_RANGES("TABLE_RANGES(table_name, parts [, subtree] [, snapshot => version])",
+            "Divides a table into ranges of similar size, for parallel readers", false,
+            List.of(Parameter.text("table_name"), Parameter.number("parts"), Parameter.text("subtree"),
+                    Parameter.number("snapshot")),
+            List.of(List.of("table_name", "parts", "subtree")), List.of("subtree", "snapshot"), RangeRow.columns()),
+    ACQUIRE_LEASE("ACQUIRE_LEASE(ttl [, holder] [, snapshot => version])",
+            "Keeps a version readable for as long as the lease is renewed", true,
+            List.of(Parameter.number("ttl"), Parameter.text("holder"), Parameter.number("snapshot")),
+            List.of(List.of("ttl", "holder")), List.of("holder", "snapshot"), LeaseColumns.all()),
+    RENEW_LEASE("RENEW_LEASE(mount, lease)", "Starts the TTL of a lease again", true, LeaseColumns.KEY,
+            List.of(List.of("mount", "lease")), List.of(), LeaseColumns.all()),
+    END_LEASE("END_LEASE(mount, lease)", "Ends a lease, and drops its staging table", true, LeaseColumns.KEY,
+            List.of(List.of("mount", "lease")), List.of(), LeaseColumns.all()),
+    LEASES("LEASES()", "Lists the leases on versions", false, List.of(), List.of(List.of()), List.of(),
+            LeaseColumns.all()),
     /** Source rows: {@link DuRow}. */
     DU("DU(path [, depth] [, snapshot => version])",
             "Returns the number of files, directories and bytes in a directory tree, and in each"
@@ -427,6 +442,11 @@ public enum TableFunction {
     /** Returns whether its rows are changes of the session's mount, in the order of their ids. */
     public boolean readsJournal() {
         return this == CHANGES_AFTER || this == CLAIM_CHANGES;
+    }
+
+    /** Returns whether its first argument is a path or a mount, which selects among snapshots with the same label. */
+    public boolean startsWithPlace() {
+        return this != TABLE_RANGES && this != ACQUIRE_LEASE;
     }
 
     /** Returns the functions that are read as tables. */

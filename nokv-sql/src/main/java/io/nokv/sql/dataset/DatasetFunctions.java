@@ -8,10 +8,12 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.PathGlob;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.table.RowKeyRange;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Signature;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -56,6 +58,8 @@ public final class DatasetFunctions {
                 .of(new Computed(SAMPLED, true, (_, operands) -> sampled(operands)));
         table.add(SAMPLED, Signature.of(Column.Type.BOOLEAN, List.of(TEXT, DOUBLE), sampled));
         table.add(SAMPLED, Signature.of(Column.Type.BOOLEAN, List.of(TEXT, DOUBLE, DOUBLE), sampled));
+        table.addTotal(RowKeyRange.TEST, Column.Type.BOOLEAN, Collections.nCopies(3, Column.Type.VARBINARY),
+                v -> RowKeyRange.contains((byte[]) v[0], (byte[]) v[1], (byte[]) v[2]));
         VersionFunctions.register(table);
         SourceFunctions.register(table);
         SelectionFunctions.register(table);

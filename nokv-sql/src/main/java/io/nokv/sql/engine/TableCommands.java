@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.api.VersionLease;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.IndexDefinition;
@@ -111,6 +112,12 @@ final class TableCommands {
         if (table.spaceCount() > StoredTable.MAX_SPACES) {
             throw SqlState.LIMIT_EXCEEDED.failure("a table can have at most " + (StoredTable.MAX_SPACES - 1)
                     + " indexes beside its primary key, and each referenced key counts as one more; drop one of them");
+        }
+        if (VersionLease.isStagingTable(table.name())
+                && (table.kind() != TableDefinition.Kind.TABLE || !table.references().equals(References.NONE))) {
+            // The end of a lease drops the table without reading its definition.
+            throw SqlState.NOT_SUPPORTED.failure("the name " + table.name()
+                    + " is reserved for the staging table of a lease, which cannot be part of a foreign key");
         }
         TableWriter writer = run.writer(mount);
         TableDefinition.Stored before = old == null ? null : old.stored();

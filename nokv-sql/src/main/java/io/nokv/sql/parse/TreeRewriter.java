@@ -284,9 +284,10 @@ final class TreeRewriter extends SqlShuttle {
                     && !(name.equals("cursor") && isParameter(values[i]));
             if (NAMED_VERSIONS.contains(name)) {
                 SqlNode given = name.equals("to_version") ? second : first;
-                SqlNode place = given instanceof SqlCharStringLiteral || given instanceof SqlDynamicParam
-                        ? given
-                        : null;
+                SqlNode place = function.startsWithPlace()
+                        && (given instanceof SqlCharStringLiteral || given instanceof SqlDynamicParam)
+                                ? given
+                                : null;
                 values[i] = Trees.call(VersionFunctions.VERSION, values[i].getParserPosition(),
                         place == null ? List.of(values[i]) : List.of(values[i], Trees.copy(place)));
             } else if (name.equals("ttl")) {

@@ -334,9 +334,11 @@ public final class StatementRelations implements RelationResolver {
             case SqlSelect select -> {
                 SqlNode from = select.getFrom();
                 select.setFrom(null);
+                List<SqlCall> ranges = KeyRangeConditions.take(select);
                 select.getOperandList().forEach(clause -> visit(clause, scope));
-                select.setFrom(from == null ? null : item(from, scope));
+                select.setFrom(KeyRangeConditions.restrict(from == null ? null : item(from, scope), ranges, tables()));
             }
+            case SqlCall call when KeyRangeConditions.isRange(call) -> throw KeyRangeConditions.misplaced();
             case SqlCall call -> call.getOperandList().forEach(operand -> visit(operand, scope));
             case SqlIdentifier column when column.names.size() == 3 && Catalog.isStoredSchema(column.names.getFirst())
                     && !Catalog.has(column.names.getFirst(), column.names.get(1)) ->

@@ -230,6 +230,11 @@ public final class Horizons {
         }
     }
 
+    /** Orders a transaction as {@link #pin(Txn, NamespaceReads, long)} does, for a pin that keeps whichever blobs its version still has. */
+    public static void pinRemaining(Txn txn, long mount) {
+        freeze(txn, mount);
+    }
+
     /** Makes {@code txn} conflict with every move of a mount's horizon, and returns the row. */
     static Optional<HorizonRecord> freeze(Txn txn, long mount) {
         Optional<HorizonRecord> record = read(txn, mount);

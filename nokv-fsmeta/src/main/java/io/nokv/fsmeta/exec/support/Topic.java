@@ -49,6 +49,8 @@ public enum Topic {
     SNAPSHOT_SCHEDULES(24, true),
     /** Key spaces or sequences that a table no longer lists. */
     DROPPED_TABLES(44, true),
+    /** A new or ended lease on a version. A new one is also announced of mount 0. */
+    VERSION_LEASES(47, true),
     /** A new draft. */
     DRAFTS(37, true),
     /** The versions of a mount whose blobs are kept. */

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.read.RowSamples;
 import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableCreators;
@@ -18,6 +19,7 @@ import io.nokv.fsmeta.record.TableRecord;
 import io.nokv.fsmeta.record.TableSize;
 import io.nokv.fsmeta.record.TableUsage;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -168,6 +170,15 @@ public class StoredTableReader implements TableReader {
             byte[] start = from == null ? prefix : Bytes.concat(prefix, from);
             byte[] end = to == null ? Bytes.prefixEnd(prefix) : Bytes.concat(prefix, to);
             return new Scan(view.scan(start, Bytes.ORDER.compare(start, end) < 0 ? end : start, reverse), prefix);
+        });
+    }
+
+    @Override
+    public final List<byte[]> sampleKeys(StoredTable table, int count) {
+        return call(() -> {
+            byte[] prefix = prefix(table, table.rowSpace());
+            return RowSamples.existing(runner, view, Span.ofPrefix(prefix), count, _ -> true).stream()
+                    .map(key -> Arrays.copyOfRange(key, prefix.length, key.length)).toList();
         });
     }
 

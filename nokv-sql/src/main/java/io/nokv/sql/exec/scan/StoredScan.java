@@ -62,14 +62,17 @@ public final class StoredScan implements StreamingOperator, TableRead {
     private final @Nullable Expr asOf;
     private final RowCodec codec;
     private final boolean withKey;
+    private final List<PathRange> rowKeys;
 
     /**
      * @param wanted the columns that are used; null for all
      * @param index null for the order of the rows' keys
      * @param asOf the time of FOR SYSTEM_TIME AS OF, or null
+     * @param rowKeys the keys outside of which the caller wants no row
      */
     public StoredScan(TableDefinition.Relation relation, @Nullable BitSet wanted, TableDefinition.@Nullable Index index,
-            IndexBounds bounds, IndexOrder order, @Nullable Expr asOf) {
+            IndexBounds bounds, IndexOrder order, @Nullable Expr asOf, List<PathRange> rowKeys) {
+        this.rowKeys = rowKeys;
         this.table = relation.table();
         TableDefinition.Stored place = Objects.requireNonNull(table.stored());
         this.mount = place.mount();
@@ -142,7 +145,9 @@ public final class StoredScan implements StreamingOperator, TableRead {
     /** Opens the scan without the rows that have certain keys. */
     Rows rows(Execution x, Set<ByteBuffer> skipped) {
         IndexBounds.Keys keys = bounds.keys(x);
-        List<PathRange> ranges = keys.ranges();
+        List<PathRange> ranges = isPrimary() && keys.points() != uniqueColumns
+                ? PathRange.intersection(keys.ranges(), rowKeys)
+                : keys.ranges();
         TableReader reader = reader(x);
         boolean backward = order.startsBackward();
         TableReader.Cursor entries;

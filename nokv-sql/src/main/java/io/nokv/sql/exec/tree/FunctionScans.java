@@ -27,6 +27,7 @@ import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.column.BlockReader;
+import io.nokv.sql.exec.range.TableRanges;
 import io.nokv.sql.exec.scan.ChangeScan;
 import io.nokv.sql.exec.scan.EntrySource;
 import io.nokv.sql.exec.scan.RowReader;
@@ -101,6 +102,11 @@ public final class FunctionScans {
                                     .of(x.memos().runEffect(this, call.constant, () -> StorageFunctions.set(x, a)))));
                     case TABLE_USAGE -> new Located("", Source.of(List.of(TableLimitFunctions.usage(x, a))));
                     case SET_TABLE_LIMIT -> effect(x, () -> TableLimitFunctions.setLimit(x, a));
+                    case TABLE_RANGES -> new Located("", Source.of(TableRanges.of(x, a)));
+                    case ACQUIRE_LEASE -> effect(x, () -> LeaseFunctions.acquire(x, a));
+                    case RENEW_LEASE -> effect(x, () -> LeaseFunctions.renew(x, a));
+                    case END_LEASE -> effect(x, () -> LeaseFunctions.end(x, a));
+                    case LEASES -> new Located("", Source.of(LeaseFunctions.list(x)));
                     case WATCH_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             WatchScan.open(x, a));
                     case WATCH_DATABASE -> new Located("", Source.of(List.of(WatchScan.databaseId(x, a))));

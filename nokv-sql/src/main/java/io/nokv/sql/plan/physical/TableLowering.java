@@ -5,6 +5,7 @@ import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.StagedFilter;
+import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.scan.AdaptiveScan;
 import io.nokv.sql.exec.scan.IndexUnion;
 import io.nokv.sql.exec.scan.StoredScan;
@@ -17,6 +18,7 @@ import io.nokv.sql.plan.condition.Fact;
 import io.nokv.sql.plan.condition.TableAccess;
 import io.nokv.sql.plan.condition.TableConditions;
 import io.nokv.sql.plan.rel.LeafQuery;
+import io.nokv.sql.table.RowKeyRange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -26,7 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -256,7 +260,23 @@ final class TableLowering {
 
     private StoredScan scan(TableAccess through, IndexOrder direction) {
         return new StoredScan(leaf.relation(), wanted, through.index(), through.bounds(), direction,
-                leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf()));
+                leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf()), rowKeys());
+    }
+
+    /** Returns the keys that the conditions IN_KEY_RANGE allow. */
+    private List<PathRange> rowKeys() {
+        List<PathRange> keys = List.of(PathRange.ALL);
+        for (RexNode condition : query.conditions()) {
+            if (condition instanceof RexCall call && call.getOperator().getName().equalsIgnoreCase(RowKeyRange.TEST)
+                    && call.getOperands().get(0) instanceof RexInputRef key && key.getIndex() == table.columns().size()
+                    && call.getOperands().get(1) instanceof RexLiteral from && !from.isNull()
+                    && call.getOperands().get(2) instanceof RexLiteral to && !to.isNull()) {
+                byte[] end = Objects.requireNonNull(to.getValueAs(byte[].class));
+                keys = PathRange.intersection(keys, List.of(new PathRange(
+                        Objects.requireNonNull(from.getValueAs(byte[].class)), end.length == 0 ? null : end)));
+            }
+        }
+        return keys;
     }
 
     private static Expr compile(List<RexNode> conditions) {

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.VersionLease;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.SteppedRestore;
 import io.nokv.sim.cluster.HoldingDatabase.Kind;
@@ -166,6 +167,28 @@ class VersionHoldsTest {
             });
             return list(database, 0);
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaseKeepsItsVersionAndCannotBeExtendedByAnother(Kind kind) {
+        assertEquals(TOO_OLD, HoldingDatabase.run(kind, HoldBug.NONE, database -> {
+            long version = create(database, "a");
+            unlink(database, "a");
+            Function<NamespaceExecutor, VersionLease> acquire = namespace -> namespace.versionLeases().acquire(MOUNT,
+                    version, VersionLease.MAX_TTL_MILLIS, "");
+            VersionLease first = database.call(acquire);
+            database.collectGarbage();
+            assertEquals("a", list(database, version));
+            VersionLease second = database.call(acquire);
+            assertEquals(first.deadlineMillis(), second.deadlineMillis());
+            database.call(namespace -> namespace.versionLeases().end(MOUNT, first.id()));
+            database.collectGarbage();
+            assertEquals("a", list(database, version));
+            database.call(namespace -> namespace.versionLeases().end(MOUNT, second.id()));
+            database.collectGarbage();
+            return list(database, version);
+        }));
     }
 
     @ParameterizedTest
