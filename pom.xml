@@ -116,6 +116,10 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snappy.version>1.1.10.12</snappy.version>
     <spark.version>4.3.0</spark.version>
+    <!-- The Spark against which the catalog is compiled, and its libraries. -->
+    <spark-catalog.version>4.1.2</spark-catalog.version>
+    <spark-kryo.version>4.0.3</spark-kryo.version>
+    <spark-scala.version>2.13.17</spark-scala.version>
     <spring.version>7.1.0</spring.version>
     <sqlline.version>1.12.0</sqlline.version>
     <stringprep.version>2.2</stringprep.version>

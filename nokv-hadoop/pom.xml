@@ -8,7 +8,7 @@
     <version>0.6.0</version>
   </parent>
   <artifactId>nokv-hadoop</artifactId>
-  <description>Hadoop's file system for nokv:// URLs.</description>
+  <description>Hadoop's file system for nokv:// URLs, and Spark's catalog.</description>
 
   <properties>
     <!-- Spark and Hadoop load the file system on Java 17. -->
@@ -19,6 +19,40 @@
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-content</artifactId></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.version}</version><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId>
+      <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- Only the jars whose classes the catalog names. All of Spark is a download of 300 MB. -->
+    <dependency>
+      <groupId>org.apache.spark</groupId><artifactId>spark-catalyst_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId><artifactId>spark-common-utils_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId><artifactId>spark-core_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId><artifactId>spark-sql_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId><artifactId>spark-sql-api_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId><artifactId>spark-unsafe_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.esotericsoftware</groupId><artifactId>kryo-shaded</artifactId><version>${spark-kryo.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>${spark-scala.version}</version><scope>provided</scope></dependency>
   </dependencies>
 
   <build>
@@ -52,6 +86,7 @@
                 <relocation><pattern>io.grpc</pattern><shadedPattern>io.nokv.hadoop.shaded.grpc</shadedPattern></relocation>
                 <relocation><pattern>io.netty</pattern><shadedPattern>io.nokv.hadoop.shaded.netty</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark</pattern><shadedPattern>io.nokv.hadoop.shaded.perfmark</shadedPattern></relocation>
+                <relocation><pattern>org.postgresql</pattern><shadedPattern>io.nokv.hadoop.shaded.postgresql</shadedPattern></relocation>
                 <relocation><pattern>org.reactivestreams</pattern><shadedPattern>io.nokv.hadoop.shaded.reactivestreams</shadedPattern></relocation>
                 <relocation><pattern>software.amazon</pattern><shadedPattern>io.nokv.hadoop.shaded.amazon</shadedPattern></relocation>
               </relocations>
@@ -65,6 +100,7 @@
                     <exclude>META-INF/native-image/**</exclude><exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude><exclude>META-INF/services/reactor.*</exclude>
                     <exclude>mime.types</exclude><exclude>VersionInfo.java</exclude>
+                    <exclude>META-INF/services/java.sql.Driver</exclude><exclude>org/postgresql/osgi/**</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -83,6 +119,10 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/ongres.txt</resource>
                   <file>${maven.multiModuleProjectDirectory}/build-tools/licenses/ongres.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/postgresql.txt</resource>
+                  <file>${maven.multiModuleProjectDirectory}/build-tools/licenses/postgresql.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/protobuf.txt</resource>

@@ -8,6 +8,7 @@ import io.nokv.content.s3.S3SettingsException;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import java.io.File;
 import java.io.IOException;
+import java.io.Serializable;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,19 +24,19 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
     private static final long DEFAULT_TIMEOUT_MILLIS = 120_000;
 
     /** A name with its secret. */
-    record Login(String name, String secret) {
+    record Login(String name, String secret) implements Serializable {
         @Override
         public String toString() {
             return name;
         }
     }
 
-    record Tls(boolean isEnabled, String caFile, String certificateFile, String keyFile) {}
+    record Tls(boolean isEnabled, String caFile, String certificateFile, String keyFile) implements Serializable {}
 
     record S3(@Nullable URI endpoint, String region, Login keys, String caBundle, boolean requesterPays) {}
 
     /** The configuration as it applies to one host: {@code fs.nokv.host.HOST.OPTION} overrides {@code fs.nokv.OPTION}. */
-    private record Options(Configuration configuration, String host) {
+    record Options(Configuration configuration, String host) {
         String hostKey(String option) {
             return PREFIX + "host." + host + "." + option;
         }

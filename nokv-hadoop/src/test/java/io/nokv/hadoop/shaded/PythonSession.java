@@ -77,8 +77,7 @@ final class PythonSession implements AutoCloseable {
     /** Starts a Python whose Spark runs on Java 17 and loopback, with these lines of {@code spark-defaults.conf}. */
     static PythonSession withSpark(Path directory, String properties, Map<String, String> variables)
             throws IOException {
-        Files.writeString(directory.resolve("spark-defaults.conf"), properties + """
-
+        Files.writeString(directory.resolve("spark-defaults.conf"), """
                 spark.master local[4]
                 spark.ui.enabled false
                 spark.ui.showConsoleProgress false
@@ -86,12 +85,17 @@ final class PythonSession implements AutoCloseable {
                 spark.driver.bindAddress 127.0.0.1
                 spark.driver.extraJavaOptions -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
                 spark.sql.shuffle.partitions 2
-                """);
+                """ + properties);
         Map<String, String> all = new HashMap<>(variables);
-        all.putAll(Map.of("JAVA_HOME", installed("spark/lib/jvm").toString(), "SPARK_CONF_DIR", directory.toString(),
-                "SPARK_LOCAL_IP", "127.0.0.1", "SPARK_LOCAL_DIRS", directory.toString(), "PYSPARK_PYTHON",
-                installed("spark/bin/python").toString()));
+        all.putAll(sparkEnvironment(directory));
         return new PythonSession("spark", directory, all);
+    }
+
+    /** Returns the environment of a Spark process whose configuration and temporary files are in a directory. */
+    static Map<String, String> sparkEnvironment(Path directory) {
+        return Map.of("JAVA_HOME", installed("spark/lib/jvm").toString(), "SPARK_CONF_DIR", directory.toString(),
+                "SPARK_LOCAL_IP", "127.0.0.1", "SPARK_LOCAL_DIRS", directory.toString(), "PYSPARK_PYTHON",
+                installed("spark/bin/python").toString());
     }
 
     /** Runs code, and returns what it has printed, without surrounding white space. Fails the test if the code raises an exception. */

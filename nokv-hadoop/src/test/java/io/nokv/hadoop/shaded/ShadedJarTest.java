@@ -47,7 +47,7 @@ class ShadedJarTest {
     void itContainsTheLicenceOfEveryBundledLibrary() throws IOException {
         Map<String, String> licences = Map.of("amazon", "LICENSE", "google", "licenses/protobuf.txt", "grpc", "LICENSE",
                 "netty", "licenses/netty-notice.txt", "nokv", "LICENSE", "ongres", "licenses/ongres.txt", "perfmark",
-                "LICENSE", "reactivestreams", "licenses/reactive-streams.txt");
+                "LICENSE", "postgresql", "licenses/postgresql.txt", "reactivestreams", "licenses/reactive-streams.txt");
         try (JarFile jar = new JarFile(PythonSession.hadoopJar().toFile())) {
             List<String> libraries = jar.stream().map(JarEntry::getName)
                     .filter(name -> name.startsWith(SHADED) && name.endsWith(".class"))

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.content.s3.S3Clients;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Await;
 import io.nokv.testing.Minio;
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -48,6 +51,7 @@ class SparkJobsTest {
         String page = Files.readString(SourceTree.resolve("docs/guides/spark.md"))
                 .replace("localhost:8090", server.grpcAddress())
                 .replace("localhost:8432", server.postgresAddress())
+                .replace("sql.port  8432", "sql.port  " + server.postgresAddress().replaceFirst(".*:", ""))
                 .replace("http://localhost:9000", minio.endpoint().toString())
                 .replaceAll("/opt/nokv-hadoop-[\\d.]+-all\\.jar", PythonSession.hadoopJar().toString());
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(page).results()
@@ -65,7 +69,7 @@ class SparkJobsTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException, ClassNotFoundException {
         server = closedLater(
-                LocalServer.start(directory.resolve("data")));
+                LocalServer.inPostgresMode(directory.resolve("data")));
         minio = closedLater(Minio.start(directory));
         buckets = closedLater(Buckets.of(minio));
         buckets.client().createBucket(request -> request.bucket("blobs"));
@@ -82,12 +86,30 @@ class SparkJobsTest {
         String properties = guide("properties").getFirst().replaceFirst("\\.jar\\b",
                 ".jar," + PythonSession.installed("iceberg") + "/*.jar," + jarOf("org.postgresql.Driver") + ","
                         + PythonSession.builtJar("driver.jar"));
-        spark = closedLater(PythonSession.withSpark(directory, properties + "\n" + writers, minio.environment()));
-        spark.run("""
-                from pyspark.sql import SparkSession
-                spark = SparkSession.builder.getOrCreate()
-                root = "nokv://%s/default"
-                """.formatted(server.grpcAddress()));
+        spark = closedLater(PythonSession.withSpark(directory,
+                properties + "\n" + guide("properties").get(1) + "\n" + writers, minio.environment()));
+        spark.run(
+                """
+                        from pyspark.sql import SparkSession
+                        spark = SparkSession.builder.getOrCreate()
+                        root = "nokv://%s/default"
+
+                        driver = spark._jvm.org.apache.spark.sql.execution.datasources.jdbc.DriverRegistry
+                        driver.register("org.postgresql.Driver")
+                        session = driver.get("org.postgresql.Driver").connect(
+                            "jdbc:postgresql://%s/default?user=spark&options=-c%%20TimeZone=UTC", spark._jvm.java.util.Properties())
+                        execute = lambda sql, statement=session.createStatement(): statement.execute(sql)
+
+                        def query(sql):
+                            result, values = session.createStatement().executeQuery(sql), []
+                            while result.next():
+                                values.append(result.getString(1))
+                            return values
+                        """
+                        .formatted(server.grpcAddress(), server.postgresAddress()));
+        for (String script : List.of("catalog.py", "pushdown.py")) {
+            spark.run(Files.readString(SourceTree.resolve("nokv-hadoop/src/test/resources/spark/" + script)));
+        }
     }
 
     @AfterAll
@@ -113,8 +135,38 @@ class SparkJobsTest {
     }
 
     @Test
-    void theGuideWritesATable() throws IOException {
-        assertEquals(guide("text").get(1), spark.run(guide("python").get(2)));
+    void theGuideScoresAnnotatedFiles() throws IOException {
+        spark.run(guide("python").get(2));
+        spark.run("execute(\"\"\"" + guide("sql").getFirst() + "\"\"\")");
+        runCommand(guide("sh").get(2));
+        // The job must not see changes after the snapshot.
+        spark.run("""
+                execute("DELETE FROM boxes")
+                execute("UPDATE files SET path = '/renamed' WHERE path = '/images/kind=cat'")
+                """);
+        assertEquals(guide("text").get(1), spark.run(guide("python").get(3)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pushes_columns_filters_and_limits", "reads_one_version", "writes_every_type",
+            "writes_atomically"})
+    void theCatalog(String check) throws IOException {
+        spark.run(check + "()");
+        Await.value("the removal of the staging tables",
+                () -> spark.run("print(query(\"SELECT relname FROM pg_class WHERE relname LIKE 'nokv_staged%'\"))"),
+                "[]"::equals);
+    }
+
+    @Test
+    void randomFiltersGiveTheSameRowsWithAndWithoutPushdown() {
+        int rounds = Integer.getInteger("nokv.rounds", Tier.size(2, 30));
+        TestSeed.check(SparkJobsTest.class, random -> {
+            try {
+                spark.run("compare_pushdown(" + random.nextLong() + ", " + rounds + ")");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     @ParameterizedTest
@@ -144,7 +196,7 @@ class SparkJobsTest {
                                 def indexes():
                                     return read("(SELECT 1 AS one FROM pg_indexes WHERE tablename = 'written') AS i").count()
 
-                                def execute(sql):
+                                def run(sql):
                                     connection = spark._jvm.org.apache.spark.sql.execution.datasources.jdbc.DriverRegistry.get(options["driver"]).connect(
                                         options["url"] + "?user=spark", spark._jvm.java.util.Properties())
                                     connection.createStatement().execute(sql)
@@ -158,12 +210,12 @@ class SparkJobsTest {
                                     print("rejected" if "already exists" in str(error) else error, end=" ")
                                 write(rows, "append", batchsize="4")
                                 print(read("written").count(), end=" ")
-                                execute("CREATE INDEX ON written (id)")
+                                run("CREATE INDEX ON written (id)")
                                 write(rows.where("id < 10"), "overwrite", truncate="true")
                                 print(read("written").count(), indexes(), end=" ")
                                 write(rows.selectExpr("id AS other"), "overwrite")
                                 print(read("written").columns, indexes())
-                                execute("DROP TABLE written")
+                                run("DROP TABLE written")
                                 """
                                 .formatted(url, driver)));
     }

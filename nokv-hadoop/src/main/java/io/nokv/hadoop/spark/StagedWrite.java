@@ -1,0 +1,225 @@
+package io.nokv.hadoop.spark;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.connector.write.BatchWrite;
+import org.apache.spark.sql.connector.write.DataWriterFactory;
+import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
+import org.apache.spark.sql.connector.write.SupportsTruncate;
+import org.apache.spark.sql.connector.write.Write;
+import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An atomic write. Its tasks fill the staging table of a lease, and one transaction of the driver publishes the rows of the attempts that Spark reports.
+ * If that does not happen, the end of the lease drops the table.
+ */
+final class StagedWrite implements BatchWrite {
+    private static final String ATTEMPT = "nokv_attempt";
+    private static final String NO_TABLE = "42P01";
+    private static final int MAX_LISTED_ATTEMPTS = 1_000;
+
+    enum Mode {
+        CREATE, APPEND, OVERWRITE
+    }
+
+    final TableName table;
+    final List<SqlColumn> columns;
+    private final CatalogOptions options;
+    private final Mode mode;
+    private @Nullable Lease lease;
+    private volatile boolean hasEnded;
+    /** Whether a COMMIT has failed in a way that leaves its outcome open. */
+    private boolean mayHaveCommitted;
+
+    StagedWrite(CatalogOptions options, TableName table, List<SqlColumn> columns, Mode mode) {
+        if (table.isBuiltIn()) {
+            throw new UnsupportedOperationException("the Spark catalog cannot write the built-in table " + table
+                    + "; write files through a nokv:// URL");
+        }
+        this.options = options;
+        this.table = table;
+        this.columns = columns;
+        this.mode = mode;
+    }
+
+    /** Returns a builder of {@code plain}, or of {@code truncating} if Spark requests an overwrite. */
+    static WriteBuilder builder(StagedWrite plain, StagedWrite truncating) {
+        return new SupportsTruncate() {
+            @Override
+            public WriteBuilder truncate() {
+                return builder(truncating, truncating);
+            }
+
+            @Override
+            public Write build() {
+                return new Write() {
+                    @Override
+                    public BatchWrite toBatch() {
+                        return plain;
+                    }
+
+                    @Override
+                    public String toString() {
+                        return plain.toString();
+                    }
+                };
+            }
+        };
+    }
+
+    boolean hasBegun() {
+        return lease != null;
+    }
+
+    /** Takes the lease, creates its staging table, and returns that table's name. */
+    String begin() {
+        String definitions = columns.stream()
+                .map(column -> mode == Mode.CREATE
+                        ? column.definition()
+                        : Sql.name(column.name()) + " " + column.wireSql())
+                .collect(Collectors.joining(", "));
+        try {
+            Lease taken = Lease.acquire(options, table.mount(), null, SparkSession.active().sparkContext());
+            lease = taken;
+            options.servers().call(table.mount(), connection -> Sql.execute(connection,
+                    "CREATE TABLE IF NOT EXISTS " + taken.stagingTable() + " (" + definitions + ", " + ATTEMPT
+                            + " bigint)"));
+            return taken.stagingTable();
+        } catch (SQLException e) {
+            hasEnded = true;
+            throw Sql.failure("create a staging table to write table " + table, e);
+        } finally {
+            Lease kept = lease;
+            if (kept != null) {
+                Lease.inBackground(() -> kept.keepWhile(() -> !hasEnded));
+            }
+        }
+    }
+
+    @Override
+    public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
+        return new StagingWriter.Factory(options.servers(), table.mount(), begin(), columns, options.maxWriteBytes());
+    }
+
+    @Override
+    public boolean useCommitCoordinator() {
+        return false;
+    }
+
+    @Override
+    public void commit(WriterCommitMessage[] messages) {
+        List<StagingWriter.Staged> tasks = Stream.of(messages).map(StagingWriter.Staged.class::cast).toList();
+        try {
+            StagingWriter.requireWithinLimit(tasks.stream().mapToLong(StagingWriter.Staged::bytes).sum(),
+                    options.maxWriteBytes());
+            options.servers().call(table.mount(), connection -> {
+                // Copying the rows can take longer than the timeout.
+                connection.setNetworkTimeout(Runnable::run, 0);
+                publish(connection, Objects.requireNonNull(lease), tasks);
+                return true;
+            });
+        } catch (SQLException e) {
+            throw Sql.failure(mayHaveCommitted
+                    ? "tell whether the write to table " + table
+                            + " has committed; check the table before you repeat it"
+                    : "write table " + table + ", which is unchanged", e);
+        } finally {
+            hasEnded = true;
+        }
+    }
+
+    /** It may run again, because the transaction removes the staging table, and so commits at most once. */
+    private void publish(Connection connection, Lease held, List<StagingWriter.Staged> tasks) throws SQLException {
+        String staging = held.stagingTable();
+        Sql.execute(connection, "BEGIN ISOLATION LEVEL READ COMMITTED");
+        try {
+            // No straggling attempt can add rows from here on.
+            Sql.execute(connection, "LOCK TABLE " + staging + " IN ACCESS EXCLUSIVE MODE");
+        } catch (SQLException e) {
+            if (!NO_TABLE.equals(e.getSQLState())) {
+                throw e;
+            }
+            Sql.execute(connection, "ROLLBACK");
+            // The server drops the table only after the lease has ended.
+            if (mayHaveCommitted && held.renew(connection)) {
+                return;
+            }
+            throw new SQLException("its lease " + held.id() + " has expired or was ended", NO_TABLE, e);
+        }
+        keepOnly(connection, staging, tasks);
+        if (mode == Mode.CREATE) {
+            Sql.execute(connection, "ALTER TABLE " + staging + " DROP COLUMN " + ATTEMPT);
+            Sql.execute(connection, "ALTER TABLE " + staging + " RENAME TO " + Sql.name(table.name()));
+        } else {
+            if (mode == Mode.OVERWRITE) {
+                Sql.execute(connection, "TRUNCATE " + table.sql());
+            }
+            Sql.execute(connection, insert(staging, tasks));
+            Sql.execute(connection, "DROP TABLE " + staging);
+        }
+        try {
+            Sql.execute(connection, "COMMIT");
+        } catch (SQLException e) {
+            mayHaveCommitted |= e.getSQLState() == null || e.getSQLState().matches("08...|57...|58...|XX...");
+            throw e;
+        }
+    }
+
+    /** Deletes the rows of failed and speculative attempts. */
+    private static void keepOnly(Connection connection, String staging, List<StagingWriter.Staged> tasks)
+            throws SQLException {
+        long expected = tasks.stream().mapToLong(StagingWriter.Staged::rows).sum();
+        long rows = Long.parseLong(
+                Sql.values(connection, "SELECT estimated_rows FROM TABLE_RANGES(" + Sql.literal(staging) + ", 1)")
+                        .get(0));
+        if (rows != expected) {
+            Set<String> reported = tasks.stream().map(task -> Long.toString(task.attempt()))
+                    .collect(Collectors.toSet());
+            List<String> others = Sql.values(connection, "SELECT DISTINCT " + ATTEMPT + " FROM " + staging).stream()
+                    .filter(attempt -> !reported.contains(attempt)).toList();
+            for (int from = 0; from < others.size(); from += MAX_LISTED_ATTEMPTS) {
+                rows -= Sql.execute(connection, "DELETE FROM " + staging + " WHERE " + ATTEMPT + " IN ("
+                        + String.join(", ", others.subList(from, Math.min(others.size(), from + MAX_LISTED_ATTEMPTS)))
+                        + ")");
+            }
+        }
+        if (rows != expected) {
+            throw new SQLException("the tasks have written " + expected + " rows, but " + staging + " has " + rows,
+                    "55000");
+        }
+    }
+
+    /** Omits a NOT NULL column that has only NULLs, so that it gets its default or identity. Spark sends NULL for an omitted column. */
+    private String insert(String staging, List<StagingWriter.Staged> tasks) {
+        BitSet filled = new BitSet();
+        tasks.forEach(task -> filled.or(task.filled()));
+        List<SqlColumn> given = IntStream.range(0, columns.size())
+                .filter(i -> filled.get(i) || !columns.get(i).isNotNull())
+                .mapToObj(columns::get).toList();
+        List<SqlColumn> listed = given.isEmpty() ? columns : given;
+        return "INSERT INTO " + table.sql() + " ("
+                + listed.stream().map(column -> Sql.name(column.name())).collect(Collectors.joining(", "))
+                + ") SELECT " + listed.stream().map(SqlColumn::fromWire).collect(Collectors.joining(", "))
+                + " FROM " + staging;
+    }
+
+    @Override
+    public void abort(WriterCommitMessage[] messages) {
+        hasEnded = true;
+    }
+
+    @Override
+    public String toString() {
+        return mode + " " + table;
+    }
+}

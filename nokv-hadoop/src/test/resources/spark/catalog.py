@@ -1,0 +1,118 @@
+"""Checks of the catalog. SparkJobsTest calls each function in a session that has `spark`, `execute` and `query`."""
+
+import concurrent.futures
+import threading
+
+
+def rows(sql):
+    return [tuple(row) for row in spark.sql(sql).collect()]
+
+
+def fails(expected, action):
+    try:
+        action() if callable(action) else spark.sql(action).collect()
+    except Exception as error:
+        assert expected in str(error), str(error)[:2000]
+    else:
+        raise AssertionError(f"no failure with {expected}")
+
+
+def pushes_columns_filters_and_limits():
+    execute("INSERT INTO files (path, size) SELECT '/plan/d' || i % 7 || '/f' || i, i FROM generate_series(1, 900) AS s (i)")
+    files = spark.read.option("partitions", 5).table("nokv.default.files").where("path LIKE '/plan/%'")
+    sizes = files.select("size").rdd.glom().map(len).collect()
+    assert len(sizes) == 5 and sum(sizes) == 907 and max(sizes) < 260, sizes
+    plan = files.where("size > 5").select("name").limit(3)._jdf.queryExecution().executedPlan().toString()
+    assert "[name#" in plan and "starts_with(\"path\", '/plan/')" in plan and '("size" > 5) LIMIT 3' in plan and "Filter " not in plan, plan
+    assert files._jdf.queryExecution().optimizedPlan().stats().rowCount().get() == 907
+    assert files.count() == 907 and len(files.limit(3).collect()) == 3
+    assert rows("SHOW NAMESPACES IN nokv") == [("default",)]
+    assert {"files", "entries", "xattrs"} <= {row[1] for row in rows("SHOW TABLES IN nokv.default")}
+    fails("TABLE_OR_VIEW_NOT_FOUND", "SELECT * FROM nokv.default.missing")
+    fails("TABLE_OR_VIEW_NOT_FOUND", "SELECT * FROM nokv.spark.files")
+    fails("NSSNF", "SELECT * FROM nokv.default.files VERSION AS OF 'missing'")
+    fails("does not support", "INSERT INTO nokv.default.xattrs SELECT * FROM nokv.default.xattrs")
+    spark.conf.set("spark.sql.catalog.wrong", "io.nokv.hadoop.spark.NokvCatalog")
+    spark.conf.set("spark.sql.catalog.wrong.user", "ada")
+    fails("has no option user", "SELECT * FROM wrong.default.files")
+
+
+def reads_one_version():
+    execute("CREATE TABLE debit AS SELECT 0 AS amount")
+    execute("CREATE TABLE credit AS SELECT 0 AS amount")
+    query("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'opening')")
+    opening = query("SELECT (now() + INTERVAL '1 millisecond')::text")[0]
+    query("SELECT pg_sleep(0.01)")
+    done = threading.Event()
+
+    def transfer():
+        while not done.is_set():
+            execute("WITH d AS (UPDATE debit SET amount = amount + 1) UPDATE credit SET amount = amount + 1")
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        writer = pool.submit(transfer)
+        try:
+            seen = set()
+            while len(seen) < 3 and not writer.done():
+                (first, second, third), = rows("SELECT *, (SELECT max(amount) FROM nokv.default.debit) FROM nokv.default.debit, nokv.default.credit")
+                assert first == second == third, (first, second, third)
+                seen.add(first)
+        finally:
+            done.set()
+        writer.result()
+    (old, at_time, new), = rows(f"SELECT * FROM nokv.default.debit VERSION AS OF 'opening', nokv.default.debit TIMESTAMP AS OF '{opening}', nokv.default.credit")
+    assert old == at_time == 0 and new > 0, (old, at_time, new)
+    analyzed = spark.table("nokv.default.debit")
+    execute("ALTER TABLE debit ALTER amount TYPE bigint")
+    fails("was changed or dropped", analyzed.collect)
+
+
+def writes_every_type():
+    source = spark.range(0, 30, 1, 3).selectExpr(
+        "id", "CAST(id AS INT) AS number", "CAST(-id AS SHORT) AS small", "CAST(-id AS BYTE) AS tiny", "id > 5 AS checked", "id / 4 AS score",
+        "CAST(id / 7 AS FLOAT) AS weight", "CAST(-id / 4 AS DECIMAL(25, 2)) AS price", "nullif('é' || id, 'é7') AS `Image Path`",
+        "CAST('x' || id AS BINARY) AS bytes", "date_add(DATE '1969-12-20', CAST(id AS INT)) AS day", "timestamp_micros(id * 1000001) AS seen",
+        "TIMESTAMP_NTZ '2026-03-29 02:30:00.000001' AS clock", "slice(array(CAST(id AS FLOAT), NULL), 1, CAST(id % 3 AS INT)) AS embedding",
+        "if(id = 3, NULL, array('a', '')) AS labels")
+    source.writeTo("nokv.default.typed").create()
+    source.writeTo("nokv.default.typed").append()
+    table = spark.table("nokv.default.typed")
+    assert table.columns == source.columns and table.orderBy("id").collect() == source.union(source).orderBy("id").collect()
+    assert query("SELECT concat_ws('|', tiny, price, day, seen AT TIME ZONE 'UTC', embedding) FROM typed WHERE id = 2") == [
+        "-2|-0.50|1969-12-22|1970-01-01 00:00:02.000002|{2,NULL}"] * 2
+    fails("already exists", source.writeTo("nokv.default.typed").create)
+    fails("to_json", "CREATE TABLE nokv.default.nested AS SELECT map(1, 2) AS pairs")
+    fails("partitions", "CREATE TABLE nokv.default.parted PARTITIONED BY (id) AS SELECT 1 AS id")
+    spark.sql("DROP TABLE nokv.default.typed")
+    spark.sql("CREATE TABLE nokv.default.typed (id INT NOT NULL)")
+    fails("23502", "INSERT INTO nokv.default.typed VALUES (NULL)")
+
+
+def writes_atomically():
+    execute("CREATE TYPE mood AS ENUM ('sad', 'glad')")
+    execute("CREATE TABLE kept (n bigint GENERATED ALWAYS AS IDENTITY, id bigint PRIMARY KEY CHECK (id >= 0), name varchar(3), m mood, j jsonb)")
+    execute("CREATE INDEX by_name ON kept (name)")
+    execute("GRANT SELECT ON kept TO PUBLIC")
+    definition = "SELECT indexdef FROM pg_indexes WHERE tablename = 'kept' UNION ALL SELECT relacl::text || oid FROM pg_class WHERE relname = 'kept'"
+    before = query(definition)
+    spark.sql("""INSERT INTO nokv.default.kept (id, name, m, j) SELECT id, 'old', 'glad', '{"a":1}' FROM range(0, 8, 1, 4)""")
+    content = "SELECT concat_ws('|', count(DISTINCT n), min(id), max(name), max(m), max(j::text)) FROM kept"
+    assert query(content) == ['8|0|old|glad|{"a": 1}']
+    for mode in "INTO", "OVERWRITE":
+        insert = f"INSERT {mode} nokv.default.kept (id, name) SELECT "
+        fails("23514", insert + "id, 'new' FROM range(-1, 0) UNION ALL SELECT 20, 'new'")
+        fails("in a task", insert + "if(id = 39, raise_error('in a task'), id), 'new' FROM range(20, 40, 1, 4)")
+    fails("23505", insert + "id % 9 + 20, 'new' FROM range(0, 10, 1, 2)")
+    fails("22001", insert + "20, 'too long'")
+    fails("in a task", "CREATE TABLE nokv.default.never AS SELECT if(id = 39, raise_error('in a task'), id) AS id FROM range(20, 40, 1, 4)")
+    for option in ("", "io.nokv.hadoop.spark.NokvCatalog"), (".host", "nokv"), (".max.write.size", "1k"):
+        spark.conf.set("spark.sql.catalog.limited" + option[0], option[1])
+    for tasks in 1, 8:
+        fails("the limit is 1024", f"INSERT OVERWRITE limited.default.kept (id) SELECT id FROM range(20, 120, 1, {tasks})")
+    assert query(content) == ['8|0|old|glad|{"a": 1}'] and not spark.catalog.tableExists("nokv.default.never")
+
+    spark.sql("INSERT OVERWRITE nokv.default.kept (id, name) SELECT id + 10, 'new' FROM nokv.default.kept WHERE id < 5")
+    assert query(content) == ["5|10|new"]
+    spark.sql("SELECT j, m, 'end' AS name, id, CAST(NULL AS BIGINT) AS n FROM nokv.default.kept WHERE id > 12").write.mode("overwrite").saveAsTable("nokv.default.kept")
+    assert query(content) == ["2|13|end"] and query(definition) == before
+    fails("drop it first", "REPLACE TABLE nokv.default.kept AS SELECT 1 AS id")
