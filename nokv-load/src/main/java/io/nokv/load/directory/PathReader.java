@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,16 +128,19 @@ final class PathReader {
     }
 
     private State read(Collection<String> paths, Map<String, Found> known) {
-        SortedSet<String> all = new TreeSet<>(BytePaths.DEPTH_FIRST);
-        paths.forEach(path -> BytePaths.addWithAncestors(path, all));
+        Set<String> distinct = new LinkedHashSet<>();
+        paths.forEach(path -> BytePaths.addWithAncestors(path, distinct));
+        // The paths of a sweep are nearly in order already, which makes this sort linear.
+        List<String> all = new ArrayList<>(distinct);
+        all.sort(BytePaths.DEPTH_FIRST);
         State state = new State(new ArrayList<>(), new LinkedHashSet<>(), new HashMap<>(), new HashMap<>());
         all.stream().filter(path -> options.excludes(BytePaths.bytes(path), null))
                 .forEach(path -> state.unscanned.put(path, SourceFacts.ScanState.EXCLUDED));
-        all.removeAll(state.unscanned.keySet());
+        all.removeIf(state.unscanned::containsKey);
         add(state, known.containsKey("") ? known.get("") : readTop(), true);
         // A level is read concurrently, once the one above has shown which of its paths are directories.
-        Map<Long, List<String>> levels = new TreeMap<>();
-        all.forEach(path -> levels.computeIfAbsent(path.chars().filter(c -> c == '/').count(), _ -> new ArrayList<>())
+        Map<Integer, List<String>> levels = new TreeMap<>();
+        all.forEach(path -> levels.computeIfAbsent(depth(path), _ -> new ArrayList<>())
                 .add(path));
         for (List<String> level : levels.values()) {
             for (String path : level) {
@@ -155,6 +156,14 @@ final class PathReader {
         last = state.found.stream().filter(found -> state.directories.containsKey(found.path))
                 .collect(Collectors.toMap(Found::path, found -> found));
         return state;
+    }
+
+    private static int depth(String path) {
+        int slashes = 0;
+        for (int at = path.indexOf('/'); at >= 0; at = path.indexOf('/', at + 1)) {
+            slashes++;
+        }
+        return slashes;
     }
 
     /** Returns the paths whose parents are mirrored, in short lists that each have one parent. */
