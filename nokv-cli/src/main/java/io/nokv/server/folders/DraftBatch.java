@@ -12,7 +12,7 @@ final class DraftBatch implements AutoCloseable {
     private static final int MAX_TRANSACTION_STEPS = 500;
     private static final long MAX_TRANSACTION_BYTES = 1 << 20;
     /** The limits on the work that an interruption loses. */
-    private static final int MAX_TRANSACTIONS = 4;
+    private static final int TRANSACTIONS_PER_SHARED_SYNC = 4;
     private static final long MAX_UPLOAD_BYTES = 16 << 20;
 
     private final List<List<Change>> transactions = new ArrayList<>();
@@ -43,8 +43,9 @@ final class DraftBatch implements AutoCloseable {
         }
     }
 
-    boolean isFull() {
-        return transactions.size() >= MAX_TRANSACTIONS || uploadBytes >= MAX_UPLOAD_BYTES;
+    boolean isFull(boolean sharesSyncs) {
+        return transactions.size() >= (sharesSyncs ? TRANSACTIONS_PER_SHARED_SYNC : 1)
+                || uploadBytes >= MAX_UPLOAD_BYTES;
     }
 
     boolean hasUploads() {

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,7 @@ final class DraftWriter implements AutoCloseable {
     /** Keeps the commits of different batches from conflicting. */
     private final Object commitLock = new Object();
     private DraftBatch batch = new DraftBatch();
+    private volatile boolean sharesSyncs;
 
     DraftWriter(Dataset dataset, DraftInfo draft, PushPlan plan, Transfers transfers) {
         this.dataset = dataset;
@@ -99,7 +101,7 @@ final class DraftWriter implements AutoCloseable {
             change(() -> write(path, bytes.size() == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray())));
             return;
         }
-        StagedContent blobs = dataset.contents().stage(top.inode(), syncs::covers);
+        StagedContent blobs = dataset.contents().stage(top.inode(), this::isSyncedLater);
         Content content;
         try {
             plan.folder.copy(path, blobs, progress);
@@ -114,12 +116,18 @@ final class DraftWriter implements AutoCloseable {
         });
     }
 
+    private boolean isSyncedLater(Path directory) {
+        boolean isCovered = syncs.covers(directory);
+        sharesSyncs = isCovered;
+        return isCovered;
+    }
+
     /** Adds the steps of one entry to the batch. The thread that fills a batch commits it, while the others fill the next one. */
     private void change(Runnable steps) throws IOException {
         DraftBatch full;
         synchronized (this) {
             steps.run();
-            if (!batch.isFull()) {
+            if (!batch.isFull(sharesSyncs)) {
                 return;
             }
             full = takeBatch();

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -53,8 +54,9 @@ final class PushLimits {
                 .minus(Amount.of(leftovers.stream().flatMap(old -> old.items.values().stream())));
         Amount net = tree.minus(Amount.of(plan.stored.items.values().stream()));
         Map<Long, Amount> growth = new HashMap<>();
-        directoriesOn(dataset, dataset.path()).forEach(scope -> growth.put(scope, net));
-        directoriesOn(dataset, staging.directory()).forEach(scope -> growth.merge(scope, draft, Amount::plus));
+        Map<Long, String> paths = new HashMap<>(Map.of(Namespace.ROOT_INODE, "mount " + dataset.mount()));
+        directoriesOn(dataset, dataset.path(), paths).forEach(scope -> growth.put(scope, net));
+        directoriesOn(dataset, staging.directory(), paths).forEach(scope -> growth.merge(scope, draft, Amount::plus));
         // Replaced files move to the trash, where they still count for the mount and for their owners.
         Amount written = Amount.of(plan.uploads.stream().map(plan.folder::item));
         growth.put(Namespace.ROOT_INODE, draft.plus(written));
@@ -68,13 +70,17 @@ final class PushLimits {
         for (String path : plan.stored.items.keySet()) {
             long inode = plan.stored.attributes(path).inode();
             if (scopes.contains(inode)) {
+                paths.put(inode, dataset.path() + "/" + path);
                 growth.put(inode, below(plan.folder, path).minus(below(plan.stored, path)));
             }
         }
         for (Quota quota : quotas) {
             Amount more = growth.getOrDefault(quota.scope(), Amount.NONE);
-            require(quota, "bytes", more.bytes, quota.usedBytes(), quota.limitBytes());
-            require(quota, "inodes", more.inodes, quota.usedInodes(), quota.limitInodes());
+            String scope = paths.containsKey(quota.scope())
+                    ? "of " + paths.get(quota.scope())
+                    : QuotaScope.describe(quota.scope());
+            require(scope, "bytes", more.bytes, quota.usedBytes(), quota.limitBytes());
+            require(scope, "inodes", more.inodes, quota.usedInodes(), quota.limitInodes());
         }
     }
 
@@ -82,14 +88,20 @@ final class PushLimits {
         return Amount.of(RelativePaths.below(tree.items, directory).values().stream());
     }
 
-    private static List<Long> directoriesOn(Dataset dataset, EntryPath path) {
-        return Stream.iterate(path, at -> at.name() != null, EntryPath::parent).map(at -> dataset.find(at, 0)).toList();
+    /** Returns the inodes of the directories on a path, and adds their paths to {@code paths}. */
+    private static List<Long> directoriesOn(Dataset dataset, EntryPath path, Map<Long, String> paths) {
+        List<Long> inodes = new ArrayList<>();
+        for (EntryPath at = path; at.name() != null; at = at.parent()) {
+            inodes.add(dataset.find(at, 0));
+            paths.put(inodes.getLast(), at.toString());
+        }
+        return inodes;
     }
 
-    private static void require(Quota quota, String unit, long more, long used, long limit) {
+    private static void require(String scope, String unit, long more, long used, long limit) {
         if (limit != 0 && more > 0 && more > limit - used) {
             throw new NamespaceException(Reason.QUOTA_EXCEEDED,
-                    "the push needs " + more + " more " + unit + ", but the quota " + QuotaScope.describe(quota.scope())
+                    "the push needs " + more + " more " + unit + ", but the quota " + scope
                             + " has " + Math.max(0, limit - used) + " of " + limit
                             + " left; raise it with nokv quota set");
         }

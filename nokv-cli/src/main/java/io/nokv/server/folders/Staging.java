@@ -51,7 +51,8 @@ record Staging(Dataset dataset, EntryPath directory, String folderId) {
             if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
-            throw new NamespaceException(e.reason(), "cannot prepare the push in " + directory + ": " + e.getMessage()
+            throw new NamespaceException(e.reason(), "cannot prepare the push in " + directory + ": "
+                    + (e.reason() == Reason.NOT_FOUND ? "it is missing, or you have no access to it" : e.getMessage())
                     + "; name a directory that you may write with --staging");
         }
     }

@@ -171,6 +171,8 @@ class PushPullTest {
             fails("the push needs", () -> db.push(a, "v2"));
             db.namespace.setQuota(MOUNT, scope, 0, 0);
         }
+        db.namespace.setQuota(MOUNT, inode(""), 9_000, 0);
+        fails("the quota of /sets/ds has", () -> db.push(a, "v2"));
         assertEquals(1, blobs(db.blobs).size());
         db.namespace.setQuota(MOUNT, inode(""), 10_001, 0);
         db.push(a, "v2");
