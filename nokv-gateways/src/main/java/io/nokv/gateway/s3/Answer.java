@@ -1,7 +1,7 @@
 package io.nokv.gateway.s3;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.nokv.gateway.GatewayMetrics;
+import io.nokv.gateway.http.Exchange;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,28 +9,26 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The answer to one request. */
 final class Answer {
-    private static final int MAX_WRITE_BYTES = 128 << 10;
-
-    private final HttpExchange exchange;
+    private final Exchange exchange;
     private final LongAdder sentBytes;
     private String outcome = GatewayMetrics.OK;
 
-    Answer(HttpExchange exchange, LongAdder sentBytes) {
+    Answer(Exchange exchange, LongAdder sentBytes) {
         this.sentBytes = sentBytes;
         this.exchange = exchange;
     }
 
     private boolean hasBody() {
-        return !exchange.getRequestMethod().equals("HEAD");
+        return !exchange.method().equals("HEAD");
     }
 
     Answer header(String name, String value) {
-        exchange.getResponseHeaders().set(name, value);
+        exchange.setHeader(name, value);
         return this;
     }
 
     void empty(int status) throws IOException {
-        exchange.sendResponseHeaders(status, -1);
+        exchange.respond(status, 0);
     }
 
     void xml(Xml xml) throws IOException {
@@ -40,22 +38,15 @@ final class Answer {
     private void xml(int status, Xml xml) throws IOException {
         byte[] bytes = xml.bytes();
         header("Content-Type", "application/xml");
-        exchange.sendResponseHeaders(status, hasBody() ? bytes.length : -1);
-        if (hasBody()) {
-            exchange.getResponseBody().write(bytes);
-        }
+        exchange.respond(status, bytes.length).write(bytes, 0, hasBody() ? bytes.length : 0);
     }
 
     /** Sends the headers, and returns the stream for the bytes of an object. */
     OutputStream body(int status, long length) throws IOException {
-        exchange.sendResponseHeaders(status, length);
-        return new FilterOutputStream(exchange.getResponseBody()) {
-            /** The JDK's server keeps a buffer of twice the largest write for each connection. */
+        return new FilterOutputStream(exchange.respond(status, length)) {
             @Override
             public void write(byte[] bytes, int offset, int count) throws IOException {
-                for (int done = 0; done < count; done += MAX_WRITE_BYTES) {
-                    out.write(bytes, offset + done, Math.min(count - done, MAX_WRITE_BYTES));
-                }
+                out.write(bytes, offset, count);
                 sentBytes.add(count);
             }
         };
@@ -69,9 +60,9 @@ final class Answer {
     /** An answer without an end. */
     OutputStream stream(String type) throws IOException {
         header("Content-Type", type);
-        exchange.sendResponseHeaders(200, 0);
-        exchange.getResponseBody().flush();
-        return exchange.getResponseBody();
+        OutputStream out = exchange.respond(200, Exchange.UNKNOWN_LENGTH);
+        out.flush();
+        return out;
     }
 
     void refuse(S3Exception e) throws IOException {
@@ -81,7 +72,7 @@ final class Answer {
             return;
         }
         Xml xml = new Xml().open("Error").put("Code", e.error().code).put("Message", e.getMessage())
-                .put("Resource", exchange.getRequestURI().getRawPath()).close("Error");
+                .put("Resource", exchange.rawPath()).close("Error");
         xml(e.error().status, xml);
     }
 }

@@ -1,13 +1,10 @@
 package io.nokv.gateway.s3;
 
-import com.sun.net.httpserver.HttpExchange;
+import io.nokv.gateway.http.Exchange;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -26,16 +23,9 @@ record Request(String method, String path, SortedMap<String, String> query, Sort
     private static final Pattern SIGNATURE = Pattern
             .compile("x-amz-(algorithm|credential|date|expires|signedheaders|signature|security-token)");
 
-    static Request of(HttpExchange exchange) {
-        SortedMap<String, String> headers = new TreeMap<>();
-        for (Map.Entry<String, List<String>> header : exchange.getRequestHeaders().entrySet()) {
-            List<String> values = new ArrayList<>();
-            header.getValue().forEach(value -> values.add(value == null ? "" : value.strip()));
-            headers.put(header.getKey().toLowerCase(Locale.ROOT), String.join(",", values));
-        }
-        return new Request(exchange.getRequestMethod(), Uris.decode(exchange.getRequestURI().getRawPath(), false),
-                Uris.query(exchange.getRequestURI().getRawQuery()), Collections.unmodifiableSortedMap(headers),
-                exchange.getRequestBody());
+    static Request of(Exchange exchange) {
+        return new Request(exchange.method(), Uris.decode(exchange.rawPath(), false), Uris.query(exchange.rawQuery()),
+                exchange.headers(), exchange.body());
     }
 
     /**

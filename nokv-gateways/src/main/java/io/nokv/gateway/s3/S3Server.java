@@ -1,9 +1,5 @@
 package io.nokv.gateway.s3;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.content.MissingBytesException;
 import io.nokv.content.MountContents;
@@ -13,6 +9,8 @@ import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.gateway.ServedSnapshot;
+import io.nokv.gateway.http.Exchange;
+import io.nokv.gateway.http.HttpListener;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
@@ -22,8 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +28,7 @@ import java.util.regex.Pattern;
 public final class S3Server implements AutoCloseable {
     private static final Logger LOG = System.getLogger(S3Server.class.getName());
     private static final Duration UPLOAD_LIFETIME = Duration.ofDays(7);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
     /** The values of the Host header that no DNS server controls. */
     private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[\\d.]+|\\[[\\p{XDigit}:.]+])(:\\d+)?");
     private static final Pattern KEY_IN_HEADER = Pattern.compile("Credential=([^/,]*)/");
@@ -46,8 +43,7 @@ public final class S3Server implements AutoCloseable {
     private final LongAdder inFlight = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
-    private final HttpServer server;
-    private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
+    private final HttpListener server;
 
     private S3Server(Objects gateway, S3ServerOptions options) throws IOException {
         this.gateway = gateway;
@@ -58,17 +54,7 @@ public final class S3Server implements AutoCloseable {
         options.metrics().counter("s3_received_bytes", "Bytes in the bodies of successful S3 requests.",
                 receivedBytes::sum);
         options.metrics().counter("s3_sent_bytes", "Bytes of objects sent to S3 clients.", sentBytes::sum);
-        // Otherwise Nagle's algorithm delays the end of each response by 40 ms.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        if (options.tls() == null) {
-            server = HttpServer.create(options.address(), 0);
-        } else {
-            HttpsServer secure = HttpsServer.create(options.address(), 0);
-            secure.setHttpsConfigurator(new HttpsConfigurator(options.tls()));
-            server = secure;
-        }
-        server.setExecutor(requests);
-        server.createContext("/", this::handle);
+        server = new HttpListener(options.address(), options.tls(), IDLE_TIMEOUT);
     }
 
     /**
@@ -98,7 +84,7 @@ public final class S3Server implements AutoCloseable {
         S3Server started = new S3Server(gateway, options);
         contents.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
                 () -> new Uploads(gateway, gateway).expire(agreedTime(namespace).minus(UPLOAD_LIFETIME)));
-        started.server.start();
+        started.server.start(started::handle);
         return started;
     }
 
@@ -115,24 +101,23 @@ public final class S3Server implements AutoCloseable {
     }
 
     public int port() {
-        return server.getAddress().getPort();
+        return server.port();
     }
 
     @Override
     public void close() {
-        server.stop(0);
-        requests.shutdownNow();
+        server.close();
     }
 
     // ---- requests -----------------------------------------------------------------------------------------------
 
-    private void handle(HttpExchange exchange) throws IOException {
+    private void handle(Exchange exchange) throws IOException {
         long start = System.nanoTime();
         Answer answer = new Answer(exchange, sentBytes);
         String operation = "UNKNOWN";
         boolean isAborted = false;
         inFlight.increment();
-        try (exchange) {
+        try {
             Request request;
             SignatureV4.Chain chain;
             try {
@@ -153,7 +138,7 @@ public final class S3Server implements AutoCloseable {
                 answer(objectsOf(chain), call, answer, whole, body);
                 receivedBytes.add(body.length());
             } catch (IOException | RuntimeException e) {
-                if (exchange.getResponseCode() >= 0) {
+                if (exchange.hasResponded()) {
                     logStoreFailure(request, e);
                     throw e; // The server closes the connection, so the client notices that the body is incomplete.
                 }
@@ -174,7 +159,7 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    private SignatureV4.Chain authenticate(Request request, HttpExchange exchange) {
+    private SignatureV4.Chain authenticate(Request request, Exchange exchange) {
         try {
             return signatures.check(request);
         } catch (S3Exception e) {
@@ -183,13 +168,13 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    private void logFailedLogin(Request request, HttpExchange exchange, S3Exception error) {
+    private void logFailedLogin(Request request, Exchange exchange, S3Exception error) {
         String header = request.header("authorization");
         String credential = header != null ? header : request.query().get("X-Amz-Credential");
         if (credential != null) {
             Matcher key = (header != null ? KEY_IN_HEADER : KEY_IN_QUERY).matcher(credential);
             // The message for a wrong signature quotes the request, whose headers can be secret.
-            failedLogins.log(FailedLogins.addressOf(exchange.getRemoteAddress()), key.find() ? key.group(1) : "",
+            failedLogins.log(FailedLogins.addressOf(exchange.client()), key.find() ? key.group(1) : "",
                     error.error() == S3Error.SIGNATURE_DOES_NOT_MATCH
                             ? "the signature is wrong"
                             : String.valueOf(error.getMessage()));

@@ -2,7 +2,7 @@
  * The S3 gateway of {@code nokv s3}. It changes names through the namespace client, and bytes through {@link io.nokv.content}.
  *
  * <pre>
- * S3Server                      the HTTP server
+ * S3Server                      the handler of requests
  *  S3Call                       the implemented calls, with the parameters and headers that each accepts
  *  KeyFile, UserKeys            the secrets of access keys, and a client for the user of each
  *  SignatureV4, PayloadBody     authentication, and the request body with its checksums
@@ -13,6 +13,6 @@
  *  ObjectData                   the bytes of a new object or part, in the blob store
  * </pre>
  *
- * Each request runs on its own virtual thread.
+ * Each request runs on the thread of its connection; see {@link io.nokv.gateway.http}.
  */
 package io.nokv.gateway.s3;
