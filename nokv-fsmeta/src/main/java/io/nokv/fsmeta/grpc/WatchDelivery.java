@@ -36,6 +36,10 @@ final class WatchDelivery implements StreamRegistry.Stream {
     private static final int EVENTS_PER_MESSAGE = 256;
     /** After a message, so that the commits of a busy mount share the next one and its wake-ups. */
     private static final long LINGER_MILLIS = 3;
+    /** The pause of a recursive watch after a long sequence of small messages, which would otherwise cost about as much as their commits. */
+    private static final long LONG_LINGER_MILLIS = 20;
+    private static final int SMALL_MESSAGE_EVENTS = 64;
+    private static final int LONG_SEQUENCE = 50;
 
     /** How long a quiet watch waits at a time. Whatever ends it closes the subscription, which ends the wait. */
     private static final long WAIT_MILLIS = 10_000;
@@ -53,6 +57,8 @@ final class WatchDelivery implements StreamRegistry.Stream {
     /** What the client was told last; of the thread. */
     private long toldCursor = -1;
     private long toldAt;
+    /** The number of recent messages whose events were already waiting. Each wait halves it. */
+    private int backlog;
     private volatile boolean draining;
     private volatile Watch subscription;
 
@@ -167,7 +173,11 @@ final class WatchDelivery implements StreamRegistry.Stream {
 
     /** @param roomy whether a pause is far from overflowing its window */
     private void deliverSome(Watch watch, boolean roomy) throws InterruptedException {
-        WatchEvent event = watch.next(toldCursor < 0 ? 0 : WAIT_MILLIS);
+        WatchEvent event = watch.next(0);
+        backlog = event == null ? backlog / 2 : Math.min(backlog + 1, LONG_SEQUENCE);
+        if (event == null && toldCursor >= 0) {
+            event = watch.next(WAIT_MILLIS);
+        }
         if (event == null) {
             progress(watch.cursor());
             return;
@@ -195,7 +205,9 @@ final class WatchDelivery implements StreamRegistry.Stream {
             throw end;
         }
         if (message.getEventsCount() < EVENTS_PER_MESSAGE && roomy) {
-            TimeUnit.MILLISECONDS.sleep(LINGER_MILLIS);
+            boolean isTrickle = backlog == LONG_SEQUENCE && request.getRecursive()
+                    && message.getEventsCount() < SMALL_MESSAGE_EVENTS;
+            TimeUnit.MILLISECONDS.sleep(isTrickle ? LONG_LINGER_MILLIS : LINGER_MILLIS);
         }
     }
 }
