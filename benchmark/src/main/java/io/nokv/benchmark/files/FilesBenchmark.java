@@ -39,9 +39,9 @@ public final class FilesBenchmark implements Callable<Integer> {
     @Option(names = "--seconds", description = "The time after which a measurement starts no further round (default: ${DEFAULT-VALUE}).")
     private double seconds = 3;
 
-    @Option(names = "--warm-up", description = "The seconds for which NoKV first repeats each workload. "
-            + "The peers have no JIT compiler, and get an eighth; the slow store gets a quarter (default: ${DEFAULT-VALUE}).")
-    private double warmUpSeconds = 20;
+    @Option(names = "--warm-up", description = "The most seconds for which a system repeats the small files before they are measured. It stops when "
+            + "its JIT compilers are almost idle. The other workloads and the slow store get a sixth (default: ${DEFAULT-VALUE}).")
+    private double warmUpSeconds = 90;
 
     @Option(names = "--files", description = "Small files in a round, for all clients together (default: ${DEFAULT-VALUE}).")
     private int files = 400;
@@ -107,17 +107,19 @@ public final class FilesBenchmark implements Callable<Integer> {
         Path disk = Meter.diskCounters(directory);
         Report report = new Report(systems.stream().map(Target::kind).toList());
         for (Target<T> system : systems) {
-            Meter meter = new Meter(system, clients.getFirst(), disk);
-            for (Workload<T> workload : selected) {
-                workload.round().run(system, meter);
+            if (system.kind() == Target.Kind.NOKV || !system.kind().isNokv()) {
+                Meter meter = new Meter(system, clients.getFirst(), disk);
+                for (Workload<T> workload : selected) {
+                    workload.round().run(system, meter);
+                }
+                report.add(system.kind(), meter, false);
             }
-            report.add(system.kind(), meter, false);
         }
         for (Workload<T> workload : selected) {
             for (Target<T> system : systems) {
-                System.err.println("warming up " + workload.kind() + " on " + system.kind().title);
-                int divisor = !system.kind().isNokv() ? 8 : system.kind() == Target.Kind.LATENCY ? 4 : 1;
-                workload.repeat(system, new Meter(system, Collections.max(clients), disk), warmUpSeconds / divisor);
+                boolean isLong = workload.kind() == Workload.Kind.SMALL && system.kind() != Target.Kind.LATENCY;
+                workload.warmUp(system, clients.stream().map(count -> new Meter(system, count, disk)).toList(),
+                        warmUpSeconds / (isLong ? 1 : 6));
             }
             for (Target<T> system : systems) {
                 // Compilation and the write-back of earlier turns must not count for this one.
@@ -127,6 +129,8 @@ public final class FilesBenchmark implements Callable<Integer> {
                     Meter meter = new Meter(system, count, disk);
                     workload.repeat(system, meter, seconds);
                     report.add(system.kind(), meter, true);
+                    meter.rows().forEach((row, totals) -> System.err.println(
+                            system.kind().title + ", " + count + " clients, " + row + ": " + Report.costs(totals)));
                 }
             }
         }

@@ -69,7 +69,7 @@ final class Report {
         return own == null || other == null ? "" : String.format(Locale.ROOT, "%.2f", own.rate() / other.rate());
     }
 
-    private static String costs(Meter.Totals totals) {
+    static String costs(Meter.Totals totals) {
         return String.format(Locale.ROOT, "%,.0f; %,.0f; %s", totals.rate(), totals.cpuNanos() / 1e3 / totals.units(),
                 Double.isNaN(totals.syncs())
                         ? "unknown"
