@@ -27,6 +27,12 @@ public record Session(String mount, long id, String client, long createdAtMillis
     public static final long MIN_TTL_MILLIS = 1_000;
     public static final long MAX_TTL_MILLIS = 24 * 3_600_000L;
 
+    /**
+     * The id of the session that a restarted server creates if it may have lost asynchronous opens. It holds every file that is removed before it expires.
+     * All other ids are odd.
+     */
+    public static final long RECOVERY_ID = 2;
+
     /** The most bytes that a client's name may have in UTF-8. */
     public static final int MAX_CLIENT_BYTES = 255;
 }

@@ -40,23 +40,36 @@ public final class AsynchronousCommits implements InvocationHandler {
             "lookupInode", "getXattr", "listXattrs", "batchListXattrs", "batchLookup", "batchGetAttr", "readDir",
             "readDirPlus",
             "batchReadDir",
-            "listSubtree", "du", "quota", "quotas", "setLock", "getLock", "read", "readAll");
+            "listSubtree", "du", "quota", "quotas", "setLock", "getLock", "read", "readAll", "createSession");
 
     /** What does not look at files, or asks for the leader itself. */
-    private static final Set<String> PLAIN = Set.of("sync", "mount", "registerMount", "createSession", "renewSession",
+    private static final Set<String> PLAIN = Set.of("sync", "mount", "registerMount", "renewSession",
             "destroySession", "sessions", "beginUploads", "adoptBlobs", "renewUploads", "released", "acknowledge");
 
     private final Namespace namespace;
     private final ConcurrentHashMap<String, Unsynced> mounts = new ConcurrentHashMap<>();
 
-    private AsynchronousCommits(Namespace namespace) {
+    /** The token that Sync gets before it has returned one. */
+    private final long firstToken;
+
+    private AsynchronousCommits(Namespace namespace, long firstToken) {
         this.namespace = namespace;
+        this.firstToken = firstToken;
     }
 
     /** The same namespace with such answers. */
     public static Namespace of(Namespace namespace) {
+        return of(namespace, 0);
+    }
+
+    /** Returns a namespace for creating sessions, and for opening and closing files. Users with directory grants can do that asynchronously too. */
+    public static Namespace forOpenFiles(Namespace namespace) {
+        return of(namespace, 1);
+    }
+
+    private static Namespace of(Namespace namespace, long firstToken) {
         return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
-                new AsynchronousCommits(namespace));
+                new AsynchronousCommits(namespace, firstToken));
     }
 
     @Override
@@ -106,7 +119,7 @@ public final class AsynchronousCommits implements InvocationHandler {
     private long leader(String mount) {
         Unsynced known = mounts.getOrDefault(mount, NONE);
         if (known.equals(NONE)) {
-            known = mounts.merge(mount, new Unsynced(namespace.sync(mount, 0, 0), 0),
+            known = mounts.merge(mount, new Unsynced(namespace.sync(mount, firstToken, 0), 0),
                     (before, found) -> before.equals(NONE) ? found : before);
         }
         return known.leader;
@@ -132,7 +145,7 @@ public final class AsynchronousCommits implements InvocationHandler {
         while (true) {
             Unsynced before = mounts.getOrDefault(mount, NONE);
             try {
-                long leader = namespace.sync(mount, Math.max(0, before.leader), before.version);
+                long leader = namespace.sync(mount, Math.max(firstToken, before.leader), before.version);
                 // What the earlier leader answered meanwhile is to be asked for, too.
                 if (leader == before.leader || before.equals(NONE)
                         || mounts.replace(mount, before, new Unsynced(leader, 0))) {

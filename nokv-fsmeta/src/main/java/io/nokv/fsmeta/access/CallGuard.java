@@ -42,10 +42,15 @@ final class CallGuard {
 
     /** Makes a change in {@code mounts} as the user. The namespace checks each of its steps through the actor. */
     <T> T change(Collection<String> mounts, Supplier<T> change) {
+        return change(mounts, false, change);
+    }
+
+    /** @param onlyOpensOrCloses whether the change concerns only open files, so that every user may commit it asynchronously */
+    <T> T change(Collection<String> mounts, boolean onlyOpensOrCloses, Supplier<T> change) {
         CallContext context = CallContext.current().withActor(rights.principal().isEmpty() ? null : actor);
         mounts.forEach(rights::requireRead);
-        // A token is valid for all mounts, but sync reports no loss to a user who sees only a part of one.
-        boolean mustBeDurable = context.asyncLeader() != 0
+        // A token is valid for all mounts, but a user with directory grants reads only durable changes.
+        boolean mustBeDurable = context.asyncLeader() != 0 && !onlyOpensOrCloses
                 && mounts.stream().anyMatch(mount -> rights.changeable(mount) != null);
         try {
             return (mustBeDurable ? context.withAsyncLeader(0) : context).call(() -> rights.asUser(change));

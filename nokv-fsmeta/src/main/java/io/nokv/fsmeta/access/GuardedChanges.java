@@ -8,6 +8,8 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.exec.read.ReadViews;
+import io.nokv.fsmeta.exec.request.Transactions;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +27,8 @@ interface GuardedChanges extends GuardedCalls {
 
     @Override
     default MutationResult apply(Mutation mutation, RequestId id) {
-        return guard().change(Collections.singleton(mutation.mount()), () -> all().apply(mutation, id));
+        return guard().change(Collections.singleton(mutation.mount()), Transactions.opensOrCloses(mutation),
+                () -> all().apply(mutation, id));
     }
 
     @Override
@@ -37,7 +40,7 @@ interface GuardedChanges extends GuardedCalls {
     default List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
         Set<String> mounts = new LinkedHashSet<>();
         steps.forEach(step -> mounts.add(step.mount()));
-        return guard().change(mounts, () -> {
+        return guard().change(mounts, steps.stream().allMatch(Transactions::opensOrCloses), () -> {
             if (mounts.size() > 1) {
                 requireResultsOfSameMount(steps);
             }
@@ -64,12 +67,18 @@ interface GuardedChanges extends GuardedCalls {
         }
     }
 
-    /** Returns 0 to a user with directory grants. Their rights are checked against durable state, so their changes are always synchronous. */
+    /** Returns 0 to a user with directory grants who passes no token. With one, such a user can only open and close files asynchronously. */
     @Override
     default long sync(String mount, long leader, long version) {
         boolean whole = rights().changeable(mount) == null;
-        // CHANGES_LOST would reveal whether a hidden commit has that version.
-        long now = all().sync(mount, leader, rights().requireRead(mount) == null ? version : Math.min(version, 0));
-        return whole ? now : 0;
+        boolean seesAll = rights().requireRead(mount) == null;
+        // An exact result would reveal whether a hidden commit has that version.
+        long now = all().sync(mount, leader, seesAll ? version : Math.min(version, 0));
+        if (!seesAll && version > 0 && leader > ReadViews.ALWAYS_DURABLE && leader != now) {
+            throw new NamespaceException(Reason.CHANGES_LOST,
+                    "the opens and closes in mount " + mount + " up to version " + version
+                            + " may have been lost, because the server has restarted; repeat them");
+        }
+        return whole || leader != 0 ? now : 0;
     }
 }

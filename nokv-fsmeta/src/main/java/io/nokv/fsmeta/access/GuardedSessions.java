@@ -19,7 +19,7 @@ interface GuardedSessions extends GuardedCalls {
     @Override
     default Session createSession(String mount, String client, long ttlMillis) {
         rights().requireWrite(mount);
-        return guard().change(List.of(mount), () -> all().createSession(mount, client, ttlMillis));
+        return guard().change(List.of(mount), true, () -> all().createSession(mount, client, ttlMillis));
     }
 
     @Override

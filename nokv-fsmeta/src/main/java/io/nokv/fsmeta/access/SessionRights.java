@@ -70,7 +70,7 @@ record SessionRights(Rights rights, StepRights steps, NamespaceView view, String
         if (found == null) {
             throw missing(session);
         }
-        if (found.owner() != Principals.NO_ID && !rights.owns(found.owner())) {
+        if (session == Session.RECOVERY_ID || (found.owner() != Principals.NO_ID && !rights.owns(found.owner()))) {
             throw denied(session);
         }
         return found.owner() == Principals.NO_ID;

@@ -162,7 +162,7 @@ final class SubtreeView {
     /** An open session alone grants nothing, because the file may have left the user's part before it was unlinked. */
     private boolean hasUnlinked(long inode) {
         UnlinkedFile file = all.unlinkedFile(mount, inode);
-        return file != null && file.sessions().stream().anyMatch(this::isOwnSession)
+        return file != null && file.sessions().stream().anyMatch(id -> id == Session.RECOVERY_ID || isOwnSession(id))
                 && file.directories().stream().filter(this::exists).limit(1).anyMatch(this::lists);
     }
 

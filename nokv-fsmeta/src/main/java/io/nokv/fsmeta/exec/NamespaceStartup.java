@@ -4,6 +4,8 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.exec.change.AclConversion;
 import io.nokv.fsmeta.exec.mount.LegacyConversion;
+import io.nokv.fsmeta.exec.read.ReadViews;
+import io.nokv.fsmeta.exec.session.RecoverySessions;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,10 @@ final class NamespaceStartup {
         LegacyConversion.run(parts.runner, parts.attempts, parts.mounts,
                 mount -> AclConversion.run(parts.attempts, mount));
         parts.restoreCompletion.run();
+        if (parts.asyncLeader != ReadViews.ALWAYS_DURABLE) {
+            RecoverySessions.begin(parts.runner, parts.attempts, parts.mounts, parts.changeSets.liveSessions,
+                    parts.ports.clock().wallMillis());
+        }
     }
 
     /** Repeats a conversion that failed on a full disk. No change may commit before it has succeeded. */

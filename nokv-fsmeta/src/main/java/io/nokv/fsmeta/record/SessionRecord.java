@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.record;
 
 import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Principals;
 import java.nio.charset.StandardCharsets;
 
@@ -9,21 +10,32 @@ import java.nio.charset.StandardCharsets;
  *
  * @param client what the client calls itself; may be empty
  * @param owner the id of the user, or {@link Principals#NO_ID}
+ * @param isAsynchronous whether a crash can undo its opens
  */
-public record SessionRecord(String client, long createdAtMillis, long ttlMillis, long owner) {
+public record SessionRecord(String client, long createdAtMillis, long ttlMillis, long owner, boolean isAsynchronous) {
+    /** The version of an asynchronous session. It always has the owner's field. */
+    private static final int ASYNCHRONOUS = 3;
+
+    public SessionRecord(String client, long createdAtMillis, long ttlMillis, long owner) {
+        this(client, createdAtMillis, ttlMillis, owner, false);
+    }
+
     public SessionRecord(String client, long createdAtMillis, long ttlMillis) {
         this(client, createdAtMillis, ttlMillis, Principals.NO_ID);
     }
 
     public byte[] encode() {
-        return OwnerField.finish(OwnerField.begin(RowKind.SESSION, owner).bytes(client.getBytes(StandardCharsets.UTF_8))
-                .varint(createdAtMillis).varint(ttlMillis), owner);
+        ByteWriter out = isAsynchronous
+                ? ValueHeader.write(RowKind.SESSION, ASYNCHRONOUS)
+                : OwnerField.begin(RowKind.SESSION, owner);
+        out.bytes(client.getBytes(StandardCharsets.UTF_8)).varint(createdAtMillis).varint(ttlMillis);
+        return isAsynchronous ? out.u64(owner).toBytes() : OwnerField.finish(out, owner);
     }
 
     public static SessionRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.SESSION);
         return new SessionRecord(new String(in.bytes(), StandardCharsets.UTF_8), in.varint(),
-                in.varint(), OwnerField.read(in, version));
+                in.varint(), OwnerField.read(in, version), version >= ASYNCHRONOUS);
     }
 }

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,9 +20,11 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
@@ -46,6 +49,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes that are answered before they are durable: who sees them, what a crash leaves of them, and what their client hears. */
 class AsynchronousCommitsTest {
@@ -226,6 +231,57 @@ class AsynchronousCommitsTest {
         assertTrue(client.apply(new Mutation.Close(MOUNT, inode, session), null).inodeRemoved());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOpenStartsNoSyncAndAfterItsLossARemovedFileWaitsForTheClient(boolean hasDirectoryGrant) {
+        long home = namespace.apply(makeDirectory("home"), null).entry().inode();
+        long open = namespace.apply(create(home, "open"), null).entry().inode();
+        long unused = namespace.apply(create(home, "unused"), null).entry().inode();
+        namespace.users().create("root", null, true);
+        namespace.users().create("ada", null, false);
+        namespace.users().grant("ada", MOUNT, hasDirectoryGrant ? home : ROOT, Privilege.WRITE);
+        Namespace ada = AsynchronousCommits.forOpenFiles(
+                (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
+                        (_, method, arguments) -> NamespaceCall.call(new AccessControl(namespace, false).as("ada"),
+                                method, arguments)));
+        long session = ada.createSession(MOUNT, "reader", 0).id();
+        disk.hold();
+        ada.apply(new Mutation.Open(MOUNT, open, session), null);
+        losePower(1);
+        try (NamespaceView view = namespace.view(0)) {
+            assertEquals(List.of(), view.openFiles(MOUNT));
+        }
+
+        for (String name : List.of("open", "unused")) {
+            namespace.apply(new Mutation.Unlink(MOUNT, home, FileName.of(name)), null);
+        }
+        assertEquals(Reason.CHANGES_LOST, NamespaceUnderTest.refusal(() -> ada.sync(MOUNT)));
+        assertEquals(0, ada.apply(new Mutation.Open(MOUNT, open, session), null).entry().attributes().linkCount());
+        assertNotNull(NamespaceUnderTest.refusal(() -> ada.destroySession(MOUNT, Session.RECOVERY_ID)));
+        ada.sync(MOUNT);
+        for (int seconds = 0; seconds <= Session.DEFAULT_TTL_MILLIS / 1_000; seconds++) {
+            namespace.awaitSessionsEnded();
+            ada.renewSession(MOUNT, session);
+            clock.passMillis(1_000);
+            namespace.endSessionsThatAreDue();
+        }
+        namespace.awaitSessionsEnded();
+
+        assertEquals(List.of(session), namespace.sessions(MOUNT).stream().map(Session::id).toList());
+        assertEquals(Reason.NOT_FOUND, NamespaceUnderTest.refusal(() -> namespace.getAttr(MOUNT, unused, 0)));
+        assertTrue(ada.apply(new Mutation.Close(MOUNT, open, session), null).inodeRemoved());
+        long later = namespace.apply(create(home, "later"), null).entry().inode();
+        namespace.apply(new Mutation.Unlink(MOUNT, home, FileName.of("later")), null);
+        assertEquals(Reason.NOT_FOUND, NamespaceUnderTest.refusal(() -> namespace.getAttr(MOUNT, later, 0)));
+    }
+
+    @Test
+    void aSessionWithDurableOpensNeedsNoRecovery() {
+        long session = namespace.createSession(MOUNT, "durable", 0).id();
+        losePower(1);
+        assertEquals(List.of(session), namespace.sessions(MOUNT).stream().map(Session::id).toList());
+    }
+
     @Test
     void inodesAreNeverNumberedTwice() {
         long directory = namespace.apply(makeDirectory("d"), null).entry().inode();
@@ -245,7 +301,7 @@ class AsynchronousCommitsTest {
         assertEquals(40, names(client, directory).size());
     }
 
-    /** Sync reports no loss to such a user, so none must be possible. */
+    /** Such a user reads only durable changes. */
     @Test
     @Tag(Tier.SYSTEM)
     void theChangeOfAUserWithADirectoryGrantIsDurableDespiteAToken() {

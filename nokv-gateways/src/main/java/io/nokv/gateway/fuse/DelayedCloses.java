@@ -1,5 +1,7 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -27,11 +29,18 @@ final class DelayedCloses implements AutoCloseable {
     /** The session in which a file is open, and the value of {@link Syncs#losses} at which that was true. */
     record Binding(long session, int losses) {}
 
+    /** A close that waits for its time, with the name that the file had. */
+    private record Queued(Binding binding, long dueNanos, @Nullable Name name) {}
+
+    private record Name(long parent, @Nullable FileName name) {}
+
     /** The losses of a file that may or may not be open. */
     static final int IN_DOUBT = -1;
 
     private static final Logger LOG = System.getLogger(DelayedCloses.class.getName());
-    private static final long DELAY_MILLIS = 100;
+    /** A file that is opened again within this time needs only a read of its attributes. */
+    private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TICK_MILLIS = 200;
     private static final int MAX_BATCH = 128;
     /** Beyond this backlog, the thread that adds a file sends a batch itself. */
     private static final int MAX_QUEUED = 4_096;
@@ -42,7 +51,9 @@ final class DelayedCloses implements AutoCloseable {
     private final Syncs syncs;
     private final ScheduledExecutorService timer = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("fuse-close").factory());
-    private final Map<Long, Binding> queued = new LinkedHashMap<>();
+    /** By inode, the earliest first. */
+    private final Map<Long, Queued> queued = new LinkedHashMap<>();
+    private final Map<Name, Long> queuedByName = new HashMap<>();
     private final Map<Long, CompletableFuture<Void>> inFlight = new HashMap<>();
     /** The closes that are not known to be durable, with the losses before each. */
     private final Map<Long, Binding> unsynced = new HashMap<>();
@@ -56,19 +67,36 @@ final class DelayedCloses implements AutoCloseable {
         this.syncs = syncs;
     }
 
-    void add(long inode, Binding binding) {
-        if (enqueue(inode, binding) > MAX_QUEUED) {
-            send(oldest());
+    void add(Entry file, Binding binding) {
+        if (enqueue(file.inode(), binding, new Name(file.parent(), file.name())) > MAX_QUEUED) {
+            send(oldest(System.nanoTime() + DELAY_NANOS));
         }
     }
 
-    private synchronized int enqueue(long inode, Binding binding) {
-        queued.put(inode, binding);
-        if (!isScheduled && !timer.isShutdown()) {
-            isScheduled = true;
-            var _ = timer.schedule(this::sendQueued, DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    private synchronized int enqueue(long inode, Binding binding, @Nullable Name name) {
+        dequeue(inode);
+        queued.put(inode, new Queued(binding, System.nanoTime() + DELAY_NANOS, name));
+        if (name != null) {
+            queuedByName.put(name, inode);
         }
+        schedule();
         return queued.size();
+    }
+
+    private synchronized @Nullable Binding dequeue(long inode) {
+        Queued close = queued.remove(inode);
+        if (close == null) {
+            return null;
+        }
+        queuedByName.remove(close.name, inode);
+        return close.binding;
+    }
+
+    private synchronized void schedule() {
+        if (!isScheduled && !queued.isEmpty() && !timer.isShutdown()) {
+            isScheduled = true;
+            var _ = timer.schedule(this::sendDue, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Cancels the close of a file that is about to be opened, or waits for it. Returns null if the file is closed on the server. */
@@ -80,7 +108,7 @@ final class DelayedCloses implements AutoCloseable {
                 call = inFlight.get(inode);
                 if (call == null) {
                     unsynced.remove(inode);
-                    return queued.remove(inode);
+                    return dequeue(inode);
                 }
             }
             call.join();
@@ -92,18 +120,65 @@ final class DelayedCloses implements AutoCloseable {
         send(List.of(inode));
     }
 
-    private synchronized List<Long> oldest() {
-        return queued.keySet().stream().limit(MAX_BATCH).toList();
+    /** Removes a name. If its file has a queued close, that shares the commit, so the file is deleted at once. */
+    MutationResult unlink(Mutation.Unlink unlink) {
+        CompletableFuture<Void> call = new CompletableFuture<>();
+        Mutation.Close close;
+        synchronized (this) {
+            Long inode = queuedByName.get(new Name(unlink.parent(), unlink.name()));
+            close = inode == null ? null : begin(inode, call);
+        }
+        if (close == null) {
+            return inodes.apply(unlink);
+        }
+        boolean isClosed = false;
+        try {
+            List<MutationResult> results = inodes.transact(List.of(new MayFail(close), unlink));
+            isClosed = results.getFirst().refusal() == null;
+            recordRemoval(results.getFirst());
+            return results.getLast();
+        } finally {
+            synchronized (this) {
+                inFlight.remove(close.inode());
+                if (!isClosed) {
+                    enqueue(close.inode(), new Binding(close.session(), IN_DOUBT), null);
+                }
+            }
+            call.complete(null);
+        }
     }
 
-    private void sendQueued() {
-        int batches;
+    /** Moves a close from the queue into a call. Returns null if it is not queued. */
+    private synchronized Mutation.@Nullable Close begin(long inode, CompletableFuture<Void> call) {
+        Binding binding = dequeue(inode);
+        if (binding == null) {
+            return null;
+        }
+        inFlight.put(inode, call);
+        return new Mutation.Close(mount, inode, binding.session);
+    }
+
+    private void recordRemoval(MutationResult close) {
+        Node node = close.inodeRemoved() ? inodes.find(close.entry().inode()) : null;
+        if (node != null) {
+            node.remove();
+        }
+    }
+
+    /** Returns a batch of the files that are due at a time. */
+    private synchronized List<Long> oldest(long nanos) {
+        return queued.entrySet().stream().limit(MAX_BATCH).takeWhile(close -> close.getValue().dueNanos - nanos <= 0)
+                .map(Map.Entry::getKey).toList();
+    }
+
+    private void sendDue() {
         synchronized (this) {
             isScheduled = false;
-            batches = Math.ceilDiv(queued.size(), MAX_BATCH);
+            schedule();
         }
-        for (int i = 0; i < batches; i++) {
-            send(oldest());
+        long now = System.nanoTime();
+        for (List<Long> due = oldest(now); !due.isEmpty(); due = oldest(now)) {
+            send(due);
         }
     }
 
@@ -112,10 +187,9 @@ final class DelayedCloses implements AutoCloseable {
         CompletableFuture<Void> call = new CompletableFuture<>();
         synchronized (this) {
             for (long inode : files) {
-                Binding binding = queued.remove(inode);
-                if (binding != null) {
-                    closes.add(new Mutation.Close(mount, inode, binding.session));
-                    inFlight.put(inode, call);
+                Mutation.Close close = begin(inode, call);
+                if (close != null) {
+                    closes.add(close);
                 }
             }
         }
@@ -124,13 +198,7 @@ final class DelayedCloses implements AutoCloseable {
         }
         int losses = syncs.losses();
         try {
-            List<MutationResult> results = namespace.transact(closes.stream().map(MayFail::new).toList(), null);
-            for (MutationResult result : results) {
-                Node node = result.inodeRemoved() ? inodes.find(result.entry().inode()) : null;
-                if (node != null) {
-                    node.remove();
-                }
-            }
+            namespace.transact(closes.stream().map(MayFail::new).toList(), null).forEach(this::recordRemoval);
         } catch (NamespaceException e) {
             LOG.log(Level.DEBUG, "cannot close " + closes.size() + " files on the server", e);
             // After another error, the end of the session closes them.
@@ -159,7 +227,7 @@ final class DelayedCloses implements AutoCloseable {
                 if (unsynced.get(inode) == close) {
                     unsynced.remove(inode);
                     if (close.losses != syncs.losses()) {
-                        enqueue(inode, new Binding(close.session, IN_DOUBT));
+                        enqueue(inode, new Binding(close.session, IN_DOUBT), null);
                     }
                 }
             });
@@ -170,6 +238,7 @@ final class DelayedCloses implements AutoCloseable {
     @Override
     public synchronized void close() {
         queued.clear();
+        queuedByName.clear();
         timer.shutdown();
     }
 }

@@ -105,8 +105,12 @@ final class FileCommits {
         boolean isInline = bytes instanceof ContentChange.Replace;
         long time = node.known().mtimeNs();
         List<Operation> steps = new ArrayList<>();
-        // Fencing: the open fails if the session has ended, and with it the locks. A restore ends all sessions.
-        steps.add(new Mutation.Open(mount, node.inode(), file.owners.isEmpty() ? current.id() : file.session));
+        // Fencing: the open or the close fails if the session has ended, and with it the locks. A restore ends all sessions.
+        boolean closes = file.mayCloseEarly && file.session == current.id() && !batch.writes.isFull()
+                && !node.mayBeUnlinked();
+        if (!closes) {
+            steps.add(new Mutation.Open(mount, node.inode(), file.owners.isEmpty() ? current.id() : file.session));
+        }
         if (isInline) {
             steps.add(requireVersion(node, before.version()));
         } else {
@@ -116,6 +120,12 @@ final class FileCommits {
         steps.add(attributes != null
                 ? attributes
                 : new Mutation.SetAttr(mount, node.inode(), null, null, null, null, null, null, time));
+        if (closes) {
+            steps.add(new Mutation.Close(mount, node.inode(), current.id()));
+            file.mayCloseEarly = false;
+            file.isClosedEarly = true;
+            file.sessionLosses = DelayedCloses.IN_DOUBT;
+        }
         return new WriteBatch.Commit(NamespaceClient.newRequestId(), current, steps, isInline, attributes);
     }
 
@@ -151,8 +161,9 @@ final class FileCommits {
             file.extentsVersion = -1;
         }
         if (file.owners.isEmpty()) {
-            file.session = commit.session().id();
+            file.session = commit.closes() ? 0 : commit.session().id();
         }
+        file.isClosedEarly = commit.closes();
         return committed;
     }
 

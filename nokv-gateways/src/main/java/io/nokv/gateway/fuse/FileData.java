@@ -43,8 +43,6 @@ final class FileData {
 
     private final String mount;
     private final MountContents contents;
-    /** The contents through the asynchronous client, which is also the source of the attributes. */
-    private final MountContents readable;
     private final Inodes inodes;
     private final KernelCache cache;
     private final MountSession session;
@@ -53,12 +51,11 @@ final class FileData {
     private final Map<Long, Node> dirty = new ConcurrentHashMap<>();
     private final AtomicLong dropped = new AtomicLong();
 
-    FileData(Namespace asynchronous, String mount, MountContents contents, Inodes inodes, KernelCache cache,
+    FileData(String mount, MountContents contents, Inodes inodes, KernelCache cache,
             MountSession session, LongSupplier clockNanos) {
         this.commits = new FileCommits(contents, inodes, session, clockNanos);
         this.mount = mount;
         this.contents = contents;
-        this.readable = contents.using(asynchronous);
         this.inodes = inodes;
         this.cache = cache;
         this.session = session;
@@ -90,7 +87,7 @@ final class FileData {
         boolean isFirst = !node.wasOpened();
         FileState file = node.file();
         if (known.size() > 0 && (isFirst || file.cachedVersion.get() < known.version())) {
-            file.prefetched.set(CompletableFuture.supplyAsync(() -> readable.namespace().stat(mount,
+            file.prefetched.set(CompletableFuture.supplyAsync(() -> contents.namespace().stat(mount,
                     EntryPath.ofInode(node.inode()), Set.of(Stat.Part.CONTENT), 0), executor));
         }
     }
@@ -99,9 +96,15 @@ final class FileData {
     private ContentReader open(FileState file, Attributes attributes) throws IOException {
         CompletableFuture<Stat> prefetched = file.prefetched.getAndSet(null);
         Stat stat = prefetched == null ? null : prefetched.exceptionally(_ -> null).join();
-        return stat != null && stat.entry().attributes().version() == attributes.version()
-                ? readable.read(stat)
-                : readable.read(attributes.inode(), 0);
+        if (stat != null && stat.entry().attributes().version() == attributes.version()) {
+            return contents.read(stat);
+        }
+        ContentReader latest = contents.read(attributes.inode(), 0);
+        if (latest.version() >= attributes.version()) {
+            return latest;
+        }
+        latest.close(); // An open has seen a change that is not durable yet.
+        return contents.read(attributes.inode(), attributes.version());
     }
 
     /** Puts {@code length} bytes into a buffer, or fewer at the end of the file. */
@@ -180,7 +183,7 @@ final class FileData {
     SharedRange share(Node node, long handle, long offset, long length) {
         requireCurrent(node.file().handle(handle));
         flush(node);
-        return SharedRange.read(readable, node, offset, length);
+        return SharedRange.read(contents, node, offset, length);
     }
 
     /** Commits a range of a file at an offset of this one, after the pending writes. */
@@ -201,13 +204,14 @@ final class FileData {
             node.saw(commits.change(node, steps, true, null));
             node.extendedTo(offset + range.length());
             file.session = fence;
+            file.isClosedEarly = false;
             if (overwrites) {
                 contents.compactLater(node.inode());
             }
         } catch (NamespaceException e) {
             // The kernel then copies with ordinary writes, which recover from a released blob, an ended session or a file that became inline.
             throw e.reason() == Reason.BLOB_NOT_FOUND || e.reason() == Reason.SESSION_NOT_FOUND
-                    || e.reason() == Reason.INVALID_ARGUMENT
+                    || e.reason() == Reason.INVALID_ARGUMENT || inodes.discards(node, e)
                             ? new Errno.Refusal(Errno.EOPNOTSUPP)
                             : e;
         } finally {
@@ -225,9 +229,15 @@ final class FileData {
     private void requireExtents(Node node) throws IOException {
         FileState file = node.file();
         if (file.extentsVersion != node.known().version()) {
-            Attributes converted = contents.requireExtents(node.inode());
-            node.saw(converted);
-            file.extentsVersion = converted.version();
+            try {
+                Attributes converted = contents.requireExtents(node.inode());
+                node.saw(converted);
+                file.extentsVersion = converted.version();
+            } catch (NamespaceException e) {
+                if (!inodes.discards(node, e)) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -245,6 +255,11 @@ final class FileData {
                 commit(node, file.pending, null);
             }
         } catch (IOException | NamespaceException | Errno.Refusal e) {
+            if (inodes.discards(node, e)) {
+                node.changeLocally(new Mutation.SetAttr(mount, node.inode(), null, null, null, null, null, null, null));
+                endBatch(node, null);
+                return;
+            }
             int errno = Errno.ofOpenFile(e);
             if (e instanceof NamespaceException rejected
                     ? RetryPolicy.isTemporary(rejected.reason())
@@ -376,9 +391,16 @@ final class FileData {
                 return current;
             }
         }
-        Attributes changed = commitAttributes(node, change, reply);
-        node.changedHere(changed);
-        return changed;
+        try {
+            Attributes changed = commitAttributes(node, change, reply);
+            node.changedHere(changed);
+            return changed;
+        } catch (NamespaceException e) {
+            if (!inodes.discards(node, e)) {
+                throw e;
+            }
+            return node.changeLocally(change);
+        }
     }
 
     /** Commits attributes together with the pending writes. Returns false if they must be committed separately, which shows whose error it is. */

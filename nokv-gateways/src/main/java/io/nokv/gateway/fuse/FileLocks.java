@@ -65,7 +65,7 @@ final class FileLocks {
     void get(Request r) {
         Wanted wanted = parse(r);
         long session = files.requireBound(wanted.node);
-        FileLock other = namespace.getLock(mount, wanted.in(session));
+        FileLock other = session == 0 && wanted.node.isRemoved() ? null : namespace.getLock(mount, wanted.in(session));
         ByteBuffer out = r.answer();
         if (other == null) {
             out.putLong(0).putLong(0).putInt(UNLOCK).putInt(0);
@@ -100,6 +100,9 @@ final class FileLocks {
             return;
         }
         long session = files.requireBound(node);
+        if (session == 0 && node.isRemoved() && inodes.seesWholeMount()) {
+            return; // No other descriptor of the file exists.
+        }
         // A lock that was granted after the end of its owner would never be released.
         reply.enter(PendingReply.Stage.UNINTERRUPTIBLE);
         // Recorded before the request for a release that is in flight, and after it for a close during the wait.

@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -109,6 +110,14 @@ final class FileRequests implements KernelMount.FileSystem {
         }
         cache.refresh(node, data::readCurrent);
         return true;
+    }
+
+    void unlink(long parent, FileName name) {
+        files.unlink(parent, name);
+    }
+
+    void beforeUnlink(long parent, FileName name) {
+        files.beforeUnlink(parent, name);
     }
 
     void unlinked(long inode, boolean inodeRemoved) {

@@ -55,6 +55,10 @@ final class FileState {
     volatile long session;
     /** The value of {@link Syncs#losses} when it was opened there. Guarded by {@link #lock}. */
     int sessionLosses;
+    /** Whether the file is new, and has only had the write-only handle that created it. The commit of its last bytes then closes it on the server. */
+    volatile boolean mayCloseEarly;
+    /** Whether that commit has been sent, and the file has not been opened again. If it is removed meanwhile, nobody can read it, so changes stay local. */
+    volatile boolean isClosedEarly;
     /** The owners that may hold locks. */
     final Map<Owner, Holder> owners = new ConcurrentHashMap<>();
     /** Orders the release of an owner's locks with new requests by the same owner. */

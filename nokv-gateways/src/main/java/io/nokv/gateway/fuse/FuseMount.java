@@ -74,23 +74,23 @@ public final class FuseMount implements AutoCloseable {
 
     static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root, MountContents contents,
             Path mountPoint, Options options, LongSupplier clockNanos) throws IOException {
-        Namespace namespace = AsynchronousCommits.of(durable);
+        Namespace asynchronous = AsynchronousCommits.forOpenFiles(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
-            Inodes inodes = new Inodes(durable, namespace, mount, root);
-            MountSession session = new MountSession(durable, mount, inodes::doubt);
+            Inodes inodes = new Inodes(durable, asynchronous, mount, root);
+            MountSession session = new MountSession(asynchronous, mount, inodes::doubt);
             parts.push(session::close);
-            Syncs syncs = new Syncs(namespace, mount);
-            DelayedCloses closes = new DelayedCloses(namespace, mount, inodes, syncs);
+            Syncs syncs = new Syncs(asynchronous, mount);
+            DelayedCloses closes = new DelayedCloses(asynchronous, mount, inodes, syncs);
             parts.push(closes::close);
             boolean isReadOnly = options.isReadOnly || session.isReadOnly();
             KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, isReadOnly);
             try {
                 KernelCache cache = new KernelCache(kernel);
-                FileData data = new FileData(namespace, mount, contents, inodes, cache, session, clockNanos);
+                FileData data = new FileData(mount, contents, inodes, cache, session, clockNanos);
                 OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs, closes);
                 FileLocks locks = new FileLocks(durable, mount, inodes, files, data, cache);
-                parts.push(CacheWatch.start(namespace, mount, inodes, cache, kernel, syncs, session, files)::close);
+                parts.push(CacheWatch.start(durable, mount, inodes, cache, kernel, syncs, session, files)::close);
                 parts.push(stopRetries);
                 parts.push(() -> inodes.open().forEach(data::flushOrDrop));
                 contents.repeat("write back the open files", WRITE_BACK, files::writeBack);
@@ -99,7 +99,7 @@ public final class FuseMount implements AutoCloseable {
                 metrics.gauge("dirty_files", "Files with writes that are not committed yet.", data::dirtyFiles);
                 metrics.counter("dropped_writes", "Times that the uncommitted writes of a file were dropped.",
                         data::droppedBatches);
-                kernel.serve(new NamespaceFiles(namespace, mount, contents, inodes,
+                kernel.serve(new NamespaceFiles(durable, mount, contents, inodes,
                         new FileRequests(inodes, files, data, locks, kernel, cache), data, options.nameCache), metrics);
             } finally {
                 parts.push(kernel::close);

@@ -26,7 +26,7 @@ final class Inodes {
     record Known(Node node, long lookups) {}
 
     private final Namespace durable;
-    private final Namespace namespace;
+    private final Namespace asynchronous;
     private final long root;
     private final String mount;
     private final Map<Long, Known> known = new ConcurrentHashMap<>();
@@ -36,16 +36,16 @@ final class Inodes {
     private final ConcurrentSkipListSet<Long> changes = new ConcurrentSkipListSet<>();
 
     /**
-     * @param durable commits the changes, so that other clients see each one when its call returns
-     * @param namespace has asynchronous commits
+     * @param durable reads, and commits the changes, so that other clients see each one when its call returns
+     * @param asynchronous opens files
      * @param root the directory that is mounted
      */
-    Inodes(Namespace durable, Namespace namespace, String mount, long root) {
+    Inodes(Namespace durable, Namespace asynchronous, String mount, long root) {
         this.durable = durable;
         this.root = root;
-        this.namespace = namespace;
+        this.asynchronous = asynchronous;
         this.mount = mount;
-        remember(new Entry(root, null, namespace.getAttr(mount, root, 0)));
+        remember(new Entry(root, null, durable.getAttr(mount, root, 0)));
     }
 
     long root() {
@@ -119,7 +119,7 @@ final class Inodes {
     Attributes attributes(long inode) {
         Node node = get(inode);
         try {
-            return node.saw(namespace.getAttr(mount, inode, 0));
+            return node.saw(durable.getAttr(mount, inode, 0));
         } catch (NamespaceException e) {
             if (e.reason() == Reason.NOT_FOUND) {
                 requireAccess();
@@ -135,16 +135,35 @@ final class Inodes {
      * @throws NamespaceException NOT_PERMITTED if the user sees neither the mounted directory nor the whole mount
      */
     void requireAccess() {
-        if (namespace.batchGetAttr(mount, List.of(root, Namespace.ROOT_INODE), 0).stream().allMatch(Objects::isNull)) {
+        if (durable.batchGetAttr(mount, List.of(root, Namespace.ROOT_INODE), 0).stream().allMatch(Objects::isNull)) {
             throw new NamespaceException(Reason.NOT_PERMITTED, "the user no longer has a privilege on the directory "
                     + root + " of mount " + mount);
+        }
+    }
+
+    /** Returns whether the user sees the whole mount, so that a missing inode has been removed and is not just hidden. */
+    boolean seesWholeMount() {
+        return durable.batchGetAttr(mount, List.of(Namespace.ROOT_INODE), 0).getFirst() != null;
+    }
+
+    /** Returns whether a failure shows that a file was removed after an {@linkplain FileState#isClosedEarly early close}, and then records the removal. */
+    boolean discards(Node node, Exception failure) {
+        try {
+            if (node.wasOpened() && node.file().isClosedEarly && failure instanceof NamespaceException e
+                    && e.reason() == Reason.NOT_FOUND && seesWholeMount()) {
+                node.remove();
+                return true;
+            }
+            return false;
+        } catch (NamespaceException _) {
+            return false; // The caller reports the first failure.
         }
     }
 
     /** Makes a change that the watch need not tell the kernel of. Opening a file does not wait for the disk, and has no event. */
     MutationResult apply(Mutation mutation) {
         if (mutation instanceof Mutation.Open) {
-            return namespace.apply(mutation, null);
+            return asynchronous.apply(mutation, null);
         }
         MutationResult result = durable.apply(mutation, null);
         changes.add(result.version());

@@ -94,10 +94,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 answerEntry(r,
                         inodes.apply(new Mutation.Link(mount, inode, r.inode(), r.nextName())).entry());
             }
-            case Protocol.UNLINK -> {
-                MutationResult gone = inodes.apply(new Mutation.Unlink(mount, r.inode(), r.nextName()));
-                files.unlinked(gone.entry().inode(), gone.inodeRemoved());
-            }
+            case Protocol.UNLINK -> files.unlink(r.inode(), r.nextName());
             case Protocol.RMDIR -> {
                 MutationResult gone = inodes.apply(new Mutation.RemoveDir(mount, r.inode(), r.nextName()));
                 inodes.unlinked(gone.entry().inode(), gone.inodeRemoved());
@@ -199,6 +196,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         flushBeforeRename(r.inode(), from);
         if (how == Mutation.RenameMode.EXCHANGE) {
             flushBeforeRename(toParent, to);
+        } else {
+            files.beforeUnlink(toParent, to);
         }
         r.reply().enter(PendingReply.Stage.CHANGING);
         MutationResult done = inodes

@@ -1,5 +1,7 @@
 package io.nokv.gateway.fuse;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -159,6 +161,17 @@ final class Node {
         }
         pendingEnd = 0;
         pendingTimeNs = 0;
+    }
+
+    /** Changes the cached attributes of a file that the server no longer has. */
+    synchronized Attributes changeLocally(Mutation.SetAttr change) {
+        Attributes a = known();
+        stored = new Attributes(inode, a.type(), requireNonNullElse(change.mode(), a.mode()),
+                requireNonNullElse(change.uid(), a.uid()),
+                requireNonNullElse(change.gid(), a.gid()), 0, requireNonNullElse(change.size(), a.size()), a.rdev(),
+                requireNonNullElse(change.atimeNs(), a.atimeNs()), requireNonNullElse(change.mtimeNs(), a.mtimeNs()),
+                now(), a.createdNs(), a.version(), a.target());
+        return known();
     }
 
     /** Records that the server no longer has the inode. */

@@ -2,7 +2,9 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
@@ -10,6 +12,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -31,12 +34,17 @@ final class OpenFiles {
     private final FileData data;
     private final Syncs syncs;
     private final DelayedCloses closes;
+    /** False for a user with directory grants, who cannot distinguish a removed file from one that has left those directories. */
+    private final boolean closesEarly;
     /** The losses after which all files have been opened again. Used only by {@link #confirm}. */
     private int confirmedLosses;
+    /** The open files that were created with {@link FileState#mayCloseEarly}, until they are opened again. */
+    private final Set<Node> written = ConcurrentHashMap.newKeySet();
     private final AtomicLong handles = new AtomicLong();
 
     OpenFiles(String mount, Inodes inodes, MountSession session, FileData data, Syncs syncs, DelayedCloses closes) {
         this.closes = closes;
+        this.closesEarly = inodes.seesWholeMount();
         this.mount = mount;
         this.inodes = inodes;
         this.session = session;
@@ -61,6 +69,10 @@ final class OpenFiles {
             try {
                 file.session = id;
                 file.sessionLosses = losses;
+                file.mayCloseEarly = closesEarly && !reads && !node.isOpen();
+                if (file.mayCloseEarly) {
+                    written.add(node);
+                }
                 file.extentsVersion = attributes.version();
                 file.cachedVersion.set(attributes.version());
                 return new Created(known, addHandle(node, current, reads));
@@ -88,6 +100,7 @@ final class OpenFiles {
                 inodes.attributes(node.inode());
             }
             if (node.isStale()) {
+                syncs.sync(); // The next lookup sees the removal only if it is durable.
                 throw new Errno.Refusal(Errno.ESTALE);
             }
             data.dropStaleWrites(node);
@@ -139,6 +152,10 @@ final class OpenFiles {
     private boolean bind(Node node) {
         FileState file = node.file();
         int losses = syncs.losses();
+        file.mayCloseEarly = false;
+        if (file.pending != null && file.pending.commit != null && file.pending.commit.closes()) {
+            data.flush(node); // A retry of that commit must not overtake the open.
+        }
         if (session.isReadOnly() || (file.session == session.current().id() && file.sessionLosses == losses)) {
             return false;
         }
@@ -152,6 +169,7 @@ final class OpenFiles {
             }
             file.session = id;
             file.sessionLosses = losses;
+            file.isClosedEarly = false;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
@@ -194,15 +212,51 @@ final class OpenFiles {
         }
         file.reader.close();
         file.prefetched.set(null);
+        written.remove(node);
         if (id == 0) {
             return;
         }
         boolean isUrgent = !file.owners.isEmpty() || node.mayBeUnlinked();
         file.session = 0;
         file.owners.clear();
-        closes.add(node.inode(), new DelayedCloses.Binding(id, file.sessionLosses));
+        closes.add(node.entry(), new DelayedCloses.Binding(id, file.sessionLosses));
         if (isUrgent) {
             closes.expedite(node.inode());
+        }
+    }
+
+    /** Removes the name of a file. */
+    void unlink(long parent, FileName name) {
+        beforeUnlink(parent, name);
+        MutationResult gone = closes.unlink(new Mutation.Unlink(mount, parent, name));
+        unlinked(gone.entry().inode(), gone.inodeRemoved());
+    }
+
+    /** Keeps the file with this name open on the server, because this mount is about to remove it. A program may then read it through /proc. */
+    void beforeUnlink(long parent, FileName name) {
+        for (Node node : written) {
+            Entry entry = node.entry();
+            if (entry.parent() == parent && name.equals(entry.name())) {
+                reopen(node);
+            }
+        }
+    }
+
+    /** Opens a file again whose handle has outlived its early close. It skips a file that is in use, which may be waiting for the blob store. */
+    private void reopen(Node node) {
+        FileState file = node.file();
+        if (!file.isClosedEarly || !file.lock.writeLock().tryLock()) {
+            return;
+        }
+        try {
+            if (node.isOpen() && file.session == 0) {
+                bind(node);
+                written.remove(node);
+            }
+        } catch (Errno.Refusal | NamespaceException e) {
+            LOG.log(Level.DEBUG, "cannot open inode " + node.inode() + " again; will retry", e);
+        } finally {
+            file.lock.writeLock().unlock();
         }
     }
 
@@ -214,6 +268,7 @@ final class OpenFiles {
 
     /** Repeats the opens and closes that a crash of the server has undone. Called regularly, by one thread. */
     void confirm() {
+        written.forEach(this::reopen);
         closes.confirm();
         int losses = syncs.losses();
         if (losses == confirmedLosses) {
@@ -231,7 +286,7 @@ final class OpenFiles {
                 if (file.session != 0 && file.owners.isEmpty()) {
                     bind(node);
                 }
-            } catch (NamespaceException e) {
+            } catch (Errno.Refusal | NamespaceException e) {
                 LOG.log(Level.DEBUG, "cannot open inode " + node.inode() + " again; the next write-back retries", e);
             } finally {
                 file.lock.writeLock().unlock();

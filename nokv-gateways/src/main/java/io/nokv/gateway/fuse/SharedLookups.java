@@ -78,7 +78,10 @@ final class SharedLookups {
             batch.isSent = true;
         }
         try {
-            batch.entries.complete(namespace.batchLookup(mount, directory, batch.names, 0));
+            // The server's event loop responds to a single lookup itself.
+            batch.entries.complete(batch.names.size() == 1
+                    ? List.of(namespace.lookup(mount, directory, batch.names.getFirst(), 0))
+                    : namespace.batchLookup(mount, directory, batch.names, 0));
         } catch (RuntimeException | Error e) {
             batch.entries.completeExceptionally(e);
         }

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 final class WriteBatch {
     /** A transaction that is sent again unchanged, so that it takes effect once. */
     record Commit(RequestId id, Session session, List<Operation> steps, boolean isInline,
-            Mutation.@Nullable SetAttr attributes) {}
+            Mutation.@Nullable SetAttr attributes) {
+        boolean closes() {
+            return steps.getLast() instanceof Mutation.Close;
+        }
+    }
 
     /** The time of the first attempt to commit, and the file's version before it. */
     record FirstAttempt(long nanos, long version) {}

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
@@ -8,6 +9,7 @@ import io.nokv.fsmeta.record.SessionRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +23,27 @@ public final class LiveSessions {
     private final TxnRunner runner;
     /** The sessions by topic and id. */
     private final Map<Long, TopicCache<Map<Long, Live>>> caches = new ConcurrentHashMap<>();
+    /** The mounts whose {@linkplain Session#RECOVERY_ID recovery session} this process has created, until its end is noticed. */
+    private final Set<Long> recovering = ConcurrentHashMap.newKeySet();
 
     public LiveSessions(TxnRunner runner) {
         this.runner = runner;
+    }
+
+    /** Records that the recovery session of a mount has been committed. */
+    public void beginRecovery(long mount) {
+        recovering.add(mount);
+    }
+
+    /** Returns whether the recovery session of a mount exists at the version of a transaction. */
+    boolean isRecovering(View txn, long mount) {
+        if (recovering.isEmpty() || !recovering.contains(mount)) {
+            return false;
+        } else if (find(runner.latest(), mount, Session.RECOVERY_ID) == null) {
+            recovering.remove(mount);
+            return false;
+        }
+        return find(txn, mount, Session.RECOVERY_ID) != null;
     }
 
     /** Returns the session at the view's version, or null. The view must have no uncommitted change of it. */

@@ -5,6 +5,7 @@ import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
@@ -319,6 +320,11 @@ public final class MountChanges {
     boolean hasSessions() {
         admit();
         return state.record().sessions();
+    }
+
+    /** Returns whether clients may have files open whose rows a crash has undone. */
+    boolean isRecovering() {
+        return changes.shared.liveSessions.isRecovering(txn, mount) && state.record().state() == Mount.State.ACTIVE;
     }
 
     /** Returns whether a session exists at the transaction's version. */

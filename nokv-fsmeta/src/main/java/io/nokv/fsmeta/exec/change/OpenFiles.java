@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.UnlinkedFile;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -49,12 +50,17 @@ public final class OpenFiles {
             throw new NamespaceException(Reason.IS_A_DIRECTORY,
                     "cannot open inode " + o.inode() + " of mount " + m.reads.mountName + ": it is a directory");
         }
-        m.txn.check(Keys.inode(m.mount, o.inode()));
-        byte[] key = Keys.openFile(m.mount, o.inode(), o.session());
+        record(m, o.inode(), o.session());
+        return new MutationResult(0, entry, null, false);
+    }
+
+    private static void record(MountChanges m, long inode, long session) {
+        m.txn.check(Keys.inode(m.mount, inode));
+        byte[] key = Keys.openFile(m.mount, inode, session);
         if (m.txn.get(key) == null) {
-            long anchor = SessionFiles.add(m, o.inode(), o.session());
+            long anchor = SessionFiles.add(m, inode, session);
             m.txn.put(key, new OpenFileRecord(Math.floorDiv(m.nowNs(), 1_000_000), anchor).encode());
-            byte[] counter = Keys.openings(m.mount, o.inode());
+            byte[] counter = Keys.openings(m.mount, inode);
             if (m.txn.get(counter) == null) {
                 m.txn.insert(counter, OpenFileRecord.noOpenings());
             } else {
@@ -63,7 +69,16 @@ public final class OpenFiles {
         } else {
             m.txn.check(key);
         }
-        return new MutationResult(0, entry, null, false);
+    }
+
+    /** Returns whether a file outlives its last name. After a restart it is opened in the recovery session, because a client may have it open. */
+    static boolean outlivesName(MountChanges m, long inode, InodeBody body) {
+        if (body.type() != FileType.FILE || !m.isRecovering()) {
+            return isOpen(m, inode);
+        }
+        requireSession(m, Session.RECOVERY_ID);
+        record(m, inode, Session.RECOVERY_ID);
+        return true;
     }
 
     /** Its end conflicts with this transaction. */
@@ -127,7 +142,7 @@ public final class OpenFiles {
     }
 
     /** Whether a session has the file open; that it is so still holds at the commit. */
-    static boolean isOpen(MountChanges m, long inode) {
+    private static boolean isOpen(MountChanges m, long inode) {
         if (!m.hasSessions()) {
             return false;
         }

@@ -37,7 +37,7 @@ final class Removal {
 
     /** The last name went; whoever has the file open keeps the rest. */
     private static void ofInode(MountChanges m, Effects effects, long inode, long parent, InodeBody body) {
-        if (OpenFiles.isOpen(m, inode)) {
+        if (OpenFiles.outlivesName(m, inode, body)) {
             OpenFiles.orphan(m, effects, inode, parent, body);
             return;
         }

@@ -134,7 +134,8 @@ public final class Transactions {
         return asynchronous.make(early -> run(steps, subtree, id, early, scope));
     }
 
-    private static boolean opensOrCloses(Operation step) {
+    /** Returns whether a step only opens or closes a file. */
+    public static boolean opensOrCloses(Operation step) {
         Operation change = step instanceof MayFail(Mutation mutation) ? mutation : step;
         return change instanceof Mutation.Open || change instanceof Mutation.Close;
     }

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
@@ -127,7 +128,7 @@ public final class Sessions {
             OpenFiles.prepare(m);
             long id = ports.entropy().nextLong() >>> 1 | 1;
             SessionRecord record = new SessionRecord(client, ports.clock().wallMillis(), ttl,
-                    CallContext.current().actorId());
+                    CallContext.current().actorId(), CallContext.current().asyncLeader() > ReadViews.ALWAYS_DURABLE);
             m.txn.insert(Keys.session(m.mount, id), record.encode());
             Topic.SESSION_STARTS.announce(m.txn, m.mount);
             return new Session(mount, id, client, record.createdAtMillis(), ttl, record.owner(),

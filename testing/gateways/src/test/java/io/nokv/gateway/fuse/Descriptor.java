@@ -20,6 +20,13 @@ record Descriptor(long number) implements AutoCloseable {
         return new Descriptor(number);
     }
 
+    /** Creates a file for writing only. */
+    static Descriptor create(Path file) {
+        long number = Linux.call("creat", file.toString(), 0644);
+        assertTrue(number >= 0, "creat of " + file + " failed with " + number);
+        return new Descriptor(number);
+    }
+
     int call(String function, Object... arguments) {
         Object[] all = new Object[arguments.length + 1];
         all[0] = number;

@@ -33,6 +33,6 @@ final class ObservedClient {
 
     /** Returns whether a call is a batch of {@link DelayedCloses}. */
     static boolean isClose(String method, Object[] arguments) {
-        return method.equals("transact") && ((List<?>) arguments[0]).getFirst() instanceof MayFail(Mutation.Close _);
+        return method.equals("transact") && ((List<?>) arguments[0]).getLast() instanceof MayFail(Mutation.Close _);
     }
 }

@@ -2,10 +2,12 @@ package io.nokv.gateway.fuse;
 
 import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -26,6 +28,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -144,6 +147,61 @@ class SmallFilesTest {
         }
     }
 
+    @Test
+    void aNewFileTakesOneCommitForItsNameAndOneForItsBytesAndItsClose() throws IOException {
+        Path mounted = scratch.resolve("commits");
+        List<String> commits = new CopyOnWriteArrayList<>();
+        try (TestMount _ = TestMount.on(mounted, ObservedClient.of(client, (method, arguments) -> {
+            if (method.equals("transact")) {
+                commits.add(((List<?>) arguments[0]).getLast().getClass().getSimpleName());
+            }
+        }), null)) {
+            Files.writeString(mounted.resolve("new"), "bytes");
+            assertEquals(List.of("WriteContent", "Close"), commits);
+            assertEquals(5, stored("new").entry().attributes().size());
+            assertFalse(openFiles().stream().anyMatch(file -> file.inode() == stored("new").entry().inode()));
+            // A descriptor that outlives the commit opens its file again.
+            try (Descriptor kept = Descriptor.create(mounted.resolve("kept"))) {
+                kept.write("bytes");
+                assertEquals(0, kept.call("fsync"));
+                awaitOnlyOpen(stored("kept").entry().inode());
+            }
+        }
+    }
+
+    /** The removal precedes the commit that closes the file, or follows it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewFileStaysWritableAfterAnotherClientHasRemovedIt(boolean isCommitted) throws IOException {
+        Path mounted = scratch.resolve("removed");
+        try (TestMount _ = TestMount.on(mounted, client, null);
+                Descriptor file = Descriptor.create(mounted.resolve("gone"))) {
+            file.write("first");
+            assertEquals(0, isCommitted ? file.call("fsync") : 0);
+            client.apply(new Mutation.Unlink(MOUNT, Namespace.ROOT_INODE, FileName.of("gone")), null);
+            assertEquals(0, file.call("fsync"));
+            assertEquals(7, file.call("pwrite", " second", 7, 5));
+            assertEquals(0, file.call("fsync"));
+            assertEquals(12, file.call("lseek", 0, 2));
+            assertEquals(0, file.call("ftruncate", 3));
+            assertEquals(0, file.call("fchmod", 0600));
+            assertEquals(0, file.call("flock", 2));
+            assertEquals(3, file.call("lseek", 0, 2));
+        }
+    }
+
+    @Test
+    void aNewFileThatThisMountRemovesCanBeReadThroughItsDescriptor() throws IOException {
+        Path mounted = scratch.resolve("unlinked");
+        try (TestMount _ = TestMount.on(mounted, client, null);
+                Descriptor file = Descriptor.create(mounted.resolve("temporary"))) {
+            file.write("bytes");
+            assertEquals(0, file.call("fsync"));
+            Files.delete(mounted.resolve("temporary"));
+            assertEquals("bytes", Files.readString(Path.of("/proc/self/fd/" + file.number())));
+        }
+    }
+
     /** The test undoes an open and a close as a crash would, and reports that loss to the mount. */
     @Test
     void opensAndClosesThatACrashHasUndoneAreRepeated() throws IOException {
@@ -171,10 +229,13 @@ class SmallFilesTest {
     }
 
     private static OpenFile awaitOnlyOpen(long inode) {
-        return Await.value("one open file", () -> {
-            try (NamespaceView view = server.database().namespace().view(0)) {
-                return view.openFiles(MOUNT);
-            }
-        }, files -> files.size() == 1 && files.getFirst().inode() == inode).getFirst();
+        return Await.value("one open file", SmallFilesTest::openFiles,
+                files -> files.size() == 1 && files.getFirst().inode() == inode).getFirst();
+    }
+
+    private static List<OpenFile> openFiles() {
+        try (NamespaceView view = server.database().namespace().view(0)) {
+            return view.openFiles(MOUNT);
+        }
     }
 }
