@@ -16,6 +16,7 @@ import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
+import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag(Tier.SYSTEM)
 class MountCostTest {
     private static final int FILES = 100;
+    /** The repository is outside the mount, so that only the files count. */
+    private static final String GIT = "git --git-dir=../repository --work-tree=.";
     /** The calls of timers, which do not grow with the work. */
     private static final Set<String> PERIODIC = Set.of("sync", "renewSession", "mount");
 
@@ -53,6 +56,7 @@ class MountCostTest {
     @BeforeAll
     static void start() throws IOException {
         TestMount.assumeMountable();
+        Tools.require("git", Files.isExecutable(Path.of("/usr/bin/git")));
         server = LocalServer.start(scratch.resolve("data"));
         client = server.connect();
         client.contents().setStorage(MOUNT, MountStorage.NONE
@@ -89,7 +93,7 @@ class MountCostTest {
         ChildProcess.run(new ProcessBuilder("bash", "-ec", script).directory(scratch.toFile()));
     }
 
-    /** The budgets are for each of {@code units}. Timers may add a batch of closes every 100 ms, and a sync half as often. */
+    /** The budgets are for each of {@code units}. Timers may add a batch of closes and a sync every 200 ms. */
     private void check(TestMount mount, String script, int units, double maxCalls, double maxSyncs,
             double maxBlobRequests) throws Exception {
         calls.clear();
@@ -100,11 +104,11 @@ class MountCostTest {
         syncs += syncs();
         blobs += blobRequests(mount);
         int total = calls.values().stream().mapToInt(Integer::intValue).sum();
-        long ticks = 2 + (System.nanoTime() - start) / 100_000_000;
+        long ticks = 2 + (System.nanoTime() - start) / 200_000_000;
         String cost = script + ": " + total + " calls " + calls + ", " + syncs + " syncs, " + blobs + " blob requests";
         System.out.println(cost);
         assertTrue(total - Math.min(ticks, calls.getOrDefault("close", 0)) <= maxCalls * units
-                && syncs <= maxSyncs * units + 1 + 0.6 * ticks
+                && syncs <= maxSyncs * units + 1 + 1.2 * ticks
                 && blobs <= maxBlobRequests * units, cost);
     }
 
@@ -126,12 +130,24 @@ class MountCostTest {
             run("cat mounted/a/b/c/d/* >/dev/null");
             // Some kernels request the attributes again after a read.
             check(mount, "cat a/b/c/d/* >/dev/null", FILES, 2.2 + path, 0, 0);
+            run("cd mounted; " + GIT + " init -q; " + GIT + " add a; " + GIT + " status --short >/dev/null");
+            check(mount, GIT + " --no-optional-locks status --short a >/dev/null", FILES, cachesNames ? 0.5 : 6, 0, 0);
             check(mount,
                     "for i in {1..100}; do dd if=/dev/zero of=a/b/c/d/n$i bs=2k count=1 conv=fsync status=none; done",
                     FILES, cachesNames ? 3.3 : 7.3, 2.1, blobs);
             check(mount, "rm -r a", 2 * FILES, cachesNames ? 1.2 : 2.3, 1.1, 0);
             check(mount, "dd if=/dev/zero of=log" + blobs + " bs=80 count=100 oflag=append,sync status=none", 100, 1.7,
                     1.3, 2.2);
+        }
+    }
+
+    @Test
+    void aFileThatWasJustReadNeedsNoCommitToOpenAndOneToRemove() throws Exception {
+        try (TestMount mount = mount(Duration.ofHours(1))) {
+            // The shell reads the files itself, so that each close is still queued at the next call.
+            run("cd mounted; for i in {1..20}; do echo x >r$i; done");
+            check(mount, "for i in {1..20}; do read <r$i; read <r$i; read <r$i; rm r$i; done", 20, 6, 2, 0);
+            assertTrue(calls.get("apply") + calls.get("transact") <= 2 * 20 + 4, calls.toString());
         }
     }
 
