@@ -131,7 +131,7 @@ class MountCostTest {
             // Some kernels request the attributes again after a read.
             check(mount, "cat a/b/c/d/* >/dev/null", FILES, 2.2 + path, 0, 0);
             run("cd mounted; " + GIT + " init -q; " + GIT + " add a; " + GIT + " status --short >/dev/null");
-            check(mount, GIT + " --no-optional-locks status --short a >/dev/null", FILES, cachesNames ? 0.5 : 6, 0, 0);
+            check(mount, GIT + " --no-optional-locks status --short a >/dev/null", FILES, cachesNames ? 0.3 : 5.6, 0, 0);
             check(mount,
                     "for i in {1..100}; do dd if=/dev/zero of=a/b/c/d/n$i bs=2k count=1 conv=fsync status=none; done",
                     FILES, cachesNames ? 3.3 : 7.3, 2.1, blobs);
@@ -143,10 +143,11 @@ class MountCostTest {
 
     @Test
     void aFileThatWasJustReadNeedsNoCommitToOpenAndOneToRemove() throws Exception {
+        client.contents().setStorage(MOUNT, client.mount(MOUNT).storage().withInlineBytes(4_096));
         try (TestMount mount = mount(Duration.ofHours(1))) {
-            // The shell reads the files itself, so that each close is still queued at the next call.
             run("cd mounted; for i in {1..20}; do echo x >r$i; done");
-            check(mount, "for i in {1..20}; do read <r$i; read <r$i; read <r$i; rm r$i; done", 20, 6, 2, 0);
+            // The shell reads the files itself, so that each close is still queued at the next call.
+            check(mount, "for i in {1..20}; do read <r$i; read <r$i; read <r$i; rm r$i; done", 20, 9, 2.1, 0);
             assertTrue(calls.get("apply") + calls.get("transact") <= 2 * 20 + 4, calls.toString());
         }
     }
