@@ -131,7 +131,8 @@ class MountCostTest {
             // Some kernels request the attributes again after a read.
             check(mount, "cat a/b/c/d/* >/dev/null", FILES, 2.2 + path, 0, 0);
             run("cd mounted; " + GIT + " init -q; " + GIT + " add a; " + GIT + " status --short >/dev/null");
-            check(mount, GIT + " --no-optional-locks status --short a >/dev/null", FILES, cachesNames ? 0.3 : 5.6, 0, 0);
+            check(mount, GIT + " --no-optional-locks status --short a >/dev/null", FILES, cachesNames ? 0.3 : 5.6, 0,
+                    0);
             check(mount,
                     "for i in {1..100}; do dd if=/dev/zero of=a/b/c/d/n$i bs=2k count=1 conv=fsync status=none; done",
                     FILES, cachesNames ? 3.3 : 7.3, 2.1, blobs);
