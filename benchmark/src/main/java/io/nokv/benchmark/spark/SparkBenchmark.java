@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.benchmark.sql.LoadedTree;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -15,24 +16,42 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares {@code nokv://} with {@code s3a://} in one Spark session. Both keep their bytes in the same MinIO. */
-@Command(name = "spark", mixinStandardHelpOptions = true, sortOptions = false, description = "Spark's job commit, a listing and a large read: nokv:// against s3a:// on one MinIO.")
+/** Compares {@code nokv://} with {@code s3a://} on one MinIO, and the catalog with the JDBC source on PostgreSQL. */
+@Command(name = "spark", mixinStandardHelpOptions = true, sortOptions = false, description = "Spark's job commit, a listing and a large read: nokv:// against s3a:// on one MinIO. Reads and writes of the catalog, against Spark's JDBC source on PostgreSQL.")
 @SuppressWarnings("NullAway.Init") // Picocli sets the fields.
 public final class SparkBenchmark implements Callable<Integer> {
     private static final String MOUNT = "default";
     private static final int FILES_PER_TRANSACTION = 1_000;
+
+    /** The parts, in the order in which they run. */
+    @SuppressWarnings("IdentifierName") // The names are the values of the option.
+    enum Part {
+        files, read, write, ranges
+    }
+
+    @Option(names = "--parts", split = ",", defaultValue = "files,read,write,ranges", description = "The parts to run (default: ${DEFAULT-VALUE}).")
+    private List<Part> parts;
+
+    @Option(names = "--entries", defaultValue = "10000000", description = "Entries of the tree, and rows that the catalog writes (default: ${DEFAULT-VALUE}).")
+    private long entries;
+
+    @Option(names = "--partitions", defaultValue = "16", description = "Partitions of each read and write of a table (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(names = "--dir", description = "Keeps the loaded databases in this directory for later runs (default: a temporary one).")
+    private @Nullable Path kept;
 
     @Option(names = "--committed", defaultValue = "1000", description = "Files that the job writes (default: ${DEFAULT-VALUE}).")
     private int committed;
@@ -59,11 +78,31 @@ public final class SparkBenchmark implements Callable<Integer> {
     private Path tools;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (committed < 1 || listed < 1 || readMib < 1 || jobs < 1 || rounds < 1) {
+    public Integer call() throws IOException, InterruptedException, SQLException {
+        if (committed < 1 || listed < 1 || readMib < 1 || jobs < 1 || rounds < 1 || entries < 1 || partitions < 1) {
             throw new IllegalArgumentException(
-                    "--committed, --listed, --read-mib, --jobs and --rounds must be positive");
+                    "--committed, --listed, --read-mib, --jobs, --rounds, --entries and --partitions must be positive");
         }
+        int code = parts.contains(Part.files) ? compareFileSystems() : 0;
+        if (code != 0 || parts.stream().allMatch(Part.files::equals)) {
+            return code;
+        }
+        Path temporary = Files.createTempDirectory("nokv-spark");
+        try (Scratch _ = new Scratch(temporary)) {
+            Path directory = Objects.requireNonNullElse(kept, temporary).toAbsolutePath().resolve("tree-" + entries);
+            Path data = LoadedTree.open(directory, entries).data();
+            if (parts.contains(Part.read) || parts.contains(Part.write)) {
+                code = new CatalogComparison(entries, partitions, rounds, parts).run(data, jar.toAbsolutePath(),
+                        tool("spark"), temporary);
+            }
+            if (parts.contains(Part.ranges)) {
+                RangeCosts.print(data, partitions);
+            }
+            return code;
+        }
+    }
+
+    private int compareFileSystems() throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("nokv-spark");
         try (Scratch _ = new Scratch(directory);
                 MinioServer minio = MinioServer.start(tool("minio/bin/minio"), directory.resolve("minio"));
@@ -120,14 +159,8 @@ public final class SparkBenchmark implements Callable<Integer> {
     }
 
     private int measure(Path directory, String address, MinioServer minio) throws IOException, InterruptedException {
-        Files.writeString(directory.resolve("spark-defaults.conf"),
+        ProcessBuilder command = SparkProgram.command(tool("spark"), directory,
                 """
-                        spark.master local[*]
-                        spark.ui.enabled false
-                        spark.ui.showConsoleProgress false
-                        spark.driver.host 127.0.0.1
-                        spark.driver.bindAddress 127.0.0.1
-                        spark.driver.memory 2g
                         spark.driver.extraClassPath %s:%s/*:%s/*
                         spark.hadoop.fs.s3a.endpoint %s
                         spark.hadoop.fs.s3a.endpoint.region %s
@@ -136,22 +169,10 @@ public final class SparkBenchmark implements Callable<Integer> {
                         spark.hadoop.fs.s3a.buffer.dir %s
                         """
                         .formatted(jar.toAbsolutePath(), tool("hadoop-aws"), tool("aws-bundle"), minio.endpoint(),
-                                MinioServer.REGION, directory));
-        for (String name : List.of("measure.py", "log4j2.properties")) {
-            try (InputStream resource = Objects.requireNonNull(SparkBenchmark.class.getResourceAsStream(name))) {
-                Files.copy(resource, directory.resolve(name));
-            }
-        }
-        String python = tool("spark/bin/python").toString();
-        ProcessBuilder command = new ProcessBuilder(python, "measure.py", "nokv://" + address + "/" + MOUNT,
-                "s3a://" + MinioServer.BUCKET, Integer.toString(committed), Integer.toString(listed),
-                Integer.toString(readMib), Integer.toString(jobs), Integer.toString(rounds))
-                .directory(directory.toFile()).inheritIO();
+                                MinioServer.REGION, directory),
+                "measure.py", "nokv://" + address + "/" + MOUNT, "s3a://" + MinioServer.BUCKET, committed, listed,
+                readMib, jobs, rounds);
         command.environment().putAll(minio.environment());
-        command.environment()
-                .putAll(Map.of("JAVA_HOME", tool("spark/lib/jvm").toString(), "PYSPARK_PYTHON", python,
-                        "SPARK_CONF_DIR",
-                        directory.toString(), "SPARK_LOCAL_DIRS", directory.toString(), "SPARK_LOCAL_IP", "127.0.0.1"));
         return command.start().waitFor();
     }
 }

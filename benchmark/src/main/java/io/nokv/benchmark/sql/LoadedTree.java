@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * @param bytes the size of the data directory after the load, including the write-ahead log and the change log
  */
-record LoadedTree(Path data, double loadSeconds, long peakHeapBytes, long bytes, List<String> files,
+public record LoadedTree(Path data, double loadSeconds, long peakHeapBytes, long bytes, List<String> files,
         List<String> directories) {
     /** The rows of this many paths exceed the server's caches, unless the whole tree fits into them. */
     private static final double SAMPLE = 1_000_000;
@@ -32,7 +32,7 @@ record LoadedTree(Path data, double loadSeconds, long peakHeapBytes, long bytes,
     private static final String DIRECTORIES = "directories.txt";
 
     /** Returns the tree in a directory. Loads it first, unless an earlier run has completed the load. */
-    static LoadedTree open(Path directory, long entries) throws IOException, InterruptedException {
+    public static LoadedTree open(Path directory, long entries) throws IOException, InterruptedException {
         if (!Files.exists(directory.resolve(REPORT))) {
             load(directory, entries);
         }

@@ -16,7 +16,7 @@ import org.postgresql.copy.CopyIn;
  * The same files in a PostgreSQL server of our own: one table, whose rows have their paths, with indexes for whoever looks for files
  * by directory, number or path, and none for a single question.
  */
-record PostgresFiles(PostgresServer server, Connection connection) implements AutoCloseable {
+public record PostgresFiles(PostgresServer server, Connection connection) implements AutoCloseable {
     /** Ours, as the peers get them. */
     static final String ROWS = "SELECT inode, parent, size, uid, gid, mtime::varchar, mode, type, name, path FROM TABLE(SUBTREE('/'))";
     static final int COLUMNS = 10;
@@ -24,7 +24,8 @@ record PostgresFiles(PostgresServer server, Connection connection) implements Au
             "effective_cache_size", "8GB", "random_page_cost", "1.1", "max_parallel_workers_per_gather", "2",
             "max_wal_size", "4GB", "jit", "off", "timezone", "UTC");
     /** The settings for measuring writes, which sync each commit as NoKV does. */
-    static final Map<String, String> DURABLE = Map.of("fsync", "on", "synchronous_commit", "on", "shared_buffers",
+    public static final Map<String, String> DURABLE = Map.of("fsync", "on", "synchronous_commit", "on",
+            "shared_buffers",
             "2GB", "work_mem", "256MB", "effective_cache_size", "8GB", "random_page_cost", "1.1", "max_wal_size", "4GB",
             "max_connections", "300", "jit", "off");
     static final String SCHEMA = """
