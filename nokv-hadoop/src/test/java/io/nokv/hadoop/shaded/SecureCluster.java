@@ -41,16 +41,18 @@ final class SecureCluster implements AutoCloseable {
         this.directory = directory;
     }
 
-    void start() throws IOException, InterruptedException {
+    /** @param settings further members of each node's configuration, in JSON */
+    void start(String... settings) throws IOException, InterruptedException {
         String newKey = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2";
         runProgram(newKey + " -subj /CN=authority -keyout ca.key -out ca.crt");
         runProgram(newKey + " -CA ca.crt -CAkey ca.key -subj /CN=node -addext basicConstraints=critical,CA:FALSE"
                 + " -addext subjectAltName=IP:127.0.0.1 -keyout node.key -out node.crt");
         Files.writeString(file("password"), PASSWORD);
         cluster = NodeProcesses.start(directory, nodes,
-                List.of("\"adminPasswordFile\": \"" + file("password") + "\"",
+                Stream.concat(Stream.of(settings), Stream.of("\"adminPasswordFile\": \"" + file("password") + "\"",
                         "\"tls\": {\"certificate\": \"%s\", \"key\": \"%s\", \"authority\": \"%s\"}"
-                                .formatted(file("node.crt"), file("node.key"), file("ca.crt"))),
+                                .formatted(file("node.crt"), file("node.key"), file("ca.crt"))))
+                        .toList(),
                 Jvm.nokv()::command);
         leader = findLeader();
     }
@@ -117,6 +119,15 @@ final class SecureCluster implements AutoCloseable {
     String run(String... arguments) {
         String survivor = cluster.nodes().get((leader + 1) % nodes).address("grpc");
         return CapturedRun.of(connected(survivor, "admin", arguments).toArray(String[]::new)).expect(0).out();
+    }
+
+    /** Splits a region. The command takes its TLS files from {@code nokv.json}. */
+    void split(String place) throws IOException, InterruptedException {
+        Path own = Files.createDirectories(file("operator"));
+        Files.copy(cluster.config(leader), own.resolve("nokv.json"));
+        ChildProcess
+                .run(Jvm.nokv().command(List.of("cluster", "split", place, "--addr", cluster.addresses().get(leader)))
+                        .directory(own.toFile()));
     }
 
     void killFirstLeader() {
