@@ -1,5 +1,6 @@
 package io.nokv.lsm;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Ports;
 import io.nokv.lsm.transfer.Checkpoint;
 import io.nokv.lsm.transfer.Export;
@@ -9,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * An ordered, durable, crash-safe store of byte strings in one directory. Thread-safe. An acknowledged write survives
@@ -172,9 +174,11 @@ public interface Engine extends AutoCloseable {
 
     /**
      * Returns small consecutive pieces of a range, each as its last key and about its bytes before compression. It reads the indexes of tables,
-     * and no data.
+     * and no data. An engine that has no such estimate returns none.
      */
-    NavigableMap<byte[], Long> pieces(Family family, Range range);
+    default NavigableMap<byte[], Long> pieces(Family family, Range range) {
+        return new TreeMap<>(Bytes.ORDER);
+    }
 
     /** Every batch up to this sequence number is visible to new readers; 0 before the first. */
     long visibleSequence();
