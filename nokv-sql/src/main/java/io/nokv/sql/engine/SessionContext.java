@@ -18,7 +18,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.exec.tree.PublishingTransaction;
-import io.nokv.sql.lock.SequenceLocks;
+import io.nokv.sql.lock.SequenceTableLocks;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.AssignedSequences;
@@ -179,7 +179,7 @@ final class SessionContext {
             assigned.attachTo(execution);
         }
         if (run.plan().isVolatile()) {
-            SequenceLocks.attachTo(execution, engine.ports().clock(), lockId);
+            SequenceTableLocks.attachTo(execution, engine.ports().clock(), lockId);
         }
         if (run.locks() != null) {
             run.locks().attachTo(execution);

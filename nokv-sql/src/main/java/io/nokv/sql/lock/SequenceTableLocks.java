@@ -7,20 +7,20 @@ import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.SequenceLocks;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that keep the definitions of sequences unchanged while an execution draws values. They belong to the statement's transaction. A query that
- * has none holds them until it ends. Used by one thread.
+ * The {@link SequenceLocks} as table locks of the statement's transaction. A query that has none holds them until it ends. Used by one thread.
  */
-public final class SequenceLocks {
+public final class SequenceTableLocks implements SequenceLocks {
     private final Execution execution;
     private final Clock clock;
     private final long session;
     private @Nullable NamespaceTxn own;
 
-    private SequenceLocks(Execution execution, Clock clock, long session) {
+    private SequenceTableLocks(Execution execution, Clock clock, long session) {
         this.execution = execution;
         this.clock = clock;
         this.session = session;
@@ -28,14 +28,10 @@ public final class SequenceLocks {
 
     /** @param session the identity of the session in the lock table */
     public static void attachTo(Execution execution, Clock clock, long session) {
-        execution.memos().stateOf(SequenceLocks.class, () -> new SequenceLocks(execution, clock, session));
+        execution.memos().stateOf(SequenceLocks.class, () -> new SequenceTableLocks(execution, clock, session));
     }
 
-    public static SequenceLocks of(Execution execution) {
-        return (SequenceLocks) Objects.requireNonNull(execution.memos().stateIfPresent(SequenceLocks.class));
-    }
-
-    /** Returns the tables in the transaction that has the locks. */
+    @Override
     public TableWriter tables() {
         return transaction().tables(execution.mount());
     }
@@ -51,7 +47,7 @@ public final class SequenceLocks {
         return txn;
     }
 
-    /** Waits for a concurrent change of a definition, and holds off further ones. Returns the latest definition, or null if it was dropped. */
+    @Override
     public @Nullable StoredTable lock(StoredTable holder) {
         if (StatementLocks.writes(execution, holder)) {
             // The statement has the lock, and its commit checks the definition.

@@ -10,7 +10,7 @@ import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.lock.SequenceLocks;
+import io.nokv.sql.exec.SequenceLocks;
 import io.nokv.sql.temp.TempSequence;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
