@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.kv.KvOptions;
 import io.nokv.testing.Tier;
 import java.util.List;
@@ -98,7 +99,12 @@ class BlobReleaseTest {
             t.file(ROOT, "f", blob);
             long lease = t.fs.namespace().versionLeases().acquire(MOUNT, 0, 3_600_000, "").id();
             t.fs.unlink(ROOT, "f");
-            assertEquals(NONE, t.expire());
+            // The longest TTL equals the retention period, so the lease outlasts that period only through a renewal.
+            t.fs.clock.passMillis(3_000_000);
+            t.fs.namespace().versionLeases().renew(MOUNT, lease);
+            t.fs.clock.passMillis(1_000_000);
+            ((KvTxnRunner) t.fs.runner).kv().collectGarbage();
+            assertEquals(NONE, t.drain());
             t.fs.namespace().versionLeases().end(MOUNT, lease);
             assertEquals(Set.of(blob), t.expire());
         }

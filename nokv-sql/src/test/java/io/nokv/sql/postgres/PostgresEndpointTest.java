@@ -159,10 +159,13 @@ class PostgresEndpointTest {
         try (WireClient c = connect()) {
             c.send('Q', "CREATE TABLE t AS SELECT 1 AS id; CREATE UNIQUE INDEX by_id ON t (id)").untilReady();
             for (int expected = 0; expected < 3; expected++) {
+                // The thread of the previous request would also take one that arrives before it has ended.
+                await(() -> endpoint.inFlight() == 0);
                 c.send('Q', "SELECT id FROM t WHERE id = " + expected).untilReady();
                 assertEquals(expected, engine.queriesOnShortThreads.get());
             }
             c.send('Q', "DROP INDEX by_id").untilReady();
+            await(() -> endpoint.inFlight() == 0);
             assertEquals(List.of("T", "D 1", "C SELECT 1", "Z I"),
                     c.send('Q', "SELECT id FROM t WHERE id = 1").untilReady());
             assertEquals(2, engine.queriesOnShortThreads.get());

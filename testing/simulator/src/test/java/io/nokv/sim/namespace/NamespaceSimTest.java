@@ -49,7 +49,7 @@ class NamespaceSimTest {
     void historiesAreLinearizableThroughEveryCrash() {
         int[] counts = new int[2];
         TreeMap<String, Integer> tally = new TreeMap<>();
-        Seeds.run(NamespaceSimTest.class, "historiesAreLinearizableThroughEveryCrash", Tier.size(10, 40),
+        Seeds.run(NamespaceSimTest.class, "historiesAreLinearizableThroughEveryCrash", Tier.size(20, 40),
                 (seed, replay) -> {
                     Outcome outcome = storm(seed, replay);
                     counts[0]++;
