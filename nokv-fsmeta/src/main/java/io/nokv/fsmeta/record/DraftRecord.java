@@ -19,7 +19,10 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, B
         List<String> mergedPaths) {
     private static final int EXTENDED = 2;
 
-    /** The tree at the base version that a merge compares with. The ordinals are stored. */
+    /** The kinds of bases by their stored numbers. */
+    private static final List<Base> STORED_BASES = List.of(Base.DRAFT, Base.ORIGIN, Base.PARTIAL_DRAFT);
+
+    /** The tree at the base version that a merge compares with. */
     public enum Base {
         DRAFT, ORIGIN,
         /** The draft's tree, which has only some entries of the origin. */
@@ -31,7 +34,7 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, B
         ByteWriter out = ValueHeader.write(RowKind.DRAFT, isExtended ? EXTENDED : ValueHeader.VERSION).varint(origin)
                 .varint(baseVersion).varint(createdAtMillis);
         if (isExtended) {
-            out.u8(base.ordinal()).varint(mergedPaths.size());
+            out.u8(STORED_BASES.indexOf(base)).varint(mergedPaths.size());
             mergedPaths.forEach(path -> out.bytes(path.getBytes(StandardCharsets.UTF_8)));
         }
         return out.toBytes();
@@ -44,7 +47,7 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, B
         long baseVersion = in.varint();
         long createdAtMillis = in.varint();
         int base = version >= EXTENDED ? in.u8() : 0;
-        if (base >= Base.values().length) {
+        if (base >= STORED_BASES.size()) {
             throw new NokvException(FailureCode.CORRUPTION, "a draft has the unknown kind of base " + base);
         }
         List<String> paths = new ArrayList<>();
@@ -52,6 +55,6 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, B
             paths.add(in.utf8());
         }
         ValueHeader.end(in, version, EXTENDED);
-        return new DraftRecord(origin, baseVersion, createdAtMillis, Base.values()[base], paths);
+        return new DraftRecord(origin, baseVersion, createdAtMillis, STORED_BASES.get(base), paths);
     }
 }

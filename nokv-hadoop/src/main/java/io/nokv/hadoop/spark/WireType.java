@@ -47,6 +47,7 @@ enum WireType {
 
     /** Returns Spark's internal form of the value that starts at {@code at}. The result may refer to the buffer. */
     Object read(ByteBuffer in, int at, int length, DataType type) {
+        int from = in.arrayOffset() + at;
         return switch (this) {
             case BOOLEAN -> in.get(at) != 0;
             case SMALLINT, BYTE -> in.getShort(at);
@@ -54,9 +55,9 @@ enum WireType {
             case BIGINT -> in.getLong(at);
             case REAL -> in.getFloat(at);
             case DOUBLE -> in.getDouble(at);
-            case NUMERIC -> decimal(ByteConverter.numeric(in.array(), at, length), (DecimalType) type);
-            case TEXT -> UTF8String.fromBytes(in.array(), at, length);
-            case BYTEA -> Arrays.copyOfRange(in.array(), at, at + length);
+            case NUMERIC -> decimal(ByteConverter.numeric(in.array(), from, length), (DecimalType) type);
+            case TEXT -> UTF8String.fromBytes(in.array(), from, length);
+            case BYTEA -> Arrays.copyOfRange(in.array(), from, from + length);
             case DATE -> shiftDays(in.getInt(at), EPOCH_DAYS);
             case TIMESTAMPTZ, TIMESTAMP -> shiftMicros(in.getLong(at), EPOCH_MICROS);
         };

@@ -34,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SparkClusterTest {
     private static final int FILES = 12_000;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final String RESULT = "SELECT f.path || ' ' || f.size || ' ' || b.class FROM files FOR VERSION AS OF %1$s f"
-            + " JOIN boxes FOR VERSION AS OF %1$s b USING (path) ORDER BY 1";
     private static final String STAGING = "SELECT relname FROM pg_class WHERE relname LIKE 'nokv_staged%'";
     /** A task stops at its gate after it has staged a batch of its padded rows. */
     private static final String JOBS = """
@@ -169,7 +167,9 @@ class SparkClusterTest {
                         """);
         awaitGate("faults", 2);
         String version = query("SELECT read_version FROM LEASES() WHERE user_name = 'ada' ORDER BY lease").getFirst();
-        List<String> expected = query(RESULT.formatted(version));
+        List<String> expected = query(
+                ("SELECT f.path || ' ' || f.size || ' ' || b.class FROM files FOR VERSION AS OF %1$s f"
+                        + " JOIN boxes FOR VERSION AS OF %1$s b USING (path) ORDER BY 1").formatted(version));
         assertEquals(FILES, expected.size());
 
         query("UPDATE files SET path = '/images/a' WHERE path = '/images/d4'");

@@ -26,7 +26,7 @@ public final class SequenceTableLocks implements SequenceLocks {
         this.session = session;
     }
 
-    /** @param session the identity of the session in the lock table */
+    /** Gives an execution its locks. {@code session} is the identity of the session in the lock table. */
     public static void attachTo(Execution execution, Clock clock, long session) {
         execution.memos().stateOf(SequenceLocks.class, () -> new SequenceTableLocks(execution, clock, session));
     }

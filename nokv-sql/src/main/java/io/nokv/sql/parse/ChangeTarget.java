@@ -264,7 +264,8 @@ final class ChangeTarget {
     /** Returns the default of a column. In the namespace, NULL leaves the value to the server. */
     SqlNode defaultOf(TableColumn column, SqlParserPos position) {
         int at = definition == null ? -1 : definition.columnNames().indexOf(column.name());
-        if (at >= 0 && relations.foreignDefault(definition, at) instanceof SqlNode planned) {
+        SqlNode planned = at < 0 ? null : relations.foreignDefault(definition, at);
+        if (planned != null) {
             return planned;
         }
         String text = definition != null ? definition.defaults().get(column.name()) : switch (column.name()) {

@@ -75,7 +75,7 @@ final class PathRanges {
         if (!isSmall(tree.entries)) {
             large.push(tree);
         } else if (tree.entries > 0) {
-            paths.add(tree.path, tree.entries);
+            paths.add(tree.path, (double) tree.entries);
         }
     }
 

@@ -32,7 +32,7 @@ public final class TableRanges {
 
     private TableRanges() {}
 
-    /** @param arguments (table_name, parts, subtree, snapshot) */
+    /** Returns the ranges for the arguments (table_name, parts, subtree, snapshot). */
     public static List<RangeRow> of(Execution x, Object[] arguments) {
         if (arguments[0] == null || arguments[1] == null) {
             throw SqlState.NULL_NOT_ALLOWED

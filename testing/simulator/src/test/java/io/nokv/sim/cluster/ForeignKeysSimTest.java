@@ -75,12 +75,12 @@ class ForeignKeysSimTest {
                 return e.sqlState();
             }
         });
-        on.apply(1, "CREATE TYPE state AS ENUM ('new', 'done')");
-        on.apply(2, "CREATE TABLE states (s state PRIMARY KEY)");
-        on.apply(3, "CREATE TABLE jobs (id serial, s state REFERENCES states)");
+        assertEquals(0L, on.apply(1, "CREATE TYPE state AS ENUM ('new', 'done')"));
+        assertEquals(0L, on.apply(2, "CREATE TABLE states (s state PRIMARY KEY)"));
+        assertEquals(0L, on.apply(3, "CREATE TABLE jobs (id serial, s state REFERENCES states)"));
         String insert = "INSERT INTO states VALUES ('running'), ('done'), ('new')";
         assertEquals("22P02", on.apply(2, insert));
-        on.apply(3, "BEGIN");
+        assertEquals(0L, on.apply(3, "BEGIN"));
         assertEquals(0L, on.apply(3, "CREATE TABLE late (s state)"));
         assertEquals(0L, on.apply(1, "ALTER TYPE state ADD VALUE 'running' BEFORE 'done'"));
         assertEquals("40001", on.apply(3, "COMMIT"));
@@ -89,15 +89,15 @@ class ForeignKeysSimTest {
         assertEquals(0L, on.apply(2, "ALTER TYPE state RENAME VALUE 'new' TO 'queued'"));
         assertEquals("23503", on.apply(1, "DELETE FROM states WHERE s = 'queued'"));
 
-        on.apply(3, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        assertEquals(0L, on.apply(3, "BEGIN ISOLATION LEVEL REPEATABLE READ"));
         assertEquals(3L, on.apply(3, "SELECT count(*) FROM jobs"));
-        on.apply(1, "BEGIN");
+        assertEquals(0L, on.apply(1, "BEGIN"));
         assertEquals(4L, on.apply(1, "SELECT setval('jobs_id_seq', 4, false)"));
         assertEquals("55P03", on.apply(2, "SELECT nextval('jobs_id_seq')"));
-        on.apply(1, "COMMIT");
+        assertEquals(0L, on.apply(1, "COMMIT"));
         assertEquals(4L, on.apply(1, "SELECT nextval('jobs_id_seq')"));
         assertTrue((Long) on.apply(3, "SELECT nextval('jobs_id_seq')") > 4);
-        on.apply(3, "COMMIT");
+        assertEquals(0L, on.apply(3, "COMMIT"));
 
         sessions.remove(1);
         cluster.stores().machine(1).crash();
