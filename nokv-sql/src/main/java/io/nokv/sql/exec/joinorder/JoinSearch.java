@@ -174,7 +174,7 @@ final class JoinSearch {
         double pairs = left.rows
                 * (size != null ? inputRows[index] : input.kind().showsRight() ? 1 : SUBQUERY_SELECTIVITY);
         double filter = 1;
-        // Of equalities that imply each other, only the least selective one counts.
+        // If equalities imply each other, only the least selective one counts.
         Map<Integer, Double> implied = new HashMap<>();
         for (int i = 0; i < conditions.size(); i++) {
             int equivalence = conditions.get(i).equivalence();
