@@ -285,6 +285,11 @@ final class Background {
         gate.awaitRoom(bytes, operations, ownBooks, freesLog);
     }
 
+    /** Fails with NO_SPACE if the disk is too full for a write of this size. */
+    void requireSpace(long bytes) {
+        space.requireForWrite(bytes);
+    }
+
     /** Why no writes are taken at present, or null. */
     NokvException spaceShortage() {
         return space.writeRefusal();

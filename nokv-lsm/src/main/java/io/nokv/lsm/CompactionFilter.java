@@ -18,6 +18,11 @@ public interface CompactionFilter {
         /** False drops the entry for good. */
         boolean keep(byte[] key, byte[] value);
 
+        /** Returns false if {@link #keep} need not see the entry with this key, which saves copying it. */
+        default boolean mayDrop(byte[] array, int offset, int length) {
+            return true;
+        }
+
         /** Runs after the last entry, unless the compaction fails. */
         default void finish() {}
     }

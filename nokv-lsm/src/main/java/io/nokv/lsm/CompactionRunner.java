@@ -338,8 +338,8 @@ final class CompactionRunner {
     }
 
     private NarrowedCompaction narrow(Job job) {
-        long minBytes = options.tables().tableBytes() / 2;
-        if (job.manual != null || job.compaction.lower().stream().allMatch(table -> table.meta().bytes() < minBytes)
+        long minBytes = options.tables().largeTableBytes();
+        if (job.manual != null || job.compaction.inputs().stream().allMatch(table -> table.meta().bytes() < minBytes)
                 || narrowable.incrementAndGet() % WHOLE_ONE_IN == 0) {
             return NarrowedCompaction.whole(job.compaction);
         }
@@ -361,9 +361,9 @@ final class CompactionRunner {
                             snapshots.sequences(), options.compactionFilter()));
             MergeJob.Result result = space.within(NAME, compaction.inputBytes(), () -> merge.run(outputs.store()));
             installer.install(
-                    compaction.edit(result.tables(), nextNumber.get()).withValues(result.values(), List.of()), null);
+                    narrowed.edit(result.tables(), nextNumber.get()).withValues(result.values(), List.of()), null);
             count(compaction, result);
-            drained = compaction.upperBytes();
+            drained = compaction.upperBytes() + TableMeta.bytes(narrowed.moved().stream().map(TableHandle::meta).toList());
             return result.tables();
         } finally {
             if (drains) {

@@ -6,7 +6,6 @@ import io.nokv.lsm.transfer.Checkpoint;
 import io.nokv.lsm.transfer.Export;
 import io.nokv.lsm.wal.LogChannel;
 import io.nokv.lsm.wal.LogConsumer;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -139,14 +138,9 @@ public interface Engine extends AutoCloseable {
      */
     long ingest(String directory, Ingest how, WriteBatch beside);
 
-    /**
-     * Writes keys that all have the same value to table files, and {@linkplain #ingest ingests} those. The rows bypass the log and the memtable. A
-     * crash leaves all of them or none.
-     *
-     * @param keys ascending, distinct and within {@code range}; another thread may read them
-     */
-    default void ingestKeys(Family family, Range range, Iterator<byte[]> keys, byte[] value) {
-        throw new UnsupportedOperationException("only a local engine can ingest keys");
+    /** Begins to add sorted rows as new SSTables. Close the result. */
+    default TableIngestion beginIngestion() {
+        throw new UnsupportedOperationException("only a local engine can ingest rows");
     }
 
     /**

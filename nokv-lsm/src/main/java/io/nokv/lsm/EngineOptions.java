@@ -84,7 +84,12 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
      * @param openFiles table files held open at most, at least 1
      */
     public record Tables(TableShape shape, long tableBytes, Compression compression, Compression lowestCompression,
-            int openFiles) {}
+            int openFiles) {
+        /** Returns the size from which a compaction may leave a table as it is. Smaller ones are rewritten, so that they merge with their neighbors. */
+        long largeTableBytes() {
+            return tableBytes / 8;
+        }
+    }
 
     /**
      * @param compactAt tables in level 0 from which on they are rewritten

@@ -30,7 +30,6 @@ import io.nokv.lsm.wal.LogConsumer;
 import io.nokv.lsm.wal.WriteAheadLog;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -445,15 +444,9 @@ final class LsmEngine implements Engine {
     }
 
     @Override
-    public void ingestKeys(Family family, Range range, Iterator<byte[]> keys, byte[] value) {
+    public TableIngestion beginIngestion() {
         shared.checkOpen();
-        Export made = ports.scheduler().offload("lsm-export", () -> Export.writeTemporary(descriptors, directory,
-                background.newNumber(), exportLayout(), family, range, keys, value)).await();
-        try {
-            ingest(made.directory(), Ingest.LINKED);
-        } finally {
-            made.deleteTemporary(descriptors);
-        }
+        return new SortedTableWriter(ports.scheduler(), shared, log, background, tables, options.tables(), counters);
     }
 
     private Export.Layout exportLayout() {

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.lsm.file.Compression;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +21,36 @@ import org.junit.jupiter.api.Test;
 class NarrowedCompactionTest {
     private static final int FLUSHES = 48;
     private static final int ROWS = 100;
+
+    /** The flushed tables span the ingested ones, which therefore start in level 0. */
+    @Test
+    void ingestedTablesLeaveLevelZeroWithoutARewrite() {
+        EngineOptions options = EngineOptions.defaults().withWalSegmentBytes(1 << 20);
+        options = options.withTables(new EngineOptions.Tables(options.tables().shape(), 64 << 10, Compression.NONE,
+                Compression.NONE, 64)).withLevels(new EngineOptions.Levels(2, 6, 10, 2, 64 << 20, 8, 1L << 30, 4 << 10));
+        try (ThreadScheduler scheduler = new ThreadScheduler(1);
+                Engine engine = Engine.open("db", options, TestWorld.ports(new MemVfs(), scheduler))) {
+            for (int load = 0; load < 8; load++) {
+                WriteBatch edges = new WriteBatch().put(Family.WRITE, b("a"), b("" + load)).put(Family.WRITE, b("z"),
+                        b("" + load));
+                List<WriteBatch.Op.Put> rows = new ArrayList<>();
+                for (int row = 1_000; row < 1_500; row++) {
+                    rows.add(new WriteBatch.Op.Put(Family.WRITE, b("row" + load + row), new byte[50]));
+                }
+                try (TableIngestion tables = engine.beginIngestion()) {
+                    tables.append(rows);
+                    tables.finish(edges);
+                }
+                engine.flush();
+                Await.until("level 0 is compacted", () -> engine.stats().levels().getFirst().tables() < 2);
+            }
+            EngineStats stats = engine.stats();
+            assertTrue(4 * stats.compactions().bytesWritten() < stats.transfers().ingestedBytes(), stats::toString);
+            assertArrayEquals(b("7"), engine.get(Family.WRITE, b("z"), null));
+            assertArrayEquals(new byte[50], engine.get(Family.WRITE, b("row31499"), null));
+            engine.verify();
+        }
+    }
 
     /** Every table of level 0 spans the whole key space. Rewriting all of it each time would write each row 24 times on average. */
     @Test

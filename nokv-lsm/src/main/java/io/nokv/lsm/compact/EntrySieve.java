@@ -2,7 +2,7 @@ package io.nokv.lsm.compact;
 
 import io.nokv.lsm.CompactionFilter;
 import io.nokv.lsm.EntryKind;
-import io.nokv.lsm.cursor.EntryCursor;
+import io.nokv.lsm.cursor.CurrentEntry;
 import io.nokv.lsm.vlog.ValueSource;
 import java.util.Arrays;
 
@@ -62,24 +62,25 @@ final class EntrySieve {
         return newKey;
     }
 
-    Fate look(EntryCursor entry) {
-        byte[] array = entry.keyArray();
-        int offset = entry.keyOffset();
-        int length = entry.keyLength();
+    Fate look(CurrentEntry entry) {
+        byte[] array = entry.key;
+        int offset = entry.keyOffset;
+        int length = entry.keyLength;
         newKey = length != keyLength || !Arrays.equals(key, 0, length, array, offset, offset + length);
         if (newKey) {
             remember(array, offset, length);
             lastStripe = NO_STRIPE;
         }
-        int stripe = stripe(entry.sequence());
-        if (stripe == lastStripe || ranges.covers(array, offset, length, entry.sequence())) {
+        int stripe = stripe(entry.sequence);
+        if (stripe == lastStripe || ranges.covers(array, offset, length, entry.sequence)) {
             lastStripe = stripe;
             shadowed++;
             return Fate.DROP;
         }
         lastStripe = stripe;
-        boolean tombstone = entry.isTombstone();
+        boolean tombstone = entry.kind == EntryKind.DELETE;
         boolean dropped = !tombstone && newKey && stripe == snapshots.length && filter != null
+                && filter.mayDrop(array, offset, length)
                 && !filter.keep(Arrays.copyOfRange(array, offset, offset + length), value(entry));
         if (dropped) {
             filtered++;
@@ -91,11 +92,11 @@ final class EntrySieve {
         return dropped ? Fate.KEEP_AS_TOMBSTONE : Fate.KEEP;
     }
 
-    private byte[] value(EntryCursor entry) {
-        int at = entry.valueOffset();
-        return entry.kind() == EntryKind.POINTER
-                ? values.read(entry.valueArray(), at, entry.valueLength())
-                : Arrays.copyOfRange(entry.valueArray(), at, at + entry.valueLength());
+    private byte[] value(CurrentEntry entry) {
+        int at = entry.valueOffset;
+        return entry.kind == EntryKind.POINTER
+                ? values.read(entry.value, at, entry.valueLength)
+                : Arrays.copyOfRange(entry.value, at, at + entry.valueLength);
     }
 
     private void remember(byte[] array, int offset, int length) {

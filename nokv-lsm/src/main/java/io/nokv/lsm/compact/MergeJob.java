@@ -6,6 +6,7 @@ import io.nokv.lsm.CompactionFilter;
 import io.nokv.lsm.EntryKind;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.lsm.cursor.CurrentEntry;
 import io.nokv.lsm.cursor.EntryCursor;
 import io.nokv.lsm.memtable.Memtable;
 import io.nokv.lsm.range.RangeDeletions;
@@ -78,6 +79,7 @@ public final class MergeJob {
     private int familyIndex;
     /** Null between two families. */
     private EntryCursor entries;
+    private final CurrentEntry entry = new CurrentEntry();
     private byte[] end;
     private EntrySieve sieve;
     private DeletionSieve ranges;
@@ -226,26 +228,27 @@ public final class MergeJob {
     private long merge(Family family, long bytes) {
         long done = 0;
         while (done < bytes && entries.isValid()) {
-            byte[] array = entries.keyArray();
-            int offset = entries.keyOffset();
-            int length = entries.keyLength();
+            entries.read(entry);
+            byte[] array = entry.key;
+            int offset = entry.keyOffset;
+            int length = entry.keyLength;
             if (end != null && Arrays.compareUnsigned(array, offset, offset + length, end, 0, end.length) >= 0) {
                 break;
             }
             if (entriesRead++ % ENTRIES_BETWEEN_CHECKS == 0 && output.cancelled.getAsBoolean()) {
                 throw new NokvException(FailureCode.CANCELLED, "the store is closing");
             }
-            EntrySieve.Fate fate = sieve.look(entries);
+            EntrySieve.Fate fate = sieve.look(entry);
             if (sieve.isNewKey()) {
                 finishTableBefore(family, array, offset, length);
             }
             switch (fate) {
                 case DROP -> {
                 }
-                case KEEP -> write(family, entries, entries.kind());
-                case KEEP_AS_TOMBSTONE -> write(family, entries, EntryKind.DELETE);
+                case KEEP -> write(family, entry.kind);
+                case KEEP_AS_TOMBSTONE -> write(family, EntryKind.DELETE);
             }
-            done += length + (entries.isTombstone() ? 0 : entries.valueLength());
+            done += length + entry.valueLength;
             entries.next();
         }
         if (done < bytes) {
@@ -293,20 +296,20 @@ public final class MergeJob {
         }
     }
 
-    private void write(Family family, EntryCursor entry, EntryKind kind) {
+    private void write(Family family, EntryKind kind) {
         beginTable();
-        byte[] key = entry.keyArray();
-        int keyAt = entry.keyOffset();
-        int keyBytes = entry.keyLength();
+        byte[] key = entry.key;
+        int keyAt = entry.keyOffset;
+        int keyBytes = entry.keyLength;
         if (kind == EntryKind.DELETE) {
-            writer.add(family, key, keyAt, keyBytes, entry.sequence(), kind, null, 0, 0);
-        } else if (kind == EntryKind.PUT && separator.takes(family, key, keyAt, keyBytes, entry.valueLength())) {
-            byte[] pointer = separator.put(family, key, keyAt, keyBytes, entry.sequence(), entry.valueArray(),
-                    entry.valueOffset(), entry.valueLength());
-            writer.add(family, key, keyAt, keyBytes, entry.sequence(), EntryKind.POINTER, pointer, 0, pointer.length);
+            writer.add(family, key, keyAt, keyBytes, entry.sequence, kind, null, 0, 0);
+        } else if (kind == EntryKind.PUT && separator.takes(family, key, keyAt, keyBytes, entry.valueLength)) {
+            byte[] pointer = separator.put(family, key, keyAt, keyBytes, entry.sequence, entry.value,
+                    entry.valueOffset, entry.valueLength);
+            writer.add(family, key, keyAt, keyBytes, entry.sequence, EntryKind.POINTER, pointer, 0, pointer.length);
         } else {
-            writer.add(family, key, keyAt, keyBytes, entry.sequence(), kind, entry.valueArray(), entry.valueOffset(),
-                    entry.valueLength());
+            writer.add(family, key, keyAt, keyBytes, entry.sequence, kind, entry.value, entry.valueOffset,
+                    entry.valueLength);
         }
     }
 

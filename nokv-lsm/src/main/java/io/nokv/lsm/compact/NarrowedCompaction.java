@@ -9,23 +9,28 @@ import io.nokv.lsm.table.TableKey;
 import io.nokv.lsm.table.TableMeta;
 import io.nokv.lsm.table.TableStore;
 import io.nokv.lsm.version.TableHandle;
+import io.nokv.lsm.version.VersionEdit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A compaction without the large tables of the output level that receive no key. A load appends to a few places of the key space, so each table of
- * level 0 spans the whole output level, but has keys for only a few of its tables.
+ * level 0 spans the whole output level, but has keys for only a few of its tables. Likewise, a large upper table moves down unchanged if no other
+ * input has a key within its bounds, which is usual for an ingested one.
  *
+ * @param compaction the tables to rewrite, at least one of which is an upper table
  * @param cuts the ascending table keys at which a new output table must begin
+ * @param moved the upper tables that only change their level
  */
-public record NarrowedCompaction(Compaction compaction, List<byte[]> cuts) {
+public record NarrowedCompaction(Compaction compaction, List<byte[]> cuts, List<TableHandle> moved) {
     private static final int SIZE_SAMPLES = 8;
 
     /** Returns a compaction that rewrites all of its tables. */
     public static NarrowedCompaction whole(Compaction compaction) {
-        return new NarrowedCompaction(compaction, List.of());
+        return new NarrowedCompaction(compaction, List.of(), List.of());
     }
 
     /**
@@ -42,8 +47,8 @@ public record NarrowedCompaction(Compaction compaction, List<byte[]> cuts) {
         List<byte[]> cuts = new ArrayList<>();
         for (TableHandle table : whole.lower()) {
             TableMeta meta = table.meta();
-            Family family = Family.ofCode(meta.smallest()[0] & 0xFF);
-            if (meta.bytes() < minBytes || family == null || !meta.within(family, Range.ALL)) {
+            Family family = familyIfLarge(meta, minBytes);
+            if (family == null) {
                 rewritten.add(table);
                 continue;
             }
@@ -58,8 +63,44 @@ public record NarrowedCompaction(Compaction compaction, List<byte[]> cuts) {
                 cuts.add(TableKey.of(family, Bytes.successor(last)));
             }
         }
-        return new NarrowedCompaction(
-                new Compaction(whole.upperLevel(), whole.upper(), whole.outputLevel(), rewritten, false), cuts);
+        List<TableHandle> upper = new ArrayList<>();
+        List<TableHandle> moved = new ArrayList<>();
+        for (TableHandle table : whole.upper()) {
+            if (whole.upperLevel() < whole.outputLevel() && moved.size() + 1 < whole.upper().size()
+                    && isIsolated(table, whole, store, minBytes)) {
+                moved.add(table);
+                cuts.add(table.meta().smallest());
+            } else {
+                upper.add(table);
+            }
+        }
+        cuts.sort(Bytes.ORDER);
+        return new NarrowedCompaction(new Compaction(whole.upperLevel(), upper, whole.outputLevel(), rewritten, false),
+                cuts, moved);
+    }
+
+    /** Returns the only family of a table, or null if it has several or is small. */
+    private static @Nullable Family familyIfLarge(TableMeta table, long minBytes) {
+        Family family = Family.ofCode(table.smallest()[0] & 0xFF);
+        return table.bytes() >= minBytes && family != null && table.within(family, Range.ALL) ? family : null;
+    }
+
+    /** A table with tombstones is rewritten, because they may have nothing left to hide. */
+    private static boolean isIsolated(TableHandle table, Compaction whole, TableStore store, long minBytes) {
+        TableMeta meta = table.meta();
+        Family family = familyIfLarge(meta, minBytes);
+        return family != null && meta.tombstones() == 0 && lastKeyWithin(meta, family, whole.inputs().stream()
+                .filter(other -> other.meta().number() != meta.number()
+                        && other.meta().overlaps(meta.smallest(), meta.largest()))
+                .toList(), store) == null;
+    }
+
+    /** Returns the change of tables once {@code outputs} are written. */
+    public VersionEdit edit(List<TableMeta> outputs, long nextNumber) {
+        return new Compaction(compaction.upperLevel(),
+                Stream.concat(compaction.upper().stream(), moved.stream()).toList(), compaction.outputLevel(),
+                compaction.lower(), false)
+                .edit(Stream.concat(outputs.stream(), moved.stream().map(TableHandle::meta)).toList(), nextNumber);
     }
 
     /** Returns the last key of the upper tables within the bounds of {@code lower}, or null if they have none there. */

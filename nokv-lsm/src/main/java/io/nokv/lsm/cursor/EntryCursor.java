@@ -1,5 +1,6 @@
 package io.nokv.lsm.cursor;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.lsm.EntryKind;
 
@@ -49,6 +50,19 @@ public interface EntryCursor {
     int valueOffset();
 
     int valueLength();
+
+    /** Stores the fields of the entry in {@code into}. */
+    default void read(CurrentEntry into) {
+        into.key = keyArray();
+        into.keyOffset = keyOffset();
+        into.keyLength = keyLength();
+        into.sequence = sequence();
+        into.kind = kind();
+        boolean hasValue = into.kind != EntryKind.DELETE;
+        into.value = hasValue ? valueArray() : Bytes.EMPTY;
+        into.valueOffset = hasValue ? valueOffset() : 0;
+        into.valueLength = hasValue ? valueLength() : 0;
+    }
 
     /**
      * Puts the entries behind the one shown into {@code ahead}, without moving, as long as they have values of their own, other

@@ -208,6 +208,11 @@ public final class MergingCursor implements EntryCursor {
     }
 
     @Override
+    public void read(CurrentEntry into) {
+        top.read(into);
+    }
+
+    @Override
     public byte[] keyArray() {
         return key;
     }

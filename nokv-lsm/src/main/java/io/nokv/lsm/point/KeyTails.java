@@ -2,6 +2,9 @@ package io.nokv.lsm.point;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.lsm.Family;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** How many bytes at the end of a key are its tail, by family. Immutable. */
@@ -9,6 +12,7 @@ public final class KeyTails {
     public static final int MAX_BYTES = 8;
     /** No family has tails: every key is its own head. */
     public static final KeyTails NONE = new KeyTails(new byte[Family.values().length]);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes;
 
@@ -40,6 +44,9 @@ public final class KeyTails {
 
     /** The big-endian number in {@code count} (0 to 8) bytes of {@code array} from {@code offset} on. */
     public static long read(byte[] array, int offset, int count) {
+        if (count == Long.BYTES) {
+            return (long) LONGS.get(array, offset);
+        }
         long value = 0;
         for (int i = 0; i < count; i++) {
             value = value << 8 | array[offset + i] & 0xFF;

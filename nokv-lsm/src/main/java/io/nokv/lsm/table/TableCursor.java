@@ -3,6 +3,7 @@ package io.nokv.lsm.table;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.lsm.EntryKind;
 import io.nokv.lsm.Family;
+import io.nokv.lsm.cursor.CurrentEntry;
 import io.nokv.lsm.cursor.EntryCursor;
 
 /** Moves over the entries of one family of one table. */
@@ -187,6 +188,18 @@ public final class TableCursor implements EntryCursor {
             }
         }
         settle();
+    }
+
+    @Override
+    public void read(CurrentEntry into) {
+        into.key = cursor.keyArray;
+        into.keyOffset = 1;
+        into.keyLength = cursor.keyLength - 1;
+        into.sequence = sequence();
+        into.kind = cursor.kind;
+        into.value = cursor.block().bytes;
+        into.valueOffset = cursor.valueOffset;
+        into.valueLength = cursor.kind == EntryKind.DELETE ? 0 : cursor.valueLength;
     }
 
     @Override

@@ -15,11 +15,9 @@ import io.nokv.lsm.table.TableWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * The rows of a range as table files that another store can ingest.
@@ -56,33 +54,10 @@ public record Export(String directory, long sequence, int tables, long bytes, lo
     public static Export write(Vfs vfs, String store, String target, long number, Layout layout, Set<Family> families,
             Range range, long sequence, Rows rows) {
         Set<Family> ordered = families.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(families));
-        return build(vfs, store, target, number, layout, ordered, range, sequence,
-                files -> ordered.forEach(family -> files.add(family, rows)));
-    }
-
-    /** Writes ascending keys with one value to an export inside {@code store}, which the next opening of the store deletes. */
-    public static Export writeTemporary(Vfs vfs, String store, long number, Layout layout, Family family, Range range,
-            Iterator<byte[]> keys, byte[] value) {
-        String target = BuiltDirectory.in(store, number + "-keys" + BuiltDirectory.SUFFIX);
-        return build(vfs, store, target, number, layout, Set.of(family), range, 0, files -> keys
-                .forEachRemaining(key -> files.add(family, key, 0, key.length, value, 0, value.length)));
-    }
-
-    /** Deletes the result of {@link #writeTemporary}, or leaves it to the next opening of the store. */
-    public void deleteTemporary(Vfs vfs) {
-        try {
-            BuiltDirectory.remove(vfs, directory);
-        } catch (NokvException _) {
-            return;
-        }
-    }
-
-    private static Export build(Vfs vfs, String store, String target, long number, Layout layout, Set<Family> ordered,
-            Range range, long sequence, Consumer<Files> addRows) {
         try (BuiltDirectory building = new BuiltDirectory(vfs, store, target, number)) {
             Files files = new Files(building.path(), layout);
             try {
-                addRows.accept(files);
+                ordered.forEach(family -> files.add(family, rows));
                 files.finishTable();
             } finally {
                 files.abandon();
@@ -101,7 +76,6 @@ public record Export(String directory, long sequence, int tables, long bytes, lo
         private final List<ExportedTable> tables = new ArrayList<>();
         private TableWriter writer;
         private long stamp;
-        private long count;
 
         Files(String directory, Layout layout) {
             this.directory = directory;
@@ -109,29 +83,25 @@ public record Export(String directory, long sequence, int tables, long bytes, lo
         }
 
         void add(Family family, Rows rows) {
+            long count = 0;
             try (Cursor row = rows.of(family)) {
                 for (row.seekToFirst(); row.isValid(); row.next()) {
-                    add(family, row.keyArray(), row.keyOffset(), row.keyLength(), row.valueArray(), row.valueOffset(),
-                            row.valueLength());
+                    if (count++ % ROWS_BETWEEN_CHECKS == 0 && layout.cancelled.getAsBoolean()) {
+                        throw new NokvException(FailureCode.CANCELLED, "the store is closing");
+                    }
+                    if (writer != null && writer.bytes() >= layout.tableBytes) {
+                        finishTable();
+                    }
+                    if (writer == null) {
+                        stamp = layout.entropy.nextLong() >>> 1 | 1;
+                        writer = layout.store.createAt(
+                                BuiltDirectory.in(directory, ExportManifest.tableName(tables.size())), stamp,
+                                layout.compression);
+                    }
+                    writer.add(family, row.keyArray(), row.keyOffset(), row.keyLength(), 0, EntryKind.PUT,
+                            row.valueArray(), row.valueOffset(), row.valueLength());
                 }
             }
-        }
-
-        void add(Family family, byte[] key, int keyOffset, int keyLength, byte[] value, int valueOffset,
-                int valueLength) {
-            if (count++ % ROWS_BETWEEN_CHECKS == 0 && layout.cancelled.getAsBoolean()) {
-                throw new NokvException(FailureCode.CANCELLED, "the store is closing");
-            }
-            if (writer != null && writer.bytes() >= layout.tableBytes) {
-                finishTable();
-            }
-            if (writer == null) {
-                stamp = layout.entropy.nextLong() >>> 1 | 1;
-                writer = layout.store.createAt(
-                        BuiltDirectory.in(directory, ExportManifest.tableName(tables.size())), stamp,
-                        layout.compression);
-            }
-            writer.add(family, key, keyOffset, keyLength, 0, EntryKind.PUT, value, valueOffset, valueLength);
         }
 
         void finishTable() {

@@ -3,6 +3,7 @@ package io.nokv.lsm.version;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.lsm.EntryKind;
 import io.nokv.lsm.Family;
+import io.nokv.lsm.cursor.CurrentEntry;
 import io.nokv.lsm.cursor.EntryCursor;
 import io.nokv.lsm.table.TableCursor;
 import io.nokv.lsm.table.TableKey;
@@ -126,6 +127,11 @@ public final class LevelCursor implements EntryCursor {
     public void prev() {
         cursor.prev();
         skipBackward();
+    }
+
+    @Override
+    public void read(CurrentEntry into) {
+        cursor.read(into);
     }
 
     @Override
