@@ -12,9 +12,11 @@ package io.nokv.kv;
  * @param deadRunRows so many deleted rows in a row are remembered by the scan that passes them, so that the next need not; at least 1
  * @param bufferedWrites a client's transaction with more writes moves them to a temporary file and commits in stages; at least 1
  * @param longestTtlMillis the longest lifetime of an expiring row; expiry and garbage collection follow a jump of the clock only after this time
+ * @param usesRuns whether sorted rows are packed, checked by range and ingested; false gives a reference for comparisons
  */
 public record KvOptions(long retentionMillis, long safePointIntervalMillis, long timestampWindowMillis,
-        long lockTtlMillis, int latchStripes, int deadRunRows, int bufferedWrites, long longestTtlMillis) {
+        long lockTtlMillis, int latchStripes, int deadRunRows, int bufferedWrites, long longestTtlMillis,
+        boolean usesRuns) {
     private static final long LONGEST_TTL_MILLIS = 3_600_000;
 
     private static final int BUFFERED_WRITES = 50_000;
@@ -22,7 +24,7 @@ public record KvOptions(long retentionMillis, long safePointIntervalMillis, long
     public KvOptions(long retentionMillis, long safePointIntervalMillis, long timestampWindowMillis, long lockTtlMillis,
             int latchStripes, int deadRunRows) {
         this(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis, latchStripes, deadRunRows,
-                BUFFERED_WRITES, LONGEST_TTL_MILLIS);
+                BUFFERED_WRITES, LONGEST_TTL_MILLIS, true);
     }
 
     public static KvOptions defaults() {
@@ -39,49 +41,64 @@ public record KvOptions(long retentionMillis, long safePointIntervalMillis, long
         return Math.clamp(bufferedWrites / 64, 2, 256);
     }
 
+    /** Returns the number of keys from which a request is checked by range. It scales like {@link #segmentKeys}. */
+    public int minRunKeys() {
+        return usesRuns ? Math.clamp(bufferedWrites / 64, 2, 32) : Integer.MAX_VALUE;
+    }
+
+    /** Returns the number of rows that are worth SSTables of their own. */
+    public int minIngestedRows() {
+        return usesRuns ? Math.max(16, bufferedWrites / 2) : Integer.MAX_VALUE;
+    }
+
     /** Returns how long a large transaction of a cluster keeps its keys locked without a heartbeat. */
     public long stagingLeaseMillis() {
         return 4 * lockTtlMillis;
     }
 
+    public KvOptions withUsesRuns(boolean uses) {
+        return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis,
+                latchStripes, deadRunRows, bufferedWrites, longestTtlMillis, uses);
+    }
+
     public KvOptions withBufferedWrites(int writes) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis,
-                latchStripes, deadRunRows, writes, longestTtlMillis);
+                latchStripes, deadRunRows, writes, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withRetentionMillis(long millis) {
         return new KvOptions(millis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis, latchStripes,
-                deadRunRows, bufferedWrites, longestTtlMillis);
+                deadRunRows, bufferedWrites, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withSafePointIntervalMillis(long millis) {
         return new KvOptions(retentionMillis, millis, timestampWindowMillis, lockTtlMillis, latchStripes, deadRunRows,
-                bufferedWrites, longestTtlMillis);
+                bufferedWrites, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withTimestampWindowMillis(long millis) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, millis, lockTtlMillis, latchStripes,
-                deadRunRows, bufferedWrites, longestTtlMillis);
+                deadRunRows, bufferedWrites, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withLockTtlMillis(long millis) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, millis, latchStripes,
-                deadRunRows, bufferedWrites, longestTtlMillis);
+                deadRunRows, bufferedWrites, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withLatchStripes(int stripes) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis, stripes,
-                deadRunRows, bufferedWrites, longestTtlMillis);
+                deadRunRows, bufferedWrites, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withDeadRunRows(int rows) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis,
                 latchStripes,
-                rows, bufferedWrites, longestTtlMillis);
+                rows, bufferedWrites, longestTtlMillis, usesRuns);
     }
 
     public KvOptions withLongestTtlMillis(long millis) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis,
-                latchStripes, deadRunRows, bufferedWrites, millis);
+                latchStripes, deadRunRows, bufferedWrites, millis, usesRuns);
     }
 }

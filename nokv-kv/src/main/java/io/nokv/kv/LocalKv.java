@@ -101,11 +101,12 @@ public final class LocalKv implements TransactionalStore {
         this.ranges = new LocalRanges(engine, safePoint, dead);
         this.sweeper = new GarbageSweeper(engine, safePoint, this::sweepLater);
         this.scan = new GarbageScan(engine, KeyRange.ALL, safePoint, sweeper);
-        this.store = new KvStore(engine, engine, dead, safePoint::ofRows, lifetimes::now);
+        this.store = new KvStore(engine, engine, dead, safePoint::ofRows, lifetimes::now,
+                new KvStore.RunCheck(options.minRunKeys(), _ -> false));
         this.background = new BackgroundWork(scheduler);
         LatchTable latches = new LatchTable(scheduler, options.latchStripes());
         this.written = new WrittenKeys(dead, oracle.current().value());
-        this.large = new LocalStaging(engine, store, written, latches, sequencer, safePoint, options, ports);
+        this.large = new LocalStaging(engine, store, written, dead, latches, sequencer, safePoint, options, ports);
         this.committer = new Committer(engine, store, written, latches, sequencer, oracle, safePoint, large);
         this.staging = new Staging(options, ports,
                 readTs -> large.begin(oracle.next(), readTs, writes -> commit(writes, null)));

@@ -9,14 +9,19 @@ import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.lsm.TableIngestion;
 import io.nokv.lsm.WriteBatch;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 
 /**
  * Changes whole ranges of a single server's rows without a commit. They bypass conflict checks, the change log and the subscribers of written keys.
  * Thread-safe.
  */
 public final class LocalRanges {
+    private static final int STEP_BYTES = 256 << 10;
+
     private final Engine engine;
     private final SafePoint safePoint;
     private final DeadRows dead;
@@ -43,20 +48,16 @@ public final class LocalRanges {
         Range range = VersionedKey.versionsBetween(from, to);
         byte[] record = new WriteRecord(WriteRecord.Kind.PUT, version, version.previous(), 0, version, false, value)
                 .encode();
-        Iterator<byte[]> stored = new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return keys.hasNext();
-            }
-
-            @Override
-            public byte[] next() {
-                return VersionedKey.at(keys.next(), version);
-            }
-        };
         // A later deletion of a key must not be collected before the version that it hides is there.
-        try (SafePoint.Hold _ = safePoint.hold(version, "ingestion")) {
-            dead.whileIngesting(range, () -> engine.ingestKeys(Family.WRITE, range, stored, record));
+        try (SafePoint.Hold _ = safePoint.hold(version, "ingestion"); TableIngestion tables = engine.beginIngestion()) {
+            while (keys.hasNext()) {
+                List<WriteBatch.Op.Put> step = new ArrayList<>();
+                for (int bytes = 0; bytes < STEP_BYTES && keys.hasNext(); bytes += step.getLast().key().length) {
+                    step.add(new WriteBatch.Op.Put(Family.WRITE, VersionedKey.at(keys.next(), version), record));
+                }
+                tables.append(step);
+            }
+            dead.whileIngesting(range, () -> tables.finish(new WriteBatch()));
         }
     }
 }

@@ -13,7 +13,9 @@ import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.layout.DecisionKey;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.WriteRecord;
-import io.nokv.kv.mvcc.WriteObserver;
+import io.nokv.kv.mvcc.DeadRows;
+import io.nokv.kv.mvcc.ObservedIngestion;
+import io.nokv.kv.mvcc.WrittenKeys;
 import io.nokv.kv.percolator.CheckTxnStatus;
 import io.nokv.kv.percolator.KeyState;
 import io.nokv.kv.percolator.Mutation;
@@ -28,7 +30,9 @@ import io.nokv.kv.store.CommitSequencer;
 import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.LatchTable;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.Engine;
+import io.nokv.lsm.TableIngestion;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
 import io.nokv.raft.region.KeyRange;
@@ -48,7 +52,9 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
 
     private final Engine engine;
     private final KvStore store;
-    private final WriteObserver observer;
+    private final WrittenKeys observer;
+    private final DeadRows dead;
+    private final KvOptions options;
     private final LatchTable latches;
     private final CommitSequencer sequencer;
     private final SafePoint safePoint;
@@ -61,11 +67,13 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
     private volatile @Nullable WriteTicket lastSegments;
     private volatile boolean closed;
 
-    LocalStaging(Engine engine, KvStore store, WriteObserver observer, LatchTable latches, CommitSequencer sequencer,
+    LocalStaging(Engine engine, KvStore store, WrittenKeys observer, DeadRows dead, LatchTable latches, CommitSequencer sequencer,
             SafePoint safePoint, KvOptions options, Ports ports) {
         this.engine = engine;
         this.store = store;
         this.observer = observer;
+        this.dead = dead;
+        this.options = options;
         this.latches = latches;
         this.sequencer = sequencer;
         this.safePoint = safePoint;
@@ -82,11 +90,12 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
     StagedCommit begin(Timestamp startTs, Timestamp readTs, Function<WriteSet, CommitAnswer> committer) {
         Promise<Void> ended = ports.scheduler().promise();
         running.put(startTs, ended);
+        SegmentBuffer buffer = new SegmentBuffer(engine, this::logSegments, options, ports.memory().transactions());
         return new StagedCommit() {
             @Override
             public @Nullable CommitAnswer stage(int pass, List<Mutation> mutations) {
                 while (true) {
-                    switch (staged.stage(new StageRequest(startTs, readTs, pass, mutations))) {
+                    switch (staged.stage(new StageRequest(startTs, readTs, pass, mutations), buffer)) {
                         case Prewrite.Outcome.Prewritten _ -> {
                             return null;
                         }
@@ -104,11 +113,13 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
 
             @Override
             public CommitAnswer commit(WriteSet rest) {
+                buffer.flush();
                 return committer.apply(FinalCommit.of(startTs, rest));
             }
 
             @Override
             public void close() {
+                buffer.close();
                 running.remove(startTs);
                 ended.complete(null);
                 resolveLater();
@@ -193,8 +204,8 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
     public void awaitSequenced(Timestamp commitTs) {}
 
     @Override
-    public KeyState latestState() {
-        return store.latestState(null, Long.MAX_VALUE);
+    public KeyState latestState(List<Mutation> mutations) {
+        return store.latestState(null, Long.MAX_VALUE, mutations);
     }
 
     @Override
@@ -207,12 +218,18 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
         submit(batch).awaitDurable();
     }
 
+    @Override
+    public @Nullable TableIngestion beginIngestion(long rows) {
+        return rows < options.minIngestedRows() || engine.diskSpace() != DiskSpace.AMPLE
+                ? null
+                : new ObservedIngestion(engine.beginIngestion(), observer, dead);
+    }
+
     /**
      * Syncs in the background while the transaction validates its next segments. The final commit comes later in the same log. Waiting for the
      * previous batch bounds the bytes that another client's commit has to sync.
      */
-    @Override
-    public void writeSegments(WriteBatch batch) {
+    private void logSegments(WriteBatch batch) {
         WriteTicket previous = lastSegments;
         if (previous != null) {
             previous.awaitDurable();

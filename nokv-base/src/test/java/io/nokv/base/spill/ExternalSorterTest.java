@@ -1,4 +1,4 @@
-package io.nokv.load.tree;
+package io.nokv.base.spill;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.RowCache;
+import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -25,8 +26,6 @@ import java.util.function.LongFunction;
 
 /** A view, and a buffer of writes laid over it, which nobody commits. Not thread-safe. */
 class BufferedTxn implements Txn {
-    private static final int MAX_PREFETCHED_BYTES = 256 << 10;
-
     private View view;
     /** The view with the rows of {@link #prefetch}, or null. */
     private RowCache prefetched;
@@ -173,23 +172,10 @@ class BufferedTxn implements Txn {
     @Override
     public void prefetch(Span span, int maxRows) {
         requireOpen();
-        List<byte[]> keys = new ArrayList<>();
-        List<Versioned> found = new ArrayList<>();
-        byte[] end = span.to();
-        try (Rows rows = view.scan(span.from(), end, false)) {
-            for (int bytes = 0; rows.next(); bytes += found.getLast().value().length) {
-                if (keys.size() == maxRows || bytes > MAX_PREFETCHED_BYTES) {
-                    end = rows.key();
-                    break;
-                }
-                keys.add(rows.key());
-                found.add(new Versioned(rows.value(), rows.version()));
-            }
-        }
         if (prefetched == null) {
             prefetched = new RowCache(view);
         }
-        prefetched.put(new RowCache.Segment(span.from(), end, keys, found));
+        prefetched.prefetch(span, maxRows);
     }
 
     @Override
@@ -288,6 +274,17 @@ class BufferedTxn implements Txn {
     public void insert(byte[] key, byte[] value) {
         beforeWrite(key);
         buffer.insert(key, value);
+    }
+
+    @Override
+    public void write(RowRun run) {
+        requireOpen();
+        if (deferred != null) {
+            deferred.beforeWrite(run, view);
+        }
+        if (!buffer.tryAdd(run)) {
+            run.writeEach(this);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.record.RefreshedRows;
+import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.txn.View.Versioned;
 import java.util.ArrayList;
@@ -49,10 +50,26 @@ final class DeferredChecks {
 
     /** Records that the transaction, which reads at {@code view}, is about to replace or check a key. */
     void beforeWrite(byte[] key, View view) {
+        checkIfFull(view);
+        track(key, view);
+    }
+
+    /** Works like the other method for all keys of a run. */
+    void beforeWrite(RowRun run, View view) {
+        checkIfFull(view);
+        if (!isComplete(view)) {
+            run.keys().forEach(key -> track(key, view));
+        }
+    }
+
+    private void checkIfFull(View view) {
         if (firstWritten.size() >= MAX_TRACKED_KEYS) {
             conflict = check(view);
             firstWritten.clear();
         }
+    }
+
+    private void track(byte[] key, View view) {
         if (!isComplete(view) && !isGuarded(buffer.get(key))) {
             firstWritten.put(key.clone(), view.version());
         }

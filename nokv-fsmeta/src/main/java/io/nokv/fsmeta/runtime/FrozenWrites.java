@@ -2,6 +2,7 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.runtime.WriteBuffer.Change;
+import io.nokv.fsmeta.txn.RowRun;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,11 +32,18 @@ final class FrozenWrites implements BufferedWrites, AutoCloseable {
         }
     }
 
+    /** Records that the keys of a run had no change. */
+    void beforeWrite(RowRun run) {
+        if (size > 0) {
+            run.keys().forEach(key -> beforeWrite(key, null));
+        }
+    }
+
     /** Moves the earlier changes to temporary files. The buffer calls it when it spills itself. */
     void spill(Supplier<SpilledChanges> files) {
         if (!earlier.isEmpty()) {
             spilled = spilled == null ? files.get() : spilled;
-            spilled.add(earlier, List.of(), 0);
+            spilled.add(List.of(), earlier, List.of(), 0);
             earlier.clear();
         }
     }

@@ -7,6 +7,7 @@ import io.nokv.base.memory.Reservation;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -67,6 +68,16 @@ final class KvTxn extends BufferedTxn implements Spillable {
         super(view);
         this.kv = kv;
         this.hold = hold;
+    }
+
+    @Override
+    public void write(RowRun run) {
+        Staging staging = kv.staging();
+        if (staging == null || staging.options().usesRuns()) {
+            super.write(run);
+        } else {
+            run.writeEach(this);
+        }
     }
 
     @Override

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class LargeCommit implements AutoCloseable {
     private static final int MAX_BATCH_BYTES = 256 << 10;
     private static final int SEGMENTS_PER_BATCH = 8;
+    /** With more counters, the second pass reads the whole file again. */
+    private static final int MAX_CACHED_COUNTERS = 256;
     /** The root derives its events from the mutations of a commit, so its rows are not staged. */
     private static final byte[] ROOT_ROWS = Keys.mountPrefix(Keys.SYSTEM_MOUNT);
 
@@ -41,23 +43,31 @@ final class LargeCommit implements AutoCloseable {
     /** Returns null on success, otherwise why the transaction cannot commit. */
     @Nullable
     CommitAnswer stage(SpilledChanges changes, Runnable tick) {
-        boolean hasCounters = true;
-        for (int pass = 0; pass < 2 && hasCounters; pass++) {
-            hasCounters = false;
-            for (Iterator<Map.Entry<byte[], Change>> all = changes.iterator(); all.hasNext();) {
-                Map.Entry<byte[], Change> change = all.next();
-                if (change.getValue().isHopeless()) {
-                    return new CommitAnswer.Refused(new MutationRefusal.Missing(change.getKey()));
-                }
-                boolean isCounter = !change.getValue().deltas().isEmpty();
-                hasCounters |= isCounter;
-                if (isCounter == (pass == 1) && !change.getValue().isDiscarded()) {
-                    add(change.getValue().toMutation(change.getKey()));
-                }
-                CommitAnswer failure = isBatchFull() || !all.hasNext() ? send(pass, tick) : null;
-                if (failure != null) {
-                    return failure;
-                }
+        List<Map.Entry<byte[], Change>> counters = new ArrayList<>();
+        CommitAnswer failure = stage(0, changes.iterator(), counters, tick);
+        return failure != null || counters.isEmpty()
+                ? failure
+                : stage(1, counters.size() > MAX_CACHED_COUNTERS ? changes.iterator() : counters.iterator(),
+                        new ArrayList<>(), tick);
+    }
+
+    /** @param counters receives the first counters that the first pass leaves out */
+    private @Nullable CommitAnswer stage(int pass, Iterator<Map.Entry<byte[], Change>> all,
+            List<Map.Entry<byte[], Change>> counters, Runnable tick) {
+        while (all.hasNext()) {
+            Map.Entry<byte[], Change> change = all.next();
+            if (change.getValue().isHopeless()) {
+                return new CommitAnswer.Refused(new MutationRefusal.Missing(change.getKey()));
+            }
+            boolean isCounter = !change.getValue().deltas().isEmpty();
+            if (isCounter == (pass == 1) && !change.getValue().isDiscarded()) {
+                add(change.getValue().toMutation(change.getKey()));
+            } else if (isCounter && counters.size() <= MAX_CACHED_COUNTERS) {
+                counters.add(change);
+            }
+            CommitAnswer failure = isBatchFull() || !all.hasNext() ? send(pass, tick) : null;
+            if (failure != null) {
+                return failure;
             }
         }
         return null;

@@ -8,9 +8,11 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.spill.SpillMap;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.runtime.WriteBuffer.Change;
+import io.nokv.fsmeta.txn.RowRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,8 @@ final class SpilledChanges implements AutoCloseable {
     private static final int HAS_VALUE = 2;
     private static final int MUST_BE_ABSENT = 4;
     private static final int CHECKED = 8;
+    /** Marks the undo record of a {@link RowRun}, which has the run's last key instead of a change. */
+    private static final int RANGE = 16;
     /** The map keeps an index entry in memory for each run of this size, instead of one for each of its small pages. */
     private static final int UNDO_RUN_BYTES = 64 << 10;
     private static final List<CounterRecord.Change> DELTA_KINDS = List.of(CounterRecord.Change.values());
@@ -80,20 +84,27 @@ final class SpilledChanges implements AutoCloseable {
         }
     }
 
-    /** Adds changes, and the undo records of the writes from the number {@code firstWrite} on. */
-    void add(Map<byte[], Change> more, List<WriteBuffer.Undo> records, int firstWrite) {
+    /** Adds runs, changes that may replace their rows, and the undo records of the writes from the number {@code firstWrite} on. */
+    void add(Collection<RowRun> runs, Map<byte[], Change> more, List<WriteBuffer.Undo> records, int firstWrite) {
         requireIntact();
         ByteWriter out = new ByteWriter();
         try {
-            more.forEach((key, change) -> {
-                out.reset();
-                changes.put(key, encode(change, out).toBytes());
-            });
+            for (RowRun rows : runs) {
+                for (int i = 0; i < rows.size(); i++) {
+                    put(rows.keys().get(i), BufferedRuns.changeAt(rows, i), out);
+                }
+            }
+            more.forEach((key, change) -> put(key, change, out));
             ByteWriter run = new ByteWriter();
             for (int i = 0, first = 0; i < records.size(); i++) {
                 WriteBuffer.Undo record = records.get(i);
                 out.reset();
-                run.bytes(record.key()).bytes((record.before() == null ? out : encode(record.before(), out)).toBytes());
+                if (record.run() != null) {
+                    out.u8(RANGE).raw(record.run().keys().getLast());
+                } else if (record.before() != null) {
+                    encode(record.before(), out);
+                }
+                run.bytes(record.key()).bytes(out.toBytes());
                 if (run.size() >= UNDO_RUN_BYTES || i == records.size() - 1) {
                     undo.put(undoKey(firstWrite + first), run.toBytes());
                     run.reset();
@@ -103,6 +114,11 @@ final class SpilledChanges implements AutoCloseable {
         } catch (NokvException e) {
             throw failed(e);
         }
+    }
+
+    private void put(byte[] key, Change change, ByteWriter out) {
+        out.reset();
+        changes.put(key, encode(change, out).toBytes());
     }
 
     /**
@@ -149,9 +165,22 @@ final class SpilledChanges implements AutoCloseable {
             if (record.getValue().length == 0) {
                 changes.remove(record.getKey());
                 removed++;
+            } else if (record.getValue()[0] == RANGE) {
+                removed += removeRange(record.getKey(),
+                        Arrays.copyOfRange(record.getValue(), 1, record.getValue().length));
             } else {
                 changes.put(record.getKey(), record.getValue());
             }
+        }
+        return removed;
+    }
+
+    private int removeRange(byte[] first, byte[] last) {
+        int removed = 0;
+        for (Map.Entry<byte[], byte[]> next = changes.next(first, true); next != null
+                && Arrays.compareUnsigned(next.getKey(), last) <= 0; next = changes.next(next.getKey(), false)) {
+            changes.remove(next.getKey());
+            removed++;
         }
         return removed;
     }
@@ -208,7 +237,7 @@ final class SpilledChanges implements AutoCloseable {
         int flags = in.u8();
         byte[] value = (flags & HAS_VALUE) != 0 ? in.bytes() : null;
         long ttlMillis = value == null ? 0 : in.varint();
-        List<CounterRecord.Delta> deltas = new ArrayList<>(0);
+        List<CounterRecord.Delta> deltas = in.remaining() == 0 ? List.of() : new ArrayList<>();
         while (in.remaining() > 0) {
             deltas.add(new CounterRecord.Delta(in.varint(Integer.MAX_VALUE), DELTA_KINDS.get(in.u8()),
                     in.signedVarint(), in.u64(), in.u64()));

@@ -4,9 +4,11 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.Invariant;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.percolator.Mutation;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,6 +77,13 @@ final class WriteBuffer implements BufferedWrites {
             return replaces && !deltas.isEmpty();
         }
 
+        /** Appends the mutation of this change, unless it is discarded. */
+        void addTo(List<Mutation> mutations, byte[] key) {
+            if (!isDiscarded()) {
+                mutations.add(toMutation(key));
+            }
+        }
+
         Mutation toMutation(byte[] key) {
             if (!replaces) {
                 return deltas.isEmpty() ? new Mutation.Check(key) : new Mutation.Add(key, deltas, checked);
@@ -100,9 +109,12 @@ final class WriteBuffer implements BufferedWrites {
         }
     }
 
-    record Undo(byte[] key, Change before) {}
+    /** @param run the run that begins at {@code key}, or null for a single write */
+    record Undo(byte[] key, Change before, @Nullable RowRun run) {}
 
     private final TreeMap<byte[], Change> changes = new TreeMap<>(Bytes.ORDER);
+    /** A change in {@link #changes} replaces the row of a run. A run's range has no spilled change. */
+    private final BufferedRuns runs = new BufferedRuns();
     private final List<Undo> undo = new ArrayList<>();
     private long changeCount;
     /** Null unless writes were spilled. A change in memory replaces the spilled one of its key. */
@@ -128,7 +140,7 @@ final class WriteBuffer implements BufferedWrites {
         byte[] own = key.clone();
         changeCount++;
         changes.compute(own, (_, inMemory) -> {
-            Change before = inMemory == null && spilled != null ? spilled.get(own) : inMemory;
+            Change before = inMemory == null ? inRunOrSpilled(own) : inMemory;
             Invariant.check(!staged || before == inMemory, "a staged key is not written again");
             Change after = change.apply(before == null ? Change.NOTHING : before);
             if (after.value != null && after.value.length > MAX_VALUE_BYTES) {
@@ -138,13 +150,51 @@ final class WriteBuffer implements BufferedWrites {
             if (frozen != null) {
                 frozen.beforeWrite(own, before);
             }
-            undo.add(new Undo(own, before));
+            undo.add(new Undo(own, before, null));
             mayBeHopeless |= after.isHopeless();
             size += before == null ? 1 : 0;
             bytes += bytesOf(own, after) - bytesOf(own, inMemory);
             writtenBytes += own.length + (after.value == null ? 0 : after.value.length);
             return after;
         });
+    }
+
+    /** Adds a run as one write. Returns false, with nothing changed, if its range has other changes or a row is too large. */
+    boolean tryAdd(RowRun run) {
+        byte[] first = run.keys().getFirst();
+        Map.Entry<byte[], Change> next = up(first, true);
+        if (staged || first.length == 0 || runs.overlaps(run)
+                || (next != null && Bytes.ORDER.compare(next.getKey(), run.keys().getLast()) <= 0)) {
+            return false;
+        }
+        for (int i = 0; i < run.size(); i++) {
+            if (run.keys().get(i).length > MAX_KEY_BYTES || run.values().get(i).length > MAX_VALUE_BYTES) {
+                return false;
+            }
+        }
+        if (frozen != null) {
+            frozen.beforeWrite(run);
+        }
+        runs.add(run);
+        undo.add(new Undo(first, null, run));
+        count(run, 1);
+        return true;
+    }
+
+    private void count(RowRun run, int sign) {
+        long runBytes = 0;
+        for (int i = 0; i < run.size(); i++) {
+            runBytes += run.keys().get(i).length + run.values().get(i).length;
+        }
+        changeCount++;
+        size += sign * run.size();
+        bytes += sign * runBytes;
+        writtenBytes += sign * runBytes;
+    }
+
+    private @Nullable Change inRunOrSpilled(byte[] key) {
+        Change inRun = runs.get(key);
+        return inRun == null && spilled != null ? spilled.get(key) : inRun;
     }
 
     private static int bytesOf(byte[] key, @Nullable Change change) {
@@ -244,7 +294,7 @@ final class WriteBuffer implements BufferedWrites {
     @Override
     public Change get(byte[] key) {
         Change own = changes.isEmpty() ? null : changes.get(key);
-        return own == null && spilled != null ? spilled.get(key) : own;
+        return own == null ? inRunOrSpilled(key) : own;
     }
 
     @Override
@@ -252,6 +302,7 @@ final class WriteBuffer implements BufferedWrites {
         Map.Entry<byte[], Change> own = changes.isEmpty()
                 ? null
                 : inclusive ? changes.ceilingEntry(key) : changes.higherEntry(key);
+        own = nearer(own, runs.up(key, inclusive), 1);
         return spilled == null ? own : nearer(own, spilled.up(key, inclusive), 1);
     }
 
@@ -260,6 +311,7 @@ final class WriteBuffer implements BufferedWrites {
         Map.Entry<byte[], Change> own = changes.isEmpty()
                 ? null
                 : key == null ? changes.lastEntry() : changes.lowerEntry(key);
+        own = nearer(own, runs.down(key), -1);
         return spilled == null ? own : nearer(own, spilled.down(key), -1);
     }
 
@@ -273,19 +325,20 @@ final class WriteBuffer implements BufferedWrites {
     /** Returns whether memory holds more than about {@code maxWrites} writes. The limit is lower after the first spill. */
     boolean isFull(int maxWrites) {
         long limit = spilled == null ? maxWrites : Math.ceilDiv(maxWrites, 8);
-        return undo.size() >= limit || writtenBytes >= limit * USUAL_WRITE_BYTES;
+        return undo.size() + runs.rows() >= limit || writtenBytes >= limit * USUAL_WRITE_BYTES;
     }
 
     /** Moves the changes to temporary files, with the undo records from {@code oldestMark} on. */
     void spill(int oldestMark, Supplier<SpilledChanges> files) {
         spilled = spilled == null ? files.get() : spilled;
         int dropped = Math.clamp((long) oldestMark - spilledWrites, 0, undo.size());
-        spilled.add(changes, undo.subList(dropped, undo.size()), spilledWrites + dropped);
+        spilled.add(runs.all(), changes, undo.subList(dropped, undo.size()), spilledWrites + dropped);
         if (frozen != null) {
             frozen.spill(files);
         }
         spilledWrites = mark();
         changes.clear();
+        runs.clear();
         undo.clear();
         writtenBytes = 0;
         bytes = 0;
@@ -293,7 +346,8 @@ final class WriteBuffer implements BufferedWrites {
 
     /** Returns the estimated size of the writes in memory, while they are committed. */
     long heapBytes() {
-        return (long) WRITE_OVERHEAD_BYTES * Math.max(undo.size(), changes.size()) + COMMIT_COPIES * writtenBytes;
+        return (long) WRITE_OVERHEAD_BYTES * (Math.max(undo.size(), changes.size()) + runs.rows())
+                + COMMIT_COPIES * writtenBytes;
     }
 
     /** Reduces the memory of the spilled writes to a minimum. */
@@ -335,12 +389,25 @@ final class WriteBuffer implements BufferedWrites {
 
     /** Returns the changes in memory, by key. */
     List<Mutation> toMutations() {
-        List<Mutation> mutations = new ArrayList<>(changes.size());
-        changes.forEach((key, change) -> {
-            if (!change.isDiscarded()) {
-                mutations.add(change.toMutation(key));
+        List<Mutation> mutations = new ArrayList<>(changes.size() + runs.rows());
+        Iterator<Map.Entry<byte[], Change>> singles = changes.entrySet().iterator();
+        Map.Entry<byte[], Change> single = singles.hasNext() ? singles.next() : null;
+        for (RowRun run : runs.all()) {
+            for (int i = 0; i < run.size(); i++) {
+                byte[] key = run.keys().get(i);
+                int order = 1;
+                while (single != null && order != 0 && (order = Bytes.ORDER.compare(single.getKey(), key)) <= 0) {
+                    single.getValue().addTo(mutations, single.getKey());
+                    single = singles.hasNext() ? singles.next() : null;
+                }
+                if (order != 0) {
+                    BufferedRuns.changeAt(run, i).addTo(mutations, key);
+                }
             }
-        });
+        }
+        for (; single != null; single = singles.hasNext() ? singles.next() : null) {
+            single.getValue().addTo(mutations, single.getKey());
+        }
         return mutations;
     }
 
@@ -370,8 +437,12 @@ final class WriteBuffer implements BufferedWrites {
             return;
         }
         while (!undo.isEmpty() && mark() > mark) {
-            changeCount++;
             Undo last = undo.removeLast();
+            if (last.run != null) {
+                undo(last.run);
+                continue;
+            }
+            changeCount++;
             byte[] undone = changes.get(last.key).value;
             writtenBytes -= last.key.length + (undone == null ? 0 : undone.length);
             if (last.before == null) {
@@ -391,6 +462,15 @@ final class WriteBuffer implements BufferedWrites {
         }
     }
 
+    private void undo(RowRun run) {
+        // Undoing a later write of one of its keys has left a copy of the run's row.
+        Map<byte[], Change> copies = changes.subMap(run.keys().getFirst(), true, run.keys().getLast(), true);
+        copies.forEach((key, copy) -> bytes -= bytesOf(key, copy));
+        copies.clear();
+        runs.remove(run);
+        count(run, -1);
+    }
+
     void releaseMarks() {
         undo.clear();
     }
@@ -398,7 +478,8 @@ final class WriteBuffer implements BufferedWrites {
     /** Keys that were changed since, each once. */
     List<byte[]> changedSince(int mark) {
         TreeSet<byte[]> keys = new TreeSet<>(Bytes.ORDER);
-        undo.subList(mark - spilledWrites, undo.size()).forEach(change -> keys.add(change.key));
+        undo.subList(mark - spilledWrites, undo.size())
+                .forEach(write -> keys.addAll(write.run == null ? List.of(write.key) : write.run.keys()));
         return List.copyOf(keys);
     }
 
@@ -406,6 +487,7 @@ final class WriteBuffer implements BufferedWrites {
     void clear() {
         changeCount++;
         changes.clear();
+        runs.clear();
         undo.clear();
         size = 0;
         spilledWrites = 0;

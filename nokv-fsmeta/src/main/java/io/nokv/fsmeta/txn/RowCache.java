@@ -21,6 +21,7 @@ public final class RowCache extends ForwardingView {
     private static final long MAX_BYTES = 16 << 20;
     /** The limit while the memory budget is under pressure. */
     private static final long MIN_BYTES = 32 << 10;
+    private static final int MAX_SEGMENT_BYTES = 256 << 10;
     /** The estimated heap size of a row or a segment, without its keys and values. */
     private static final long OVERHEAD_BYTES = 96;
 
@@ -59,6 +60,24 @@ public final class RowCache extends ForwardingView {
     /** Caches the rows of these keys, or their absence, with one batched read. */
     public void prefetch(List<byte[]> keys) {
         read(keys);
+    }
+
+    /** Caches the first rows of a span with one scan. */
+    public void prefetch(Span span, int maxRows) {
+        List<byte[]> keys = new ArrayList<>();
+        List<Versioned> found = new ArrayList<>();
+        byte[] end = span.to();
+        try (View.Rows rows = stored.scan(span.from(), end, false)) {
+            for (int size = 0; rows.next(); size += found.getLast().value().length) {
+                if (keys.size() == maxRows || size > MAX_SEGMENT_BYTES) {
+                    end = rows.key();
+                    break;
+                }
+                keys.add(rows.key());
+                found.add(new Versioned(rows.value(), rows.version()));
+            }
+        }
+        put(new Segment(span.from(), end, keys, found));
     }
 
     /** Returns the cached rows themselves, which must not be changed. */

@@ -30,6 +30,11 @@ public interface Txn extends View, AutoCloseable {
 
     void delete(byte[] key);
 
+    /** Has the effect of writing the rows one by one. It costs less if the transaction has written nothing within their range. */
+    default void write(RowRun run) {
+        run.writeEach(this);
+    }
+
     /** Returns whether this transaction has put {@code key} by an {@link #insert} that requires it to be absent. */
     default boolean isInserted(byte[] key) {
         return false;

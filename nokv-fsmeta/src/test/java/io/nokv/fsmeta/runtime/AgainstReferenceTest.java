@@ -12,6 +12,7 @@ import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.ReferenceTxnRunner;
+import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -152,7 +154,7 @@ class AgainstReferenceTest {
     private void act(Pair pair) {
         byte[] key = someKey();
         byte[] value = someValue();
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(14)) {
             case 0, 1 -> both(pair, txn -> txn.put(key, value));
             case 2 -> both(pair, txn -> txn.insert(key, value));
             case 3 -> both(pair, txn -> txn.delete(key));
@@ -174,12 +176,27 @@ class AgainstReferenceTest {
                     pair.model.rollbackTo(marks[1]);
                 }
             }
+            case 9, 10 -> {
+                RowRun run = someRun();
+                both(pair, txn -> txn.write(run));
+            }
             default -> read(pair.real, pair.model);
         }
         if (pair.spills && random.nextInt(3) == 0) {
             pair.real.spillable().spill(1);
         }
         assertEquals(pair.model.size(), pair.real.size(), where());
+    }
+
+    /** Returns a few keys that are close to each other, so that their range is often free of other writes. */
+    private RowRun someRun() {
+        List<byte[]> all = IntStream.range(0, KEYS).mapToObj(this::key).sorted(Arrays::compareUnsigned).toList();
+        List<byte[]> keys = new ArrayList<>();
+        for (int at = random.nextInt(KEYS), left = 1 + random.nextInt(3); at < KEYS && left > 0; left--) {
+            keys.add(all.get(at));
+            at += 1 + random.nextInt(2);
+        }
+        return new RowRun(keys, keys.stream().map(_ -> someValue()).toList(), random.nextInt(4) == 0);
     }
 
     private Delta someDelta(int kind) {

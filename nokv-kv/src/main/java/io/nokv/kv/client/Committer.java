@@ -162,7 +162,7 @@ public final class Committer {
         private OnePhaseCommit.Outcome.Ready evaluate(List<Mutation> mutations) {
             OnePhaseCommit.Outcome outcome = OnePhaseCommit.evaluate(
                     new OnePhaseCommit.Request(startTs, writes.readTs(), mutations, null),
-                    store.latestState(null, startTs.millis()));
+                    store.latestState(null, startTs.millis(), mutations));
             if (outcome instanceof OnePhaseCommit.Outcome.Refused(var why)) {
                 unwritten = new CommitAnswer.Refused(why);
                 return null;

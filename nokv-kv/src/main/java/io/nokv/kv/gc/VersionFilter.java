@@ -110,6 +110,12 @@ public final class VersionFilter implements CompactionFilter {
         }
 
         @Override
+        public boolean mayDrop(byte[] array, int offset, int length) {
+            return length < VersionedKey.TIMESTAMP_BYTES + 2
+                    || VersionedKey.timestampValue(array, offset + length) <= safePoint;
+        }
+
+        @Override
         public boolean keep(byte[] key, byte[] value) {
             long commitTs = VersionedKey.timestampValue(key);
             if (commitTs > safePoint) {

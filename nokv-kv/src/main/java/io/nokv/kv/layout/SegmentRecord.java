@@ -70,6 +70,11 @@ public record SegmentRecord(Timestamp startTs, int pass, byte[] first, byte[] la
         return true;
     }
 
+    /** Returns the number of keys. */
+    public int rows() {
+        return filter.length * Byte.SIZE / BITS_PER_KEY;
+    }
+
     public byte[] key() {
         return Bytes.concat(VersionedKey.at(first, startTs), new byte[]{(byte) pass});
     }

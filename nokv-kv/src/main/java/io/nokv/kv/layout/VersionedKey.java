@@ -41,12 +41,15 @@ public final class VersionedKey {
         }
         byte[] out = new byte[userKey.length + zeros + 2 + tail];
         int at = 0;
-        for (byte b : userKey) {
-            out[at++] = b;
-            if (b == ESCAPE) {
+        int copied = 0;
+        for (; at - copied < zeros; copied++) {
+            out[at++] = userKey[copied];
+            if (userKey[copied] == ESCAPE) {
                 out[at++] = ESCAPED_ZERO;
             }
         }
+        System.arraycopy(userKey, copied, out, at, userKey.length - copied);
+        at += userKey.length - copied;
         out[at++] = ESCAPE;
         out[at] = TERMINATOR;
         return out;
@@ -78,11 +81,7 @@ public final class VersionedKey {
     }
 
     private static void writeTimestamp(byte[] out, Timestamp timestamp) {
-        long inverted = ~timestamp.value();
-        int at = out.length - TIMESTAMP_BYTES;
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            out[at++] = (byte) (inverted >>> shift);
-        }
+        LONGS.set(out, out.length - TIMESTAMP_BYTES, ~timestamp.value());
     }
 
     /** The timestamp of a stored key. */

@@ -112,7 +112,8 @@ public final class LedRegion implements AutoCloseable {
         this.store = new KvStore(engine, engine.applied(), dead, () -> {
             engine.requireRows(term);
             return safePoint.ofRows();
-        }, node.timestamps()::lifetimeMillis);
+        }, node.timestamps()::lifetimeMillis,
+                new KvStore.RunCheck(node.options().minRunKeys(), engine::hasPendingRecord));
         this.queue = new CommitQueue(engine, node, () -> closed, activity::write);
         this.writes = new RegionWrites(node, engine, store, locks, queue, safePoint, this::requireLease,
                 activity::write);

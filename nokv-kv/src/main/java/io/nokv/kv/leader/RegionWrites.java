@@ -127,8 +127,8 @@ public final class RegionWrites {
         }
 
         @Override
-        public KeyState latestState() {
-            return RegionWrites.this.latestState();
+        public KeyState latestState(List<Mutation> mutations) {
+            return RegionWrites.this.latestState(mutations);
         }
 
         @Override
@@ -148,6 +148,10 @@ public final class RegionWrites {
         return store.latestState(locks, Long.MAX_VALUE);
     }
 
+    private KeyState latestState(List<Mutation> mutations) {
+        return store.latestState(locks, Long.MAX_VALUE, mutations);
+    }
+
     /** Locks keys for a transaction whose home is another region. The locks are durable on return. See {@link Prewrite#evaluate}. */
     public Prewrite.Outcome prewrite(Prewrite.Request request, boolean mayShare) {
         List<byte[]> keys = Mutation.keysOf(request.mutations());
@@ -159,7 +163,7 @@ public final class RegionWrites {
             if (locked != null) {
                 return locked;
             }
-            evaluation = Prewrite.evaluate(request, latestState(), mayShare);
+            evaluation = Prewrite.evaluate(request, latestState(request.mutations()), mayShare);
             safePoint.ofRows().checkHistory(request.readTs(), keys);
             ticket = append(evaluation.writes(), false);
         } finally {
@@ -243,7 +247,8 @@ public final class RegionWrites {
                 return new Decision.Locked(locked.key(), locked.lock());
             }
             OnePhaseCommit.Outcome outcome = OnePhaseCommit.evaluate(
-                    new OnePhaseCommit.Request(startTs, writes.readTs(), writes.mutations(), primary), latestState());
+                    new OnePhaseCommit.Request(startTs, writes.readTs(), writes.mutations(), primary),
+                    latestState(writes.mutations()));
             // Afterwards: a conflicting version or the rollback record may have been collected meanwhile.
             safePoint.ofRows().checkHistory(writes.readTs(), keys);
             return switch (outcome) {

@@ -2,7 +2,6 @@ package io.nokv.kv.mvcc;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.kv.layout.VersionedKey;
-import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch;
@@ -96,10 +95,8 @@ public final class DeadRows implements WriteObserver {
     private int ingestions;
     /** Of {@link #runs}, which does not know its size. */
     private int count;
-    /** Deletions that nobody was told of, and the first and last key among them. */
-    private long deletions;
-    private byte[] firstDeleted;
-    private byte[] lastDeleted;
+    /** The deletions that the scanner has not received. */
+    private final DeletionCount deletions = new DeletionCount();
 
     /**
      * @param leastRows shorter runs are not worth remembering
@@ -325,7 +322,8 @@ public final class DeadRows implements WriteObserver {
         Deleted many;
         guard.lock();
         try {
-            many = countDeletions(writes);
+            deletions.add(writes.ops());
+            many = deletions.take((long) leastRows * DELETIONS_PER_ROW);
             underWay.remove(writes);
             forEachRow(writes, key -> {
                 int slot = (int) (written % RECENT_KEYS);
@@ -346,23 +344,12 @@ public final class DeadRows implements WriteObserver {
         }
     }
 
-    /** Null while they are few. */
-    private Deleted countDeletions(WriteBatch writes) {
-        for (WriteBatch.Op op : writes.ops()) {
-            if (op instanceof WriteBatch.Op.Put(Family family, byte[] key, byte[] value) && family == Family.WRITE
-                    && WriteRecord.kindOf(value) == WriteRecord.Kind.DELETE) {
-                firstDeleted = deletions == 0 || Bytes.ORDER.compare(key, firstDeleted) < 0 ? key : firstDeleted;
-                lastDeleted = deletions == 0 || Bytes.ORDER.compare(key, lastDeleted) > 0 ? key : lastDeleted;
-                deletions++;
-            }
+    /** Passes the deletions of an ingestion to the scanner, if they are many. */
+    void scanIfMany(DeletionCount ingested) {
+        Deleted many = ingested.take((long) leastRows * DELETIONS_PER_ROW);
+        if (many != null) {
+            scanner.accept(many);
         }
-        if (deletions < (long) leastRows * DELETIONS_PER_ROW) {
-            return null;
-        }
-        Deleted many = new Deleted(VersionedKey.userKeyOf(firstDeleted),
-                Bytes.successor(VersionedKey.userKeyOf(lastDeleted)), deletions);
-        deletions = 0;
-        return many;
     }
 
     @Override

@@ -35,7 +35,12 @@ public final class WrittenKeys implements WriteObserver {
 
     @Override
     public void applying(WriteBatch writes) {
-        List<WriteBatch.Op> ops = writes.ops();
+        report(writes.ops());
+        next.applying(writes);
+    }
+
+    /** Passes the row versions among some operations to the subscribers. */
+    void report(List<? extends WriteBatch.Op> ops) {
         long highest = 0;
         for (WriteBatch.Op op : ops) {
             if (isVersion(op)) {
@@ -51,7 +56,6 @@ public final class WrittenKeys implements WriteObserver {
                 }
             }
         }
-        next.applying(writes);
     }
 
     private static boolean isVersion(WriteBatch.Op op) {

@@ -137,6 +137,10 @@ final class PendingWrites {
         }
     }
 
+    boolean isEmpty() {
+        return rows.isEmpty();
+    }
+
     /** Returns the pending operation on exactly this key. */
     @Nullable
     Pending get(Family family, byte[] key) {

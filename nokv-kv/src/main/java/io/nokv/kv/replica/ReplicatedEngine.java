@@ -6,6 +6,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.mvcc.WriteObserver;
 import io.nokv.kv.store.NeverWritten;
@@ -556,6 +557,11 @@ public final class ReplicatedEngine extends RegionEngine {
         });
         byte[] value = write.value;
         return isOlder[0] ? reader.read(tail, value, 0, value.length) : stored;
+    }
+
+    /** Returns whether a user key has a record that is proposed but not yet applied. */
+    public boolean hasPendingRecord(byte[] userKey) {
+        return !pending.isEmpty() && pending.first(VersionedKey.at(userKey, Timestamp.MAX)) != null;
     }
 
     /** Waits for what is under way in the range. */

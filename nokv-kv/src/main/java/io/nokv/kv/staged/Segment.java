@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 /** A segment in the index. */
 final class Segment {
     final SegmentRecord header;
-    /** The mutations until the segment is stored; null afterwards. */
+    /** The mutations until they are validated; null afterwards. */
     volatile @Nullable List<Mutation> unwritten;
+    /** The validated body until the engine shows it; null afterwards. */
+    @SuppressWarnings("VolatileArrayField") // The bytes never change.
+    volatile byte @Nullable [] buffered;
 
     Segment(SegmentRecord header, @Nullable List<Mutation> unwritten) {
         this.header = header;
@@ -25,7 +28,8 @@ final class Segment {
     /** Returns null if {@code engine} already has the resolution of the segment. */
     @Nullable
     SegmentBody body(Engine engine) {
-        byte[] bytes = engine.get(Family.DEFAULT, header.key(), null);
+        byte[] bytes = buffered;
+        bytes = bytes != null ? bytes : engine.get(Family.DEFAULT, header.key(), null);
         return bytes == null ? null : new SegmentBody(bytes);
     }
 

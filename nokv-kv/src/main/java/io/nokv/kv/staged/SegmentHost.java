@@ -3,8 +3,11 @@ package io.nokv.kv.staged;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.percolator.CheckTxnStatus;
 import io.nokv.kv.percolator.KeyState;
+import io.nokv.kv.percolator.Mutation;
+import io.nokv.lsm.TableIngestion;
 import io.nokv.lsm.WriteBatch;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The store or region that holds segments. Thread-safe. */
 public interface SegmentHost {
@@ -20,7 +23,8 @@ public interface SegmentHost {
     /** Waits until every commit with a timestamp up to {@code commitTs} has been validated. */
     void awaitSequenced(Timestamp commitTs);
 
-    KeyState latestState();
+    /** Returns the state in which these mutations are validated. */
+    KeyState latestState(List<Mutation> mutations);
 
     /** Fails with VERSION_TOO_OLD if the history of a key at {@code readTs} may be gone. */
     void requireHistory(Timestamp readTs, List<byte[]> keys);
@@ -28,8 +32,8 @@ public interface SegmentHost {
     /** Writes the batch, and waits until it is durable. */
     void write(WriteBatch batch);
 
-    /** Works like {@link #write}, for new segments. They need to be durable only before the final commit of their transaction is. */
-    default void writeSegments(WriteBatch batch) {
-        write(batch);
+    /** Begins an ingestion of about {@code rows} versions. Returns null if they are to be written through the log. */
+    default @Nullable TableIngestion beginIngestion(long rows) {
+        return null;
     }
 }

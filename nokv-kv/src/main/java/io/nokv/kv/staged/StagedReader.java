@@ -1,6 +1,7 @@
 package io.nokv.kv.staged;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.KeyValues;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.client.SnapshotReader;
@@ -139,6 +140,16 @@ final class StagedReader implements RowReader {
                     part.close();
                     part = open(rest);
                 }
+            }
+        }
+
+        /** Takes stored rows in blocks while no staged row lies ahead in this part. */
+        @Override
+        public void take(byte[] prefix, KeyValues into) {
+            if (versions.isEmpty() && storedTaken && row == null) {
+                part.take(prefix, into);
+            } else {
+                into.truncate(0);
             }
         }
 

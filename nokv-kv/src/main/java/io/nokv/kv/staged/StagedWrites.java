@@ -13,6 +13,7 @@ import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.SegmentRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
+import io.nokv.kv.percolator.KeyState;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.percolator.SegmentBody;
@@ -43,6 +44,7 @@ public final class StagedWrites {
     private final SegmentIndex index;
     /** Held until a batch of resolutions is durable. */
     private final FairMutex resolving;
+    private final SegmentIngestion ingestion;
     private volatile boolean retired;
 
     /**
@@ -62,6 +64,7 @@ public final class StagedWrites {
         this.scheduler = scheduler;
         this.index = new SegmentIndex(SegmentRecord.readAll(latest, new Range(range.from(), range.to())), segmentKeys);
         this.resolving = new FairMutex(scheduler);
+        this.ingestion = new SegmentIngestion(latest, host, index, scheduler);
     }
 
     public boolean isEmpty() {
@@ -78,7 +81,8 @@ public final class StagedWrites {
         for (SegmentGroup group : index.groups()) {
             oldest = Timestamp.min(oldest, group.startTs);
         }
-        return oldest;
+        // Last, because writers may resolve all segments that an ingestion has read.
+        return Timestamp.min(oldest, ingestion.startTs());
     }
 
     /** Returns a version up to which the present segments add nothing. */
@@ -94,10 +98,18 @@ public final class StagedWrites {
 
     /** Validates mutations and stores them as segments, all or none. A repeated request adds nothing. */
     public Prewrite.Outcome stage(StageRequest request) {
+        return stage(request, (batch, _, stored) -> {
+            host.write(batch);
+            stored.run();
+        });
+    }
+
+    /** Works like {@link #stage(StageRequest)}, but passes the segments to {@code sink}. */
+    public Prewrite.Outcome stage(StageRequest request, SegmentSink sink) {
         List<Segment> reserved = index.reserve(request);
         boolean stored = false;
         try {
-            Prewrite.Outcome outcome = store(request, reserved);
+            Prewrite.Outcome outcome = store(request, reserved, sink);
             stored = outcome instanceof Prewrite.Outcome.Prewritten;
             return outcome;
         } finally {
@@ -110,7 +122,7 @@ public final class StagedWrites {
     }
 
     /** The reserved segments already block new writers, so the validation needs no latches. */
-    private Prewrite.Outcome store(StageRequest request, List<Segment> reserved) {
+    private Prewrite.Outcome store(StageRequest request, List<Segment> reserved, SegmentSink sink) {
         atNormalPriority(host::awaitWriters);
         Prewrite.Outcome.Locked locked = lockOn(request.mutations(), request.startTs());
         if (locked != null) {
@@ -118,20 +130,23 @@ public final class StagedWrites {
         }
         WriteBatch batch = new WriteBatch();
         ByteWriter body = new ByteWriter();
+        KeyState state = host.latestState(request.mutations());
         for (Segment segment : reserved) {
             body.reset();
             Prewrite.Outcome outcome = SegmentBody.validate(Objects.requireNonNull(segment.unwritten),
-                    request.startTs(),
-                    request.readTs(), host.latestState(), body);
+                    request.startTs(), request.readTs(), state, body);
             if (!(outcome instanceof Prewrite.Outcome.Prewritten)) {
                 return outcome;
             }
-            segment.header.put(body.toBytes(), batch);
+            byte[] bytes = body.toBytes();
+            segment.buffered = bytes;
+            segment.header.put(bytes, batch);
             scheduler.makeWay();
         }
         host.requireHistory(request.readTs(), Mutation.keysOf(request.mutations()));
         if (!batch.isEmpty()) {
-            atNormalPriority(() -> host.writeSegments(batch));
+            atNormalPriority(() -> sink.write(batch, request.mutations().size(),
+                    () -> reserved.forEach(segment -> segment.buffered = null)));
         }
         return new Prewrite.Outcome.Prewritten();
     }
@@ -248,9 +263,12 @@ public final class StagedWrites {
         return index.groups().stream().filter(group -> !decide(group)).map(group -> group.startTs).distinct().toList();
     }
 
-    /** Resolves the segments of the decided transactions, as long as {@code proceeds} holds. */
+    /** Resolves the segments of the decided transactions, as long as {@code proceeds} holds. One thread at a time may call this. */
     public void resolveDecided(BooleanSupplier proceeds) {
-        index.groups().stream().filter(this::decide).forEach(group -> resolve(group, KeyRange.ALL, proceeds));
+        index.groups().stream().filter(this::decide).forEach(group -> {
+            ingestion.resolve(group, proceeds);
+            resolve(group, KeyRange.ALL, proceeds);
+        });
     }
 
     private void resolve(SegmentGroup group, KeyRange range, BooleanSupplier proceeds) {

@@ -3,6 +3,7 @@ package io.nokv.kv.store;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.WriteRecord;
+import io.nokv.kv.mvcc.UnusedKeys;
 import io.nokv.kv.mvcc.VersionReader;
 import io.nokv.kv.percolator.KeyState;
 import java.util.List;
@@ -13,8 +14,10 @@ final class EngineKeyState implements KeyState {
     private final @Nullable LockIndex locks;
     private final VersionReader versions;
     private final long nowMillis;
+    private final @Nullable UnusedKeys unused;
 
-    EngineKeyState(VersionReader versions, @Nullable LockIndex locks, long nowMillis) {
+    EngineKeyState(VersionReader versions, @Nullable LockIndex locks, long nowMillis, @Nullable UnusedKeys unused) {
+        this.unused = unused;
         this.locks = locks;
         this.versions = versions;
         this.nowMillis = nowMillis;
@@ -32,17 +35,21 @@ final class EngineKeyState implements KeyState {
 
     @Override
     public WriteRecord newest(byte[] key) {
-        return versions.versionAt(key, Timestamp.MAX);
+        return isUnused(key) ? null : versions.versionAt(key, Timestamp.MAX);
     }
 
     @Override
     public WriteRecord newestForConflict(byte[] key, Timestamp readTs) {
-        return versions.newestAfter(key, readTs);
+        return isUnused(key) ? null : versions.newestAfter(key, readTs);
     }
 
     @Override
     public WriteRecord ofTransaction(byte[] key, Timestamp startTs) {
-        return versions.ofTransaction(key, startTs);
+        return isUnused(key) ? null : versions.ofTransaction(key, startTs);
+    }
+
+    private boolean isUnused(byte[] key) {
+        return unused != null && unused.contains(key);
     }
 
     @Override

@@ -6,13 +6,17 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.mvcc.ChangedKeys;
 import io.nokv.kv.mvcc.DeadRows;
 import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.mvcc.UnusedKeys;
 import io.nokv.kv.mvcc.VersionReader;
 import io.nokv.kv.mvcc.VersionScan;
 import io.nokv.kv.percolator.KeyState;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.region.KeyRange;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,21 @@ public final class KvStore {
     private final DeadRows dead;
     private final Supplier<SafePoints> safePoints;
     private final LongSupplier lifetimeMillis;
+    private final RunCheck runCheck;
+
+    /**
+     * The settings for checking the keys of a request by range.
+     *
+     * @param minKeys a request with fewer keys reads each of them
+     * @param isPending whether a key has a write that only the latest engine shows
+     */
+    public record RunCheck(int minKeys, Predicate<byte[]> isPending) {}
+
+    /** Creates a store that validates every key with a point read. */
+    public KvStore(Engine latest, Engine durable, DeadRows dead, Supplier<SafePoints> safePoints,
+            LongSupplier lifetimeMillis) {
+        this(latest, durable, dead, safePoints, lifetimeMillis, new RunCheck(Integer.MAX_VALUE, _ -> true));
+    }
 
     /**
      * @param latest shows every write that has its place in the log; for point reads
@@ -34,7 +53,8 @@ public final class KvStore {
      * @param lifetimeMillis the time by which rows expire
      */
     public KvStore(Engine latest, Engine durable, DeadRows dead, Supplier<SafePoints> safePoints,
-            LongSupplier lifetimeMillis) {
+            LongSupplier lifetimeMillis, RunCheck runCheck) {
+        this.runCheck = runCheck;
         this.durable = durable;
         this.versions = new VersionReader(latest);
         this.dead = dead;
@@ -44,7 +64,16 @@ public final class KvStore {
 
     /** Returns the latest state of the keys, for a caller that holds their latches. A single server has no {@code locks}. */
     public KeyState latestState(@Nullable LockIndex locks, long nowMillis) {
-        return new EngineKeyState(versions, locks, Math.min(nowMillis, lifetimeMillis.getAsLong()));
+        return latestState(locks, nowMillis, List.of());
+    }
+
+    /** Works like the other method, but first checks the keys of many {@code mutations} by range. No segment may lock them any more. */
+    public KeyState latestState(@Nullable LockIndex locks, long nowMillis, List<Mutation> mutations) {
+        boolean hasRuns = mutations.size() >= runCheck.minKeys && mutations.stream()
+                .filter(mutation -> !(mutation instanceof Mutation.Add)).skip(runCheck.minKeys - 1L).findAny()
+                .isPresent();
+        return new EngineKeyState(versions, locks, Math.min(nowMillis, lifetimeMillis.getAsLong()),
+                hasRuns ? UnusedKeys.among(Mutation.keysOf(mutations), durable, runCheck.isPending) : null);
     }
 
     /** Returns the newest version of {@code key} at or below {@code at}, deletions included; or null. */

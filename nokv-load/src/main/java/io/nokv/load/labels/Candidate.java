@@ -2,13 +2,13 @@ package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
-import io.nokv.load.tree.ExternalSorter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

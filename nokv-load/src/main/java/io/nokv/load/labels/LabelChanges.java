@@ -2,12 +2,12 @@ package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,10 +1,10 @@
 package io.nokv.load.labels;
 
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.load.labels.Candidate.Role;
 import io.nokv.load.labels.LabelChanges.Kind;
-import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.nokv.load.labels;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
@@ -15,7 +16,6 @@ import io.nokv.load.labels.Candidate.Role;
 import io.nokv.load.labels.LabelChanges.Kind;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
-import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,10 +2,10 @@ package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.load.input.InputException;
 import io.nokv.load.tree.EntryField;
-import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.PathEntry;
 import java.util.ArrayList;
 import java.util.Arrays;

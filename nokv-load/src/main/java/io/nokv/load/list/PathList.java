@@ -1,13 +1,13 @@
 package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.InputException;
 import io.nokv.load.labels.MovedLabels;
-import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeSource;
 import java.util.ArrayList;

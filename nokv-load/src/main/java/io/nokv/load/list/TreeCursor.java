@@ -1,8 +1,8 @@
 package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteReader;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.load.tree.ExternalSorter;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
 import java.util.Arrays;

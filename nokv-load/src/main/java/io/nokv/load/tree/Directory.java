@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of the source, and its counterpart in the namespace. Only {@link #changed} is written by the worker threads. */
+/** A directory of the source, and its counterpart in the namespace. The worker threads write only {@link #changed}, and the inode of a directory that they create. */
 final class Directory {
     /**
      * A name in a directory.
@@ -50,12 +50,17 @@ final class Directory {
     long names;
     /** Whether the source has passed all its entries. */
     boolean closed;
+    /** Whether the source has passed a subdirectory or a hard link for it. Other stages write those, and need its inode. */
+    boolean hasDependents;
+    /** Whether one task creates it, writes all its entries and sets its times, usually in one transaction. */
+    boolean isWrittenWhole;
     /** All stored entries in name order, if they were read ahead; otherwise null. */
     @Nullable
     Map<FileName, Entry> listing;
 
     private List<Child> pending = new ArrayList<>();
     private int pendingWeight;
+    private int segments;
     private @Nullable FileName sealedUpTo;
 
     Directory(@Nullable Directory parent, byte[] path) {
@@ -90,6 +95,11 @@ final class Directory {
         }
     }
 
+    /** Returns whether all its entries are files in one segment. */
+    boolean isSmallLeaf() {
+        return closed && !hasDependents && segments == 1;
+    }
+
     boolean hasPending() {
         return !pending.isEmpty();
     }
@@ -99,6 +109,7 @@ final class Directory {
         sealedUpTo = pending.isEmpty() ? sealedUpTo : pending.getLast().name;
         pending = new ArrayList<>();
         pendingWeight = 0;
+        segments++;
         return segment;
     }
 }

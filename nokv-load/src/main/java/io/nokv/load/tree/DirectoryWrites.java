@@ -36,7 +36,7 @@ final class DirectoryWrites {
         }
     }
 
-    /** Gives each directory its inode. The directories are in depth-first order, and their other ancestors have inodes already. */
+    /** Gives each directory its inode, unless it is {@linkplain Directory#isWrittenWhole written whole}. The directories are in depth-first order, and their other ancestors have inodes already. */
     void resolve(List<Directory> directories) {
         Map<Integer, List<Directory>> levels = new TreeMap<>();
         directories
@@ -58,7 +58,10 @@ final class DirectoryWrites {
         EntryPlanner planner = context.newPlanner();
         for (Directory directory : directories) {
             if (directory.stored == null && directory.blockedBy == null && !directory.isSkipped) {
-                create(directory, replaced.get(directory), planner);
+                directory.isWrittenWhole = directory.isSmallLeaf() && !replaced.containsKey(directory);
+                if (!directory.isWrittenWhole) {
+                    create(directory, replaced.get(directory), planner);
+                }
             } else if (directory.blockedBy != null && directory.entry != null) {
                 context.source().conflict(directory.entry, FileWrites.blocked(directory.entry, directory.blockedBy));
             }
@@ -169,7 +172,9 @@ final class DirectoryWrites {
                 || EntryPlanner.differs(entry, stored) || context.isOtherFile(entry, stored)
                 || context.hasOtherCtime(entry, stored));
         if (stored == null) {
-            planner.completeNew(directory, entry);
+            if (!directory.isWrittenWhole) {
+                planner.completeNew(directory, entry);
+            }
         } else if (differs || (isTop && !context.options().sync())) {
 
             // Without --sync, an unchanged mtime does not show that the other times are set.

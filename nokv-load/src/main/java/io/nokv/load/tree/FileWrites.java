@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A task that writes the files of some segments, whose directories exist. Tasks have disjoint names, so they run concurrently. */
+/** A task that writes the files of some segments, whose directories exist or are created with them. Tasks have disjoint names, so they run concurrently. */
 final class FileWrites implements Runnable {
     private static final int PAGE = 1_000;
 
@@ -72,6 +72,12 @@ final class FileWrites implements Runnable {
     }
 
     private void write(Segment segment, List<@Nullable Entry> stored) {
+        Directory directory = segment.directory();
+        if (directory.isWrittenWhole) {
+            planner.createDirectory(directory, directory.entry);
+            planner.protect(directory);
+            context.counters().created.increment();
+        }
         List<Child> children = segment.children();
         for (int i = 0; i < children.size(); i++) {
             PathEntry entry = children.get(i).entry();
@@ -79,9 +85,13 @@ final class FileWrites implements Runnable {
                 if (stored.get(i) != null) {
                     context.counters().matched.increment();
                 }
-                write(segment.directory(), children.get(i).name(), entry, stored.get(i));
+                write(directory, children.get(i).name(), entry, stored.get(i));
                 planner.batch.endEntry();
             }
+        }
+        if (directory.isWrittenWhole && directory.entry != null) {
+            planner.completeNew(directory, directory.entry);
+            planner.batch.endEntry();
         }
     }
 

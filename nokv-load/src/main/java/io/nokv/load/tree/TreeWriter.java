@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Makes a directory match a stream of entries in depth-first order, and creates missing parents.
  *
  * <p>The stream is cut into windows. The caller's thread first creates the directories of a window, so that the files can be written by
- * independent transactions on other threads. It then reads the next window. When the files of a window are written, another thread adds the hard links
+ * independent transactions on other threads. It leaves a new directory with only a few files to their transaction, and reads the next window.
+ * When the files of a window are written, another thread adds the hard links
  * and sets the times of the finished directories. At most two windows are in memory.
  */
 public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
@@ -84,6 +85,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
             openDirectory(entry.path, entry);
         } else if (entry.linkTo != null) {
             FileName name = TreePaths.lastName(entry.path);
+            open.element().hasDependents = true;
             window.links.add(new Link(open.element(), name, entry));
             keep(name);
         } else {
@@ -148,6 +150,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     private void openDirectory(byte[] path, @Nullable PathEntry entry) {
         keep(TreePaths.lastName(path));
         Directory directory = new Directory(open.element(), path);
+        open.element().hasDependents = true;
         directory.entry = entry;
         window.opened.add(directory);
         window.weight += 1 + path.length / BYTES_PER_WEIGHT;

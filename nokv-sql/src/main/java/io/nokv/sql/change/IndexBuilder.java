@@ -1,12 +1,13 @@
 package io.nokv.sql.change;
 
+import io.nokv.base.codec.Slice;
+import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.spill.ExternalSort;
 import io.nokv.sql.table.Constraints;
 import io.nokv.sql.table.RowCodec;
 import io.nokv.sql.table.TableLayout;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The build of a permanent table's index. It sorts the entries first, so that duplicates are adjacent and a spilled transaction is only appended to. */
 public final class IndexBuilder {
     private static final int BATCH = 256;
+    private static final int SORT_BYTES = 64 << 20;
 
     private IndexBuilder() {}
 
@@ -58,15 +60,28 @@ public final class IndexBuilder {
         BitSet columns = new BitSet();
         index.columns().forEach(columns::set);
         RowCodec codec = new RowCodec(table, columns, 0);
-        ExternalSort sort = new ExternalSort(
-                x -> entries(x, storage.scan(place.table(), place.storage(), null, null, false), codec, encoder),
-                (a, b) -> Arrays.compareUnsigned((byte[]) a[0], (byte[]) b[0]));
         List<TableWriter.Write> writes = new ArrayList<>();
         byte[] previous = null;
-        try (Cursor sorted = sort.open(execution)) {
-            for (Object[] entry = sorted.next(); entry != null; entry = sorted.next()) {
-                byte[] key = (byte[]) entry[0];
-                byte[] value = (byte[]) entry[1];
+        try (ExternalSorter sorter = new ExternalSorter(execution.terms().workspace().scratch(), SORT_BYTES)) {
+            try (TableReader.Cursor rows = storage.scan(place.table(), place.storage(), null, null, false)) {
+                RowCodec.Decoder decoder = codec.new Decoder();
+                Object[] row = codec.newRow();
+                Slice stored = new Slice();
+                while (rows.next()) {
+                    execution.tick();
+                    rows.lendValue(stored);
+                    decoder.start(stored.array(), stored.from(), stored.to());
+                    decoder.complete(row);
+                    TableLayout.Entry entry = encoder.entryOf(row, rows.key());
+                    if (entry != null) {
+                        sorter.add(entry.key(), entry.value());
+                    }
+                }
+            }
+            for (ExternalSorter.Cursor sorted = sorter.cursor(execution::tick); sorted.next();) {
+                execution.tick();
+                byte[] key = sorted.key();
+                byte[] value = sorted.value();
                 if (Arrays.equals(key, previous)) {
                     byte[] row = storage.get(place.table(), place.storage(), TableLayout.rowKeyOf(key, value));
                     throw Constraints.duplicate(table, index, codec.read(Objects.requireNonNull(row)));
@@ -82,31 +97,5 @@ public final class IndexBuilder {
         if (!writes.isEmpty()) {
             storage.write(place.table(), space, writes);
         }
-    }
-
-    /** Returns the key and the value of each row's entry. */
-    private static Cursor entries(Execution x, TableReader.Cursor rows, RowCodec codec, Encoder encoder) {
-        return new Cursor() {
-            private boolean ended;
-
-            @Override
-            public Object @Nullable [] next() {
-                while (!ended && rows.next()) {
-                    x.tick();
-                    TableLayout.Entry entry = encoder.entryOf(codec.read(rows.value()), rows.key());
-                    if (entry != null) {
-                        return new Object[]{entry.key(), entry.value()};
-                    }
-                }
-                ended = true;
-                return null;
-            }
-
-            @Override
-            public void close() {
-                ended = true;
-                rows.close();
-            }
-        };
     }
 }

@@ -354,6 +354,10 @@ public final class Casts {
     }
 
     static Double parseDouble(String text) {
+        double exact = parseShortDecimal(text);
+        if (exact >= 0) {
+            return exact;
+        }
         String digits = text.strip().toLowerCase(Locale.ROOT);
         switch (digits) {
             case "nan" -> {
@@ -376,6 +380,27 @@ public final class Casts {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure("'" + shorten(text) + "' does not fit into DOUBLE");
         }
         return value;
+    }
+
+    /**
+     * Returns the value of up to 15 digits with an optional point, or -1 for any other text. The digits and the power of ten are exact doubles, so their
+     * quotient is correctly rounded.
+     */
+    private static double parseShortDecimal(String text) {
+        long digits = 0;
+        long divisor = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (i < 15 && c >= '0' && c <= '9') {
+                digits = 10 * digits + (c - '0');
+                divisor *= 10;
+            } else if (c == '.' && divisor == 0 && i > 0) {
+                divisor = 1;
+            } else {
+                return -1;
+            }
+        }
+        return text.isEmpty() ? -1 : (double) digits / Math.max(1, divisor);
     }
 
     static Boolean toBoolean(Object value) {

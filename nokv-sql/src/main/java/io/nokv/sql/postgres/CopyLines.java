@@ -129,12 +129,12 @@ final class CopyLines implements CopyRows {
     }
 
     private void line() {
-        byte[] bytes = line.toBytes();
-        longestLine = Math.max(longestLine, bytes.length);
+        int length = line.size();
+        longestLine = Math.max(longestLine, length);
         line.reset();
         String text;
         try {
-            text = MessageReader.utf8(bytes, 0, bytes.length);
+            text = MessageReader.utf8(line.array(), 0, length);
         } catch (SqlFailure e) {
             throw e.inData("line " + number());
         }
@@ -155,6 +155,15 @@ final class CopyLines implements CopyRows {
     private List<String> ofText(String text) {
         List<String> fields = new ArrayList<>();
         int start = 0;
+        if (text.indexOf('\\') < 0) {
+            for (int end; start <= text.length(); start = end + 1) {
+                end = text.indexOf(format.delimiter(), start);
+                end = end < 0 ? text.length() : end;
+                String field = text.substring(start, end);
+                fields.add(field.equals(format.nothing()) ? null : field);
+            }
+            return fields;
+        }
         for (int at = 0; at <= text.length(); at++) {
             if (at == text.length() || text.charAt(at) == format.delimiter()) {
                 String field = text.substring(start, at);

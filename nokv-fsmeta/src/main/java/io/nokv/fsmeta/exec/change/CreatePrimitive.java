@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
@@ -10,6 +11,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
 import io.nokv.fsmeta.record.ContentRecord;
@@ -20,10 +22,12 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRestoreRecord;
+import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.txn.RunWriter;
+import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
 
 /**
  * Create. Parent missing: NOT_FOUND; parent of another type: NOT_A_DIRECTORY; name present: ALREADY_EXISTS. Writes the
@@ -32,32 +36,55 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CreatePrimitive {
     private static final int SETGID = 02000;
+    /** From this many names on, one scan of their range costs less than a lookup of each. */
+    private static final int MIN_SCANNED_NAMES = 32;
+
+    /** The destinations of the rows of new entries. */
+    private record Rows(BiConsumer<byte[], byte[]> dentries, BiConsumer<byte[], byte[]> inodes,
+            BiConsumer<byte[], byte[]> xattrs) {}
 
     private CreatePrimitive() {}
 
     public static MutationResult apply(MountChanges m, Mutation.Create c) {
         FoundDirectory parent = m.reads.requireDirectory(c.parent());
+        requireFree(m, c, parent);
         Effects effects = new Effects(m).knowing(c.parent(), parent.state());
-        MutationResult result = create(m, c, null, parent, effects);
+        BiConsumer<byte[], byte[]> insert = m.txn::insert;
+        MutationResult result = create(m, NewFile.of(c), parent, effects, new Rows(insert, insert, insert));
         effects.write();
         return result;
     }
 
     /**
-     * Creates files in one directory, and updates its counters once.
+     * Creates files in one directory, and updates its counters once. Ascending names and numbers are written as runs.
      *
-     * @param contents returns the content of a new file, which has that size and no rows of extents, or null for none
      * @throws ArithmeticException if the sum of the sizes overflows
      */
-    static List<MutationResult> applyAll(MountChanges m, List<Mutation.Create> creates,
-            IntFunction<@Nullable ContentRecord> contents) {
-        long directory = creates.getFirst().parent();
+    static List<MutationResult> applyAll(MountChanges m, List<NewFile> files) {
+        long directory = files.getFirst().create().parent();
         FoundDirectory parent = m.reads.requireDirectory(directory);
         Effects effects = new Effects(m).knowing(directory, parent.state());
-        List<MutationResult> results = new ArrayList<>(creates.size());
+        boolean areFree = areFreeByRange(m, files);
+        RunWriter dentries = RunWriter.ofInserts(m.txn);
+        RunWriter inodes = RunWriter.ofInserts(m.txn);
+        RunWriter xattrs = RunWriter.ofInserts(m.txn);
+        Rows rows = new Rows(dentries::add, inodes::add, xattrs::add);
+        List<MutationResult> results = new ArrayList<>(files.size());
         long bytes = 0;
-        for (Mutation.Create create : creates) {
-            MutationResult result = create(m, create, contents.apply(results.size()), parent, effects);
+        for (NewFile file : files) {
+            Mutation.Create create = file.create();
+            // The checks for a used name or number must see the earlier rows, unless those are all lower.
+            Entry last = results.isEmpty() ? null : results.getLast().entry();
+            if (!areFree) {
+                if (last != null && create.name().compareTo(last.name()) <= 0) {
+                    dentries.flush();
+                }
+                requireFree(m, create, parent);
+            }
+            if (last != null && create.inode().number() != 0 && create.inode().number() <= last.inode()) {
+                inodes.flush();
+            }
+            MutationResult result = create(m, file, parent, effects, rows);
             results.add(result);
             bytes = Math.addExact(bytes, result.entry().attributes().size());
             if (create.inode().number() == 0) {
@@ -65,15 +92,40 @@ public final class CreatePrimitive {
                 parent = new FoundDirectory(parent.state().withNextInodeAtLeast(result.entry().inode() + 1), 0);
             }
         }
+        dentries.flush();
+        inodes.flush();
+        xattrs.flush();
         effects.write();
         return results;
     }
 
-    private static MutationResult create(MountChanges m, Mutation.Create c, @Nullable ContentRecord content,
-            FoundDirectory parent, Effects effects) {
+    /** Returns true if the names ascend, and one scan shows no entry from the first to the last. A cluster has prefetched the names instead. */
+    private static boolean areFreeByRange(MountChanges m, List<NewFile> files) {
+        if (files.size() < MIN_SCANNED_NAMES || m.txn.remote() != null) {
+            return false;
+        }
+        for (int i = 1; i < files.size(); i++) {
+            if (files.get(i).create().name().compareTo(files.get(i - 1).create().name()) <= 0) {
+                return false;
+            }
+        }
+        Mutation.Create first = files.getFirst().create();
+        try (View.Rows entries = m.txn.scan(Keys.dentry(m.mount, first.parent(), first.name()),
+                Bytes.successor(Keys.dentry(m.mount, first.parent(), files.getLast().create().name())), false)) {
+            return !entries.next();
+        }
+    }
+
+    private static void requireFree(MountChanges m, Mutation.Create c, FoundDirectory parent) {
         if (m.hasEntry(c.parent(), parent, c.name())) {
             throw exists(m, c.parent(), c.name());
         }
+    }
+
+    private static MutationResult create(MountChanges m, NewFile file, FoundDirectory parent, Effects effects,
+            Rows rows) {
+        Mutation.Create c = file.create();
+        ContentRecord content = file.content();
         NewInode n = c.inode().inheritsGroup() ? inherited(m, c.parent(), c.inode()) : c.inode();
         boolean directory = n.type() == FileType.DIRECTORY;
         long kept = c.inode().number();
@@ -84,9 +136,12 @@ public final class CreatePrimitive {
         if (content != null) {
             body = body.withContent(ContentPrimitive.create(m, inode, content));
         }
-        m.txn.insert(Keys.dentry(m.mount, c.parent(), c.name()),
+        if (!file.xattrs().isEmpty()) {
+            body = body.withXattrs(true);
+        }
+        rows.dentries.accept(Keys.dentry(m.mount, c.parent(), c.name()),
                 new DentryRecord.Embedded(inode, body).encode(c.parent()));
-        m.txn.insert(Keys.inode(m.mount, inode), InodeRecord.Located.of(c.parent(), c.name(), body).encode());
+        rows.inodes.accept(Keys.inode(m.mount, inode), InodeRecord.Located.of(c.parent(), c.name(), body).encode());
         effects.entries(c.parent(), 1, directory).charge(c.parent(), body);
         if (Inodes.isTrash(c.parent())) {
             // Full quotas are why trees are removed.
@@ -111,6 +166,11 @@ public final class CreatePrimitive {
             attributes = NamespaceReads.fileAttributes(inode, body, 1, 0);
         }
         m.event(WatchEvent.Kind.CREATED, c.parent(), c.name(), inode);
+        for (Xattr xattr : file.xattrs()) {
+            rows.xattrs.accept(Keys.xattr(m.mount, inode, xattr.name()), new XattrRecord(xattr.value()).encode());
+            IndexEntries.changed(m, inode, xattr.name(), null, xattr.value());
+            m.event(WatchEvent.Kind.CHANGED, c.parent(), c.name(), inode);
+        }
         return new MutationResult(0, new Entry(c.parent(), c.name(), attributes), null, false);
     }
 

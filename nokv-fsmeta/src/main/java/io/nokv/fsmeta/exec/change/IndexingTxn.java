@@ -15,6 +15,7 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingView;
+import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -59,6 +60,14 @@ final class IndexingTxn extends ForwardingView implements Txn {
     public void insert(byte[] key, byte[] value) {
         beforeWrite(key, value, false);
         txn.insert(key, value);
+    }
+
+    @Override
+    public void write(RowRun run) {
+        for (int i = 0; i < run.size(); i++) {
+            beforeWrite(run.keys().get(i), run.values().get(i), !run.inserts());
+        }
+        txn.write(run);
     }
 
     @Override

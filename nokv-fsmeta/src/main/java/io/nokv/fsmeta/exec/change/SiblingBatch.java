@@ -8,12 +8,9 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.exec.read.SiblingRows;
-import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.Inodes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SiblingBatch {
     private static final int MIN_STEPS = 3;
-    private static final int MIN_PREFETCHED_STEPS = 8;
     /** A large transaction can spill its writes only between two batches. */
     private static final int MAX_STEPS = 256;
 
@@ -74,10 +70,9 @@ public final class SiblingBatch {
         single.accept(batch.getFirst());
         List<S> rest = batch.subList(1, batch.size());
         try {
-            // A cluster has prefetched the rows by key.
-            if (rest.size() >= MIN_PREFETCHED_STEPS && changes.txn.remote() == null) {
-                SiblingRows.prefetch(changes.txn, changes.on(batch.getFirst().mount()).reads,
-                        rest.stream().map(SiblingBatch::changedInode).toList());
+            if (!rest.isEmpty()) {
+                new SiblingRows(changes.on(batch.getFirst().mount()).reads, changes.txn::prefetch,
+                        rest.stream().map(SiblingBatch::changedInode).toList()).entries().xattrs();
             }
             rest.forEach(single);
         } finally {
@@ -114,24 +109,21 @@ public final class SiblingBatch {
     }
 
     /**
-     * Creates files in one directory together with their contents, so that no row is written twice. The directory may be in the trash.
+     * Creates files in one directory, which may be in the trash.
      *
-     * @param contents returns the content for an index of {@code creates}, which has no rows of extents, or null for none
      * @return null if the files must be created one by one. The transaction is then unchanged
      */
-    public static @Nullable List<MutationResult> tryCopy(ChangeSet changes, List<Mutation.Create> creates,
-            IntFunction<@Nullable ContentRecord> contents) {
-        return tryApply(changes, () -> create(changes, checked(creates, Mutation.Create.class), contents));
+    public static @Nullable List<MutationResult> tryCreate(ChangeSet changes, List<NewFile> files) {
+        return tryApply(changes, () -> create(changes, files));
     }
 
     private static @Nullable List<MutationResult> tryApply(ChangeSet changes, List<? extends Operation> batch) {
         return tryApply(changes, () -> {
             if (batch.getFirst() instanceof Mutation.Create first) {
-                List<Mutation.Create> creates = checked(batch, Mutation.Create.class);
                 changes.requireOutsideTrash(first.mount(), first.parent());
-                return create(changes, creates, _ -> null);
+                return create(changes, batch.stream().map(step -> NewFile.of((Mutation.Create) step)).toList());
             }
-            return setXattrs(changes, checked(batch, Mutation.SetXattr.class));
+            return setXattrs(changes, batch.stream().map(Mutation.SetXattr.class::cast).toList());
         });
     }
 
@@ -152,25 +144,16 @@ public final class SiblingBatch {
         }
     }
 
-    private static <M extends Mutation> List<M> checked(List<? extends Operation> batch, Class<M> type) {
-        List<M> mutations = new ArrayList<>(batch.size());
-        for (Operation step : batch) {
-            M mutation = type.cast(step);
-            MutationChecks.check(mutation);
-            mutations.add(mutation);
-        }
-        return mutations;
-    }
-
-    private static List<MutationResult> create(ChangeSet changes, List<Mutation.Create> creates,
-            IntFunction<@Nullable ContentRecord> contents) {
-        Mutation.Create first = creates.getFirst();
+    private static List<MutationResult> create(ChangeSet changes, List<NewFile> files) {
+        files.forEach(file -> MutationChecks.check(file.create()));
+        Mutation.Create first = files.getFirst().create();
         MountChanges m = changes.on(first.mount());
         new AuthorityFence(m, CallContext.current().era()).admit(first);
-        return CreatePrimitive.applyAll(m, creates, contents);
+        return CreatePrimitive.applyAll(m, files);
     }
 
     private static List<MutationResult> setXattrs(ChangeSet changes, List<Mutation.SetXattr> sets) {
+        sets.forEach(MutationChecks::check);
         MountChanges m = changes.on(sets.getFirst().mount());
         sets.forEach(new AuthorityFence(m, CallContext.current().era())::admit);
         return XattrPrimitive.setAll(m, sets);

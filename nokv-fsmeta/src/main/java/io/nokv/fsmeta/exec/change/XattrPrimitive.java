@@ -21,8 +21,10 @@ import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.txn.RunWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * SetXattr and RemoveXattr. The inode's own attributes say whether it has any, so that removing one without costs nothing more; that they are
@@ -79,10 +81,15 @@ public final class XattrPrimitive {
     static List<MutationResult> setAll(MountChanges m, List<Mutation.SetXattr> sets) {
         SiblingFiles files = RowPrefetch.siblings(m.reads, sets.stream().map(Mutation.SetXattr::inode).toList());
         List<MutationResult> results = new ArrayList<>(sets.size());
+        RunWriter xattrs = RunWriter.ofPuts(m.txn);
+        RunWriter dentries = RunWriter.ofPuts(m.txn);
         for (Mutation.SetXattr s : sets) {
+            // The runs have only rows of the scanned files, which are not read again.
             SiblingFiles.File file = files.get(s.inode());
-            results.add(file == null ? put(m, s) : put(m, s, file));
+            results.add(file == null ? put(m, s) : put(m, s, file, xattrs, dentries));
         }
+        xattrs.flush();
+        dentries.flush();
         return results;
     }
 
@@ -93,20 +100,21 @@ public final class XattrPrimitive {
                 .body().withXattrs(true);
         for (int i = 0; i < xattrs.size(); i++) {
             writeXattr(m, new Mutation.SetXattr(m.reads.mountName, inode, xattrs.get(i).name(), xattrs.get(i).value(),
-                    Mutation.XattrMode.ANY), xattrs.subList(0, i));
-            writeDentry(m, directory.parent(), directory.name(), inode, body);
+                    Mutation.XattrMode.ANY), xattrs.subList(0, i), m.txn::put);
+            writeDentry(m, directory.parent(), directory.name(), inode, body, m.txn::put);
             m.event(WatchEvent.Kind.CHANGED, inode, null, inode);
         }
     }
 
-    private static MutationResult put(MountChanges m, Mutation.SetXattr s, SiblingFiles.File file) {
+    private static MutationResult put(MountChanges m, Mutation.SetXattr s, SiblingFiles.File file, RunWriter xattrs,
+            RunWriter dentries) {
         List<Xattr> stored = file.xattrs == null ? m.reads.storedXattrs(s.inode()) : file.xattrs;
-        writeXattr(m, s, stored);
+        writeXattr(m, s, stored, xattrs::add);
         stored.removeIf(xattr -> xattr.name().equals(s.name()));
         stored.add(new Xattr(s.name(), s.value()));
         file.xattrs = stored;
         file.body = touched(m, file.body, true);
-        writeDentry(m, file.parent, file.name, s.inode(), file.body);
+        writeDentry(m, file.parent, file.name, s.inode(), file.body, dentries::add);
         return new MutationResult(0,
                 new Entry(file.parent, file.name, NamespaceReads.fileAttributes(s.inode(), file.body, 1, 0)), null,
                 false);
@@ -115,12 +123,13 @@ public final class XattrPrimitive {
     private static MutationResult put(MountChanges m, Mutation.SetXattr s) {
         FoundInode found = require(m, s.inode());
         InodeBody body = body(m, found);
-        writeXattr(m, s, body.hasXattrs() ? m.reads.storedXattrs(s.inode()) : List.of());
+        writeXattr(m, s, body.hasXattrs() ? m.reads.storedXattrs(s.inode()) : List.of(), m.txn::put);
         return changed(m, s.inode(), s.name(), found, body, true);
     }
 
     /** @param stored all extended attributes that the inode has */
-    private static void writeXattr(MountChanges m, Mutation.SetXattr s, List<Xattr> stored) {
+    private static void writeXattr(MountChanges m, Mutation.SetXattr s, List<Xattr> stored,
+            BiConsumer<byte[], byte[]> rows) {
         byte[] before = null;
         for (Xattr xattr : stored) {
             before = xattr.name().equals(s.name()) ? xattr.value() : before;
@@ -135,12 +144,13 @@ public final class XattrPrimitive {
             throw m.reads.noXattr(s.inode(), s.name());
         }
         checkRoom(m, s, stored);
-        m.txn.put(Keys.xattr(m.mount, s.inode(), s.name()), new XattrRecord(s.value()).encode());
+        rows.accept(Keys.xattr(m.mount, s.inode(), s.name()), new XattrRecord(s.value()).encode());
         IndexEntries.changed(m, s.inode(), s.name(), before, s.value());
     }
 
-    private static void writeDentry(MountChanges m, long parent, FileName name, long inode, InodeBody body) {
-        m.txn.put(Keys.dentry(m.mount, parent, name), new DentryRecord.Embedded(inode, body).encode(parent));
+    private static void writeDentry(MountChanges m, long parent, FileName name, long inode, InodeBody body,
+            BiConsumer<byte[], byte[]> rows) {
+        rows.accept(Keys.dentry(m.mount, parent, name), new DentryRecord.Embedded(inode, body).encode(parent));
         m.event(WatchEvent.Kind.CHANGED, parent, name, inode);
     }
 
@@ -208,7 +218,7 @@ public final class XattrPrimitive {
             boolean has) {
         boolean directory = switch (found.record()) {
             case InodeRecord.Located at -> {
-                writeDentry(m, at.parent(), at.name(), inode, touched(m, body, has));
+                writeDentry(m, at.parent(), at.name(), inode, touched(m, body, has), m.txn::put);
                 if (PosixAcl.isAcl(name)) {
                     m.accessChanged(inode, at, body);
                 }

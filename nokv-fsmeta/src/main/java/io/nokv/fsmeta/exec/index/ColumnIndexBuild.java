@@ -4,6 +4,9 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.Slice;
 import io.nokv.base.port.Ports;
+import io.nokv.base.spill.ExternalSorter;
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.vfs.Vfs;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.exec.change.MountChanges;
@@ -21,6 +24,7 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.RowIngestion;
+import io.nokv.fsmeta.txn.RunWriter;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -30,7 +34,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -51,7 +54,11 @@ final class ColumnIndexBuild {
     private static final int MAX_RUN_BYTES = 32 << 20;
     /** The SSTables of different passes overlap, so only a large pass avoids compactions. */
     private static final int MAX_INGESTED_RUNS = 32;
-    /** Bounds the time for which one ingestion takes a thread from flushes. */
+    /** With less free disk space, a pass ends instead of writing another run. */
+    private static final long MIN_FREE_BYTES = 4L << 30;
+    /** More than the longest entry, which has a name and an extension. */
+    private static final int MAX_ENTRY_BYTES = 4 << 10;
+    /** The build can stop only between two ingestions. */
     private static final int MAX_INGESTED_BYTES = 64 << 20;
     /** A pass steps over this many adjacent rows that cannot have entries, and seeks past the others. */
     private static final int STEPS_BEFORE_SEEK = 8;
@@ -120,8 +127,8 @@ final class ColumnIndexBuild {
         while (!host.shouldStop()) {
             // The open transaction keeps the deletions after its version from being collected.
             try (Txn snapshot = runner.begin();
-                    EntryRuns entries = new EntryRuns(ports, MAX_RUN_BYTES,
-                            runner.rowIngestion() == null ? 1 : MAX_INGESTED_RUNS)) {
+                    ExternalSorter entries = new ExternalSorter(TemporarySpace.of(ports, ports.memory().operators(), 0),
+                            MAX_RUN_BYTES, ports.scheduler())) {
                 MountRecord record = mounts.cachedState(snapshot, mount.mount(), mount.name()).record();
                 if (record.state() != Mount.State.ACTIVE || !record.indexes().contains(index.index())
                         || isComplete(snapshot)) {
@@ -135,14 +142,21 @@ final class ColumnIndexBuild {
         }
     }
 
+    /** Returns whether a pass may write another run to a temporary file. */
+    static boolean hasDiskSpace(Vfs vfs) {
+        long free = vfs.freeTemporaryBytes();
+        // The files of an in-memory database are on the heap. Its file system reports unlimited space.
+        return free >= MIN_FREE_BYTES && free < Long.MAX_VALUE / 2;
+    }
+
     private final class Pass {
         private final View snapshot;
         private final NamespaceReads reads;
-        private final EntryRuns entries;
+        private final ExternalSorter entries;
         private final List<Long> directories = new ArrayList<>();
         private int rowsRead;
 
-        Pass(View snapshot, EntryRuns entries) {
+        Pass(View snapshot, ExternalSorter entries) {
             this.snapshot = snapshot;
             this.reads = new NamespaceReads(snapshot, mount.mount(), mount.name());
             this.entries = entries;
@@ -152,12 +166,9 @@ final class ColumnIndexBuild {
         boolean run() {
             byte[] next = read();
             RowIngestion ingestion = runner.rowIngestion();
-            SortedEntries all = entries.inMemory();
-            if (ingestion != null && (all == null || all.count() >= MIN_INGESTED_ENTRIES)) {
-                if (!ingest(ingestion)) {
-                    return false;
-                }
-            } else if (!writeEntries(Objects.requireNonNull(all))) {
+            if (!(ingestion != null && entries.count() >= MIN_INGESTED_ENTRIES
+                    ? ingest(ingestion, entries.cursor())
+                    : writeEntries(entries.cursor()))) {
                 return false;
             }
             for (int from = 0; from < directories.size() && !host.shouldStop(); from += DIRECTORIES_PER_STEP) {
@@ -178,7 +189,7 @@ final class ColumnIndexBuild {
                     if (rowsRead % ROWS_PER_YIELD == 0) {
                         ports.scheduler().makeWay();
                     }
-                    if (rowsRead == rowsPerPass || directories.size() == MAX_PASS_DIRECTORIES || !entries.makeRoom()
+                    if (rowsRead == rowsPerPass || directories.size() == MAX_PASS_DIRECTORIES || !makeRoom()
                             || (rowsRead % MAX_BATCH_ENTRIES == 0 && host.shouldStop())) {
                         return rows.key();
                     }
@@ -191,7 +202,7 @@ final class ColumnIndexBuild {
                         passed = 0;
                         byte[] entry = entryOf(Arrays.copyOfRange(key.array(), key.from(), key.to()), rows);
                         if (entry != null) {
-                            entries.add(entry);
+                            entries.add(entry, Bytes.EMPTY);
                         }
                     } else if (++passed % STEPS_BEFORE_SEEK == 0) {
                         rows.skipTo(Bytes.prefixEnd(Arrays.copyOfRange(key.array(), key.from(), head.position())));
@@ -199,6 +210,20 @@ final class ColumnIndexBuild {
                 }
             }
             return end;
+        }
+
+        /** Makes room for another entry. Returns false if the pass is full. */
+        private boolean makeRoom() {
+            if (entries.hasRoom(MAX_ENTRY_BYTES)) {
+                return true;
+            }
+            // The next buffer becomes a run too.
+            if (runner.rowIngestion() == null || entries.runCount() + 2 > MAX_INGESTED_RUNS
+                    || !hasDiskSpace(ports.vfs())) {
+                return false;
+            }
+            entries.writeRun();
+            return true;
         }
 
         private byte @Nullable [] entryOf(byte[] key, View.Rows rows) {
@@ -219,33 +244,34 @@ final class ColumnIndexBuild {
         }
 
         /** Returns false if the pass must be abandoned. If the index is dropped meanwhile, this same worker deletes the rows afterwards. */
-        private boolean ingest(RowIngestion ingestion) {
-            for (Iterator<byte[]> keys = entries.sorted(); keys.hasNext();) {
+        private boolean ingest(RowIngestion ingestion, ExternalSorter.Cursor sorted) {
+            for (KeyParts keys = new KeyParts(sorted); keys.beginPart();) {
                 if (host.shouldStop()) {
                     return false;
                 }
-                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()),
-                        EntryRuns.limit(keys, MAX_INGESTED_BYTES), EMPTY_ROW);
+                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), keys, EMPTY_ROW);
             }
             return true;
         }
 
         /** Returns false if the pass must be abandoned. */
-        private boolean writeEntries(SortedEntries all) {
-            all.sort();
+        private boolean writeEntries(ExternalSorter.Cursor sorted) {
+            List<byte[]> unwritten = new ArrayList<>();
             Set<byte[]> conflicted = new TreeSet<>(Bytes.ORDER);
-            for (int from = 0; from < all.count();) {
+            while (refill(unwritten, sorted)) {
                 long began = ports.clock().monotonicNanos();
-                List<byte[]> batch = all.batch(from, entriesPerBatch, MAX_BATCH_BYTES);
+                List<byte[]> batch = unwritten.subList(0, Math.min(unwritten.size(), entriesPerBatch));
                 CommitOutcome outcome = host.shouldStop() ? null : commit(txn -> {
+                    RunWriter rows = RunWriter.ofPuts(txn);
                     for (byte[] entry : batch) {
                         if (!conflicted.contains(entry)) {
-                            txn.put(entry, EMPTY_ROW);
+                            rows.add(entry, EMPTY_ROW);
                         }
                     }
+                    rows.flush();
                 });
                 if (outcome instanceof CommitOutcome.Committed) {
-                    from += batch.size();
+                    batch.clear();
                     entriesPerBatch = Math.min(2 * entriesPerBatch, MAX_BATCH_ENTRIES);
                 } else if (outcome instanceof CommitOutcome.Conflict(byte[] key)
                         && Collections.binarySearch(batch, key, Bytes.ORDER) >= 0 && conflicted.size() < MAX_CONFLICTS
@@ -260,6 +286,16 @@ final class ColumnIndexBuild {
             return true;
         }
 
+        /** Appends keys until they fill a batch. Returns false if there are none left. */
+        private boolean refill(List<byte[]> keys, ExternalSorter.Cursor sorted) {
+            int bytes = keys.stream().mapToInt(key -> key.length).sum();
+            while (keys.size() < entriesPerBatch && bytes < MAX_BATCH_BYTES && sorted.next()) {
+                keys.add(sorted.key());
+                bytes += sorted.key().length;
+            }
+            return !keys.isEmpty();
+        }
+
         /** Commits writes that conflict with all changes of their keys, and of the mount's settings, since the version of this pass. */
         private CommitOutcome commit(Consumer<Txn> writes) {
             try (Txn txn = runner.begin(snapshot.version())) {
@@ -268,6 +304,36 @@ final class ColumnIndexBuild {
                 txn.requireUnchanged(Topic.SETTINGS.of(mount.mount()), snapshot.version());
                 return ports.scheduler().atNormalPriority("commit", txn::commit);
             }
+        }
+    }
+
+    /** The sorted keys in parts. The iterator ends after each part. */
+    private static final class KeyParts implements Iterator<byte[]> {
+        private final ExternalSorter.Cursor sorted;
+        private boolean hasKey;
+        private int bytes;
+
+        KeyParts(ExternalSorter.Cursor sorted) {
+            this.sorted = sorted;
+            this.hasKey = sorted.next();
+        }
+
+        boolean beginPart() {
+            bytes = 0;
+            return hasKey;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return hasKey && bytes < MAX_INGESTED_BYTES;
+        }
+
+        @Override
+        public byte[] next() {
+            byte[] key = sorted.key();
+            bytes += key.length;
+            hasKey = sorted.next();
+            return key;
         }
     }
 

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
@@ -21,6 +22,24 @@ final class StepReferences {
 
     static Operation resolve(Operation step, List<MutationResult> before) {
         return map(step, inode -> inode(inode, before));
+    }
+
+    /** Returns a view of steps in which a create names its parent as soon as {@code results} has it, so that it can join a batch of siblings. */
+    static List<Operation> withKnownParents(List<? extends Operation> steps, List<MutationResult> results) {
+        return new AbstractList<>() {
+            @Override
+            public Operation get(int index) {
+                Operation step = steps.get(index);
+                return step instanceof Mutation.Create create && create.parent() < 0
+                        && -1L - create.parent() < results.size()
+                        && results.get((int) (-1L - create.parent())).entry() != null ? resolve(step, results) : step;
+            }
+
+            @Override
+            public int size() {
+                return steps.size();
+            }
+        };
     }
 
     /** Replaces every inode that a step names. */

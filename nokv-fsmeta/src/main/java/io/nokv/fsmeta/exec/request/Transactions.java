@@ -321,7 +321,7 @@ public final class Transactions {
             }
         };
         if (guarded.isUnrestricted()) {
-            SiblingBatch.applyAll(changes, steps, results, () -> {}, single);
+            SiblingBatch.applyAll(changes, StepReferences.withKnownParents(steps, results), results, () -> {}, single);
         } else {
             steps.forEach(single);
         }

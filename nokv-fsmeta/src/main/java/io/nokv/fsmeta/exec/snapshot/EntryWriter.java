@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
+import io.nokv.fsmeta.exec.change.NewFile;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.content.BlobReferences;
@@ -70,7 +71,7 @@ final class EntryWriter {
         List<MutationResult> withContent = null;
         if (content.hasReferences() && !content.record().isPaged()) {
             beforeMutation();
-            withContent = SiblingBatch.tryCopy(changes, List.of(create), _ -> content.record());
+            withContent = SiblingBatch.tryCreate(changes, List.of(new NewFile(create, content.record(), List.of())));
         }
         long inode = (withContent == null ? apply(create) : withContent.getFirst()).entry().inode();
         if (withContent == null && content.hasReferences()) {

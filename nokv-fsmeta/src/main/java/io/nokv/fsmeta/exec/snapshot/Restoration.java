@@ -21,6 +21,7 @@ import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
+import io.nokv.fsmeta.exec.read.SiblingRows;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison.Found;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
@@ -90,8 +91,11 @@ final class Restoration {
         reads = next.shared.mounts.reads(next.txn, mount);
     }
 
-    /** Fetches the rows that the steps for these differences will read, if they are on other nodes. */
+    /** Fetches the rows that the steps for these differences will read. */
     void prefetch(List<Found> rows) {
+        List<Long> inodes = rows.stream().map(Found::inode).distinct().toList();
+        new SiblingRows(reads, changes.txn::prefetch, inodes).entries().xattrs().contents();
+        then.siblings(inodes).entries().xattrs().contents();
         if (!rows.isEmpty() && reads.remote() != null) {
             MountChanges m = changes.on(mount);
             RowPrefetch current = rowsOf(rows, m.prefetch());

@@ -4,13 +4,13 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.tree.Listing;
 import io.nokv.base.tree.NameOrderWalk;
 import io.nokv.base.tree.TreeWalk.Step;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
@@ -21,6 +21,7 @@ import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
+import io.nokv.fsmeta.exec.change.NewFile;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
@@ -50,9 +51,8 @@ import org.jspecify.annotations.Nullable;
  * call fails, it deletes the partial copy before it returns; after a crash the {@link Reclaimer} does.
  */
 public final class SubtreeClone {
-    /** Entries that are made in one transaction; one with extended attributes, of which there may be a MiB, counts as many. */
+    /** Entries that are made in one transaction. */
     private static final int STEPS = 1_000;
-    private static final int WITH_XATTRS = 50;
     private static final long MAX_XATTR_BYTES = 8 << 20;
     /** The weight of an attribute without its value. It also bounds the number of rows in a transaction. */
     private static final long XATTR_ROW_BYTES = 1_024;
@@ -140,6 +140,8 @@ public final class SubtreeClone {
     private final TentativeMap<Long, Long> linked = new TentativeMap<>();
     /** The contents of the items that are being copied, by inode. */
     private final Map<Long, StoredContent> contents = new HashMap<>();
+    /** Their stored extended attributes. */
+    private final Map<Long, List<Xattr>> xattrs = new HashMap<>();
     /** The files of the current transaction whose extents follow in further transactions, by the inode of the copy. */
     private final Map<Long, ContentCopy> large = new LinkedHashMap<>();
     /** How files without content references are treated. */
@@ -215,11 +217,7 @@ public final class SubtreeClone {
                 0);
         while (!levels.isDone()) {
             progress.accept(copied);
-            List<Item> some = some(levels);
-            RowPrefetch sources = new RowPrefetch(from.reads);
-            some.stream().filter(Item::mayHaveXattrs).forEach(item -> sources.inode(item.entry.inode()));
-            sources.run();
-            bySize(some).forEach(this::copy);
+            copyInParts(some(levels));
         }
         return transactions.run(changes -> {
             changes.requireOutsideTrash(mount, parent);
@@ -253,45 +251,50 @@ public final class SubtreeClone {
 
     private List<Item> some(NameOrderWalk<Level> levels) {
         List<Item> some = new ArrayList<>(STEPS);
-        int steps = 0;
-        while (steps < STEPS && !levels.isDone()) {
+        while (some.size() < STEPS && !levels.isDone()) {
             Step step = levels.next();
             if (step != Step.ENTER) {
-                Item next = step == Step.ENTRY
+                some.add(step == Step.ENTRY
                         ? levels.listing().item
-                        : new Item(levels.listing(), null, false, false, null);
-                steps += next.mayHaveXattrs && walk == from.reads ? WITH_XATTRS : 1;
-                some.add(next);
+                        : new Item(levels.listing(), null, false, false, null));
             }
         }
         return some;
     }
 
-    /** Divides items from other nodes into transactions by the size of their extended attributes. Local items were counted by an estimate. */
-    private List<List<Item>> bySize(List<Item> items) {
-        List<List<Item>> parts = new ArrayList<>();
+    /** Reads the extended attributes of items, and copies the items in parts that are bounded by the size of those. */
+    private void copyInParts(List<Item> items) {
+        TreeSide cached = from.caching();
+        List<Long> withXattrs = items.stream().filter(Item::mayHaveXattrs).map(item -> item.entry.inode()).toList();
+        RowPrefetch remote = new RowPrefetch(from.reads);
+        withXattrs.forEach(remote::inode);
+        remote.run();
+        cached.siblings(withXattrs).xattrs();
         int first = 0;
         long bytes = 0;
-        for (int i = 0; i < items.size() && walk != from.reads; i++) {
-            if (bytes > MAX_XATTR_BYTES) {
-                parts.add(items.subList(first, i));
-                first = i;
+        for (int i = 0; i < items.size(); i++) {
+            if (items.get(i).mayHaveXattrs) {
+                long inode = items.get(i).entry.inode();
+                List<Xattr> stored = cached.reads.storedXattrs(inode);
+                xattrs.put(inode, stored);
+                for (Xattr xattr : stored) {
+                    bytes += XATTR_ROW_BYTES + xattr.value().length;
+                }
+            }
+            if (bytes > MAX_XATTR_BYTES || i == items.size() - 1) {
+                copy(items.subList(first, i + 1), cached);
+                xattrs.clear();
+                first = i + 1;
                 bytes = 0;
             }
-            for (Xattr xattr : items.get(i).mayHaveXattrs
-                    ? from.reads.storedXattrs(items.get(i).entry.inode())
-                    : List.<Xattr>of()) {
-                bytes += XATTR_ROW_BYTES + xattr.value().length;
-            }
         }
-        parts.add(items.subList(first, items.size()));
-        return parts;
     }
 
-    private void copy(List<Item> items) {
+    private void copy(List<Item> items, TreeSide cached) {
         contents.clear();
-        StoredContent
-                .ofAll(from.reads, items.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList())
+        List<Long> withContent = items.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList();
+        cached.siblings(withContent).contents();
+        StoredContent.ofAll(cached.reads, withContent)
                 .forEach(content -> contents.put(content.inode(), content));
         List<Item> some = items.stream().filter(item -> !isLeftOut(item)).toList();
         List<Mutation> expected = expected(some);
@@ -328,10 +331,11 @@ public final class SubtreeClone {
         return Math.max(end, first + 1);
     }
 
-    /** Returns whether an item is a regular file with one name and no rows of extents. */
+    /** Returns whether an item is a regular file with one name, no ACL and no rows of extents. */
     private boolean isPlainFile(Item item) {
         if (item.entry == null || item.entry.attributes().type() != FileType.FILE
-                || item.entry.attributes().linkCount() != 1) {
+                || item.entry.attributes().linkCount() != 1
+                || storedXattrs(item).stream().anyMatch(xattr -> PosixAcl.isAcl(xattr.name()))) {
             return false;
         }
         ContentRecord content = contentOf(item);
@@ -345,16 +349,14 @@ public final class SubtreeClone {
 
     /** Returns false if the files must be copied one by one. */
     private boolean tryCopyPlainFiles(ChangeSet changes, List<Item> files) {
-        List<MutationResult> created = SiblingBatch.tryCopy(changes,
-                files.stream().map(file -> new Mutation.Create(mount, file.in.copy, file.entry.name(),
-                        copyOf(file.entry.attributes(), changes.nowNs))).toList(),
-                i -> contentOf(files.get(i)));
-        for (int i = 0; created != null && i < files.size(); i++) {
-            if (files.get(i).mayHaveXattrs) {
-                copyXattrs(changes, files.get(i).entry.inode(), created.get(i).entry().inode());
-            }
-        }
-        return created != null;
+        return SiblingBatch.tryCreate(changes, files.stream()
+                .map(file -> new NewFile(new Mutation.Create(mount, file.in.copy, file.entry.name(),
+                        copyOf(file.entry.attributes(), changes.nowNs)), contentOf(file), storedXattrs(file)))
+                .toList()) != null;
+    }
+
+    private List<Xattr> storedXattrs(Item item) {
+        return item.mayHaveXattrs ? xattrs.getOrDefault(item.entry.inode(), List.of()) : List.of();
     }
 
     private void copyExtents(long inode, ContentCopy copy) {

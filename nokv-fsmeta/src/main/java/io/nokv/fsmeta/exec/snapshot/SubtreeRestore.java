@@ -239,7 +239,7 @@ public final class SubtreeRestore {
     }
 
     private List<Found> differences(TreeSide now, TreeSide then) {
-        TreeComparison comparison = new TreeComparison(now, then, TouchedInodes.between(now, then, runner,
+        TreeComparison comparison = new TreeComparison(now.caching(), then.caching(), TouchedInodes.between(now, then, runner,
                 TouchedInodes.SMALL_TREE, _ -> reportProgress()));
         List<Found> all = new ArrayList<>();
         for (List<Found> some = comparison.next(); some != null; some = comparison.next()) {
@@ -323,7 +323,7 @@ public final class SubtreeRestore {
     }
 
     private Restoration restoration(TreeSide then) {
-        return new Restoration(mount, then, missing(), request.fromItself());
+        return new Restoration(mount, then.caching(), missing(), request.fromItself());
     }
 
     private void runSteps(ChangeSet set, Restoration restoration, List<Step> steps) {

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Compares two versions of a directory's tree, some inodes at a time. Not thread-safe. */
 public final class TreeComparison {
@@ -55,11 +57,24 @@ public final class TreeComparison {
         }
         List<State> were = before.states(inodes);
         List<State> are = after.states(inodes);
+        for (TreeSide side : List.of(before, after)) {
+            side.siblings(rewritten(inodes, were, are, InodeBody::hasXattrs)).xattrs();
+            side.siblings(rewritten(inodes, were, are, InodeBody::hasContent)).contents();
+        }
         List<Found> found = new ArrayList<>();
         for (int i = 0; i < inodes.size(); i++) {
             compare(inodes.get(i), were.get(i), are.get(i), found);
         }
         return found;
+    }
+
+    /** Returns the inodes that both trees have in different versions, of which one has some property. */
+    private static List<Long> rewritten(List<Long> inodes, List<State> were, List<State> are,
+            Predicate<InodeBody> property) {
+        return IntStream.range(0, inodes.size())
+                .filter(i -> were.get(i) != null && are.get(i) != null && were.get(i).version() != are.get(i).version()
+                        && (property.test(were.get(i).body()) || property.test(are.get(i).body())))
+                .mapToObj(inodes::get).toList();
     }
 
     /** @param was null when the tree did not have it */

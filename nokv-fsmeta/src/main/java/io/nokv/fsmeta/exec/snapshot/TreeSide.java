@@ -11,6 +11,7 @@ import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
+import io.nokv.fsmeta.exec.read.SiblingRows;
 import io.nokv.fsmeta.exec.read.SubtreeEntries;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
@@ -18,6 +19,7 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.txn.RowCache;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -69,8 +71,23 @@ public final class TreeSide {
         requireReadable();
     }
 
+    /** Returns the same tree with a cache for {@link #siblings}. The caller must retain its version. */
+    TreeSide caching() {
+        return reads.remote() != null
+                ? this
+                : new TreeSide(new NamespaceReads(new RowCache(reads.view), reads.mount, reads.mountName), top);
+    }
+
+    /** Returns a prefetch for these inodes, which does nothing unless this is a result of {@link #caching}. */
+    SiblingRows siblings(List<Long> inodes) {
+        return reads.view instanceof RowCache cache
+                ? new SiblingRows(reads, cache::prefetch, inodes)
+                : new SiblingRows(reads, (_, _) -> {}, List.of());
+    }
+
     /** The i-th answer belongs to the i-th inode; null when it is not in the tree. */
     List<State> states(List<Long> inodes) {
+        siblings(inodes).entries();
         List<byte[]> keys = inodes.stream().map(inode -> Keys.inode(reads.mount, inode)).toList();
         List<View.Versioned> rows = reads.view.multiGetVersioned(keys);
         List<InodeRecord> records = new ArrayList<>(rows.size());

@@ -22,6 +22,7 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableCreators;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.TableSize;
+import io.nokv.fsmeta.txn.RunWriter;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -221,10 +222,14 @@ public final class TableChanges extends StoredTableReader implements TableWriter
         long entries = 0;
         long growth = 0;
         long unchecked = 0;
+        RunWriter inserts = RunWriter.ofInserts(txn);
         for (Write write : writes) {
             byte[] key = Bytes.concat(prefix, write.key());
             byte[] before = write.before();
             byte[] after = write.after();
+            if (before != null || after == null) {
+                inserts.flush();
+            }
             if (before != null) {
                 entries--;
                 growth -= write.key().length + before.length;
@@ -239,17 +244,19 @@ public final class TableChanges extends StoredTableReader implements TableWriter
                 unchecked += after.length;
                 txn.addsData();
                 if (before == null) {
-                    txn.insert(key, after);
+                    inserts.add(key, after);
                 } else {
                     txn.put(key, after);
                 }
             }
             unchecked += key.length + WRITE_OVERHEAD_BYTES;
             if (unchecked >= CHECK_BYTES) {
+                inserts.flush();
                 limitMemory();
                 unchecked = 0;
             }
         }
+        inserts.flush();
         // Even a delta of 0 is needed, because it makes the commit depend on this version of the table.
         txn.add(TableKeys.size(mount, table.id(), table.version()),
                 TableSize.added(table.spaces().indexOf(space), entries, growth));

@@ -24,6 +24,7 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableCreators;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.TableSize;
+import io.nokv.fsmeta.txn.RunWriter;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -186,11 +187,13 @@ public record TableRestores(TxnRunner runner, Attempts attempts, Mounts mounts, 
         void write(TableRestore.Entries step) {
             requireReserved(Stream.of(step.space()));
             byte[] prefix = TableKeys.data(mount, step.space());
+            RunWriter rows = RunWriter.ofPuts(txn);
             for (TableCodec.Entry entry : step.entries()) {
                 require(entry.key().length <= TableWriter.MAX_KEY_BYTES
                         && entry.value().length <= TableWriter.MAX_VALUE_BYTES, "an entry is too large");
-                txn.put(Bytes.concat(prefix, entry.key()), entry.value());
+                rows.add(Bytes.concat(prefix, entry.key()), entry.value());
             }
+            rows.flush();
         }
 
         void publish(TableRestore.Publish step) {

@@ -25,11 +25,13 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.staged.StagedCommit;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +107,17 @@ class StagedCommitsTest {
                 }
                 return values;
             }));
+        });
+    }
+
+    @Test
+    void aRangeCheckSeesTheWritesThatAreNotAppliedYet() {
+        ThreeRegions.run(c -> {
+            List<Mutation> run = IntStream.range(100, 200)
+                    .<Mutation>mapToObj(i -> new Mutation.Insert(bytes("am" + i), bytes("run"), 0)).toList();
+            List<Promise<CommitAnswer>> commits = List.of(c.commit(CLIENT, Topics.NONE, run.subList(0, 51)),
+                    c.commit(OTHER_CLIENT, Topics.NONE, run.subList(49, 100)));
+            assertEquals(1, commits.stream().map(c::await).filter(CommitAnswer.Committed.class::isInstance).count());
         });
     }
 
