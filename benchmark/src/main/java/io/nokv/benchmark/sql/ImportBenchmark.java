@@ -25,7 +25,6 @@ import picocli.CommandLine.Option;
 /** Imports a tree of empty files beside other programs, and reads slow sources. */
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false, description = "The import of a tree beside duc index, with a slow statx, and beside INSERT into PostgreSQL; the listing of a slow bucket.")
 public final class ImportBenchmark implements Callable<Integer> {
-    private static final int FILES_EACH = 1_000;
     private static final int BATCH = 5_000;
 
     /** The measurements. */
@@ -36,8 +35,11 @@ public final class ImportBenchmark implements Callable<Integer> {
     @Option(names = "--parts", split = ",", defaultValue = "DUC,STATX,BUCKET", description = "Some of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). DUC needs Debian's package duc-nox.")
     private List<Part> parts;
 
-    @Option(names = "--directories", defaultValue = "1000", description = "Of 1,000 files each (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--directories", defaultValue = "1000", description = "The number of directories with files (default: ${DEFAULT-VALUE}).")
     private int directories;
+
+    @Option(names = "--files", defaultValue = "1000", description = "The files in each directory (default: ${DEFAULT-VALUE}).")
+    private int filesEach;
 
     @Option(names = "--rounds", defaultValue = "2", description = "Of DUC and POSTGRESQL, each into a new database (default: ${DEFAULT-VALUE}).")
     private int rounds;
@@ -52,7 +54,7 @@ public final class ImportBenchmark implements Callable<Integer> {
             if (!parts.equals(List.of(Part.BUCKET))) {
                 make(tree);
             }
-            ScanMeasurements scans = new ScanMeasurements(directory.toAbsolutePath(), tree, directories, FILES_EACH,
+            ScanMeasurements scans = new ScanMeasurements(directory.toAbsolutePath(), tree, directories, filesEach,
                     rounds);
             for (Part part : parts) {
                 switch (part) {
@@ -91,8 +93,8 @@ public final class ImportBenchmark implements Callable<Integer> {
 
     private void make(Path tree) throws IOException {
         for (int d = 0; d < directories; d++) {
-            Path parent = Files.createDirectories(tree.resolve("run-" + d));
-            for (int f = 0; f < FILES_EACH; f++) {
+            Path parent = Files.createDirectories(tree.resolve(ScanMeasurements.directoryOf(d, directories)));
+            for (int f = 0; f < filesEach; f++) {
                 Files.createFile(parent.resolve(name(f)));
             }
         }
@@ -102,7 +104,7 @@ public final class ImportBenchmark implements Callable<Integer> {
         try (Database database = Database.open(data, DatabaseOptions.defaults())) {
             ImportReport report = new TreeImport(database.namespace(),
                     ImportOptions.of(tree.toString().getBytes(StandardCharsets.UTF_8), "default")).run();
-            if (report.files() != (long) directories * FILES_EACH) {
+            if (report.files() != (long) directories * filesEach) {
                 throw new IllegalStateException("the import has " + report.files() + " files");
             }
             return report.entriesPerSecond();
@@ -116,7 +118,7 @@ public final class ImportBenchmark implements Callable<Integer> {
             connection.commit();
             long begun = System.nanoTime();
             insert(connection);
-            double perSecond = 1e9 * directories * FILES_EACH / (System.nanoTime() - begun);
+            double perSecond = 1e9 * directories * filesEach / (System.nanoTime() - begun);
             statement.execute("DROP TABLE entries; DROP TYPE kind");
             connection.commit();
             return perSecond;
@@ -126,12 +128,12 @@ public final class ImportBenchmark implements Callable<Integer> {
     private void insert(Connection connection) throws SQLException {
         try (PreparedStatement insert = connection
                 .prepareStatement("INSERT INTO entries VALUES (?, ?, 0, 0, 0, now(), 420, 'FILE', ?, ?)")) {
-            for (int row = 0; row < directories * FILES_EACH; row++) {
-                String name = name(row % FILES_EACH);
+            for (int row = 0; row < directories * filesEach; row++) {
+                String name = name(row % filesEach);
                 insert.setLong(1, row);
-                insert.setLong(2, row / FILES_EACH);
+                insert.setLong(2, row / filesEach);
                 insert.setString(3, name);
-                insert.setString(4, "/run-" + row / FILES_EACH + "/" + name);
+                insert.setString(4, "/run-" + row / filesEach + "/" + name);
                 insert.addBatch();
                 if ((row + 1) % BATCH == 0) {
                     insert.executeBatch();

@@ -28,11 +28,18 @@ import java.util.TreeSet;
  */
 record ScanMeasurements(Path work, Path tree, int directories, int filesEach, int rounds) {
     private static final NokvProgram CLASSES = NokvProgram.importer();
+    private static final int MAX_FLAT = 10_000;
+    private static final int GROUP = 100;
 
     private record Run(double seconds, String output) {}
 
     private long entries() {
-        return (long) directories * (filesEach + 1);
+        return (long) directories * (filesEach + 1) + (directories > MAX_FLAT ? Math.ceilDiv(directories, GROUP) : 0);
+    }
+
+    /** Returns the path of a directory with files. Many directories get a level of parents. */
+    static String directoryOf(int number, int directories) {
+        return (directories > MAX_FLAT ? "set-" + number / GROUP + "/" : "") + "run-" + number;
     }
 
     private static Run run(List<String> command, String... arguments) throws IOException, InterruptedException {

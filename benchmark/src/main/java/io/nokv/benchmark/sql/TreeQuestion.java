@@ -19,6 +19,8 @@ enum TreeQuestion {
             "SELECT path, size FROM entries WHERE path LIKE '$PREFIX/%'"),
     PREFIX_OF_SUBTREE("the same through SUBTREE('/')",
             "SELECT path, size FROM SUBTREE('/') WHERE path LIKE '$PREFIX/%'", PREFIX.theirs),
+    PREFIX_COUNT("counting them through SUBTREE('/')", "SELECT count(*) FROM SUBTREE('/') WHERE path LIKE '$PREFIX/%'",
+            "SELECT count(*) FROM entries WHERE path LIKE '$PREFIX/%'"),
     DUPLICATES("duplicates by name and size", """
             SELECT name, size, count(*) FROM entries WHERE type = 'FILE' GROUP BY name, size HAVING count(*) > 1
             ORDER BY size * (count(*) - 1) DESC, name, size LIMIT 100"""),
