@@ -206,7 +206,7 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
                 new Log(32L << 20, 8L << 20),
                 new Tables(new TableShape(8 << 10, 10, 256, KeyTails.NONE), 32L << 20, Compression.LZ4, Compression.LZ4,
                         512),
-                new Levels(4, 12, 24, 3, 256L << 20, 8, 8L << 30, 1L << 20, 1L << 30, 2L << 30),
+                new Levels(8, 16, 28, 3, 256L << 20, 8, 8L << 30, 1L << 20, 1L << 30, 2L << 30),
                 new Compactions(2, 2, 32L << 20, 1L << 20, 0, false, 5_000_000_000L),
                 new Values(4 << 10, Set.of(Family.DEFAULT), List.of(NAMESPACE_PREFIX), 256L << 20, Compression.LZ4,
                         0.3, 1),

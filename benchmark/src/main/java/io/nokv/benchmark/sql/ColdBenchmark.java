@@ -1,7 +1,9 @@
 package io.nokv.benchmark.sql;
 
 import io.nokv.benchmark.group.Pause;
+import io.nokv.benchmark.process.MemoryGroup;
 import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.scale.GrownCluster;
 import io.nokv.benchmark.tree.RealisticTree;
@@ -17,12 +19,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Measures aggregates over the realistic tree where the column cache is not simply in one server's memory. */
-@Command(name = "cold", mixinStandardHelpOptions = true, sortOptions = false, description = "Aggregates over all entries after a load, after a restart and with little memory, beside PostgreSQL, and on three nodes, beside one server. Prints medians in ms. The operating system's page cache stays filled.")
+@Command(name = "cold", mixinStandardHelpOptions = true, sortOptions = false, description = "Aggregates over all entries after a load, after a restart and with little memory, beside PostgreSQL, and on three nodes, beside one server. Prints medians in ms. Except for LOOKUPS, the operating system's page cache stays filled.")
 public final class ColdBenchmark implements Callable<Integer> {
     private static final String NOKV = "nokv";
     private static final String POSTGRESQL = "postgresql";
@@ -30,11 +33,11 @@ public final class ColdBenchmark implements Callable<Integer> {
 
     /** A comparison. */
     enum Part {
-        FIRST, RESTART, MEMORY, CLUSTER
+        FIRST, RESTART, MEMORY, CLUSTER, LOOKUPS
     }
 
-    @Option(names = "--parts", split = ",", description = "FIRST, RESTART, MEMORY or CLUSTER (default: all).")
-    private Set<Part> parts = EnumSet.allOf(Part.class);
+    @Option(names = "--parts", split = ",", description = "FIRST, RESTART, MEMORY, CLUSTER or LOOKUPS (default: all but LOOKUPS). LOOKUPS measures random paths while each system and its page cache have one and a half times --memory-mib, and needs root.")
+    private Set<Part> parts = EnumSet.range(Part.FIRST, Part.CLUSTER);
 
     @Option(names = "--entries", description = "The size of the tree (default: ${DEFAULT-VALUE}).")
     private int entries = 1_100_000;
@@ -45,7 +48,7 @@ public final class ColdBenchmark implements Callable<Integer> {
     @Option(names = "--idle-seconds", split = ",", description = "For RESTART: the pauses between the start and the query. Without one, the query waits for NoKV to load its planner (default: 0,5).")
     private List<Integer> idleSeconds = List.of(0, 5);
 
-    @Option(names = "--memory-mib", description = "For MEMORY: NoKV's --memory, and the sum of PostgreSQL's shared buffers and its processes' work_mem (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--memory-mib", description = "For MEMORY and LOOKUPS: NoKV's --memory, and the sum of PostgreSQL's shared buffers and its processes' work_mem (default: ${DEFAULT-VALUE}).")
     private int memoryMib = 512;
 
     @Option(names = "--heap", description = "The heap of each server in the other parts (default: ${DEFAULT-VALUE}).")
@@ -66,7 +69,7 @@ public final class ColdBenchmark implements Callable<Integer> {
     private record Run(double millis, double cpuMillis, long checksum) {}
 
     @Override
-    public Integer call() throws IOException, SQLException, InterruptedException {
+    public Integer call() throws IOException, SQLException, InterruptedException, ExecutionException {
         if (rounds < 1) {
             throw new IllegalArgumentException("--rounds must be at least 1, not " + rounds);
         }
@@ -77,6 +80,7 @@ public final class ColdBenchmark implements Callable<Integer> {
                     case RESTART -> restart();
                     case MEMORY -> memory();
                     case CLUSTER -> cluster();
+                    case LOOKUPS -> lookups();
                 }
             }
         } finally {
@@ -144,14 +148,43 @@ public final class ColdBenchmark implements Callable<Integer> {
         }
     }
 
-    private void memory() throws IOException, SQLException, InterruptedException {
+    private TreeSystems smallSystems() throws IOException {
         Map<String, String> settings = new HashMap<>(PostgresFiles.SETTINGS);
         settings.put("shared_buffers", memoryMib * 5 / 8 + "MB");
         settings.put("work_mem", memoryMib / 8 + "MB");
         TreeSystems.Setup setup = new TreeSystems.Setup(
                 NokvProgram.server(MemoryPlan.of((long) memoryMib << 20).jvmOptions()),
                 List.of("--memory", memoryMib + "MiB"), settings);
-        try (TreeSystems systems = new TreeSystems(new RealisticTree(entries, 1), data(), setup)) {
+        return new TreeSystems(new RealisticTree(entries, 1), data(), setup);
+    }
+
+    private void lookups() throws IOException, SQLException, InterruptedException, ExecutionException {
+        RandomLookups lookups = new RandomLookups(new RealisticTree(entries, 1), entries);
+        List<Double> rates = new ArrayList<>();
+        for (String name : List.of(NOKV, POSTGRESQL)) {
+            // The load and its background work have no limit.
+            try (TreeSystems loading = systems()) {
+                Quiet.await(loading.open(name).cpuNanos());
+            }
+            MemoryGroup.evict(data().resolve(name));
+            try (MemoryGroup group = new MemoryGroup((3L * memoryMib) << 19); TreeSystems systems = smallSystems()) {
+                SqlTarget target;
+                group.enter();
+                try {
+                    target = systems.open(name);
+                } finally {
+                    group.leave();
+                }
+                rates.add(lookups.measure(target, name.equals(NOKV) ? "files" : "entries"));
+            }
+        }
+        System.out.printf(Locale.ROOT, "%n| Random lookups | NoKV | PostgreSQL | Relative speed |%n|---|---|---|---|%n"
+                + "| %,d entries in %d MiB | %,.0f/s | %,.0f/s | %.2f |%n", entries, 3 * memoryMib / 2, rates.get(0),
+                rates.get(1), rates.get(0) / rates.get(1));
+    }
+
+    private void memory() throws IOException, SQLException, InterruptedException {
+        try (TreeSystems systems = smallSystems()) {
             SqlTarget ours = systems.open(NOKV);
             SqlTarget theirs = systems.open(POSTGRESQL);
             printHeader("With " + memoryMib + " MiB", "NoKV", "PostgreSQL");
