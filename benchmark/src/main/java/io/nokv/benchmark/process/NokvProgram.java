@@ -56,12 +56,18 @@ public record NokvProgram(List<String> command, Map<String, String> environment)
 
     /** Runs the benchmark's own classes with the JVM options that the launcher gives {@code nokv load}, and a heap limit. */
     public static NokvProgram loader(String heap) {
-        return tool(List.of("-Xmx" + heap, "-XX:MaxNewSize=128m"));
+        return bulkTool("-Xmx" + heap, "-XX:MaxNewSize=128m");
     }
 
     /** Runs the benchmark's own classes with the JVM options that the launcher gives {@code nokv import}. */
     public static NokvProgram importer() {
-        return tool(List.of("-XX:MaxNewSize=96m", "-Dnokv.collectOldGeneration=true"));
+        return bulkTool("-XX:MaxNewSize=96m", "-Dnokv.collectOldGeneration=true");
+    }
+
+    private static NokvProgram bulkTool(String... javaOptions) {
+        List<String> options = new ArrayList<>(List.of(javaOptions));
+        options.addAll(List.of("-XX:InlineSmallCode=600", "-XX:FreqInlineSize=60", "-XX:MaxInlineLevel=5"));
+        return tool(options);
     }
 
     /** Runs the benchmark's own classes with the JVM options that the launcher gives a server. */
