@@ -1,6 +1,7 @@
 """Checks of the catalog. SparkJobsTest calls each function in a session that has `spark`, `execute` and `query`."""
 
 import concurrent.futures
+import socket
 import threading
 
 
@@ -32,6 +33,9 @@ def pushes_columns_filters_and_limits():
     fails("TABLE_OR_VIEW_NOT_FOUND", "SELECT * FROM nokv.spark.files")
     fails("NSSNF", "SELECT * FROM nokv.default.files VERSION AS OF 'missing'")
     fails("does not support", "INSERT INTO nokv.default.xattrs SELECT * FROM nokv.default.xattrs")
+    fails('between 1 and 4096, or 0 to choose it by the number of rows, not "many"', lambda: spark.read.option("partitions", "many").table("nokv.default.files").count())
+    execute("CREATE VIEW large AS SELECT path FROM files WHERE size > 5")
+    fails("default.large is a view", "SELECT * FROM nokv.default.large")
     spark.conf.set("spark.sql.catalog.wrong", "io.nokv.hadoop.spark.NokvCatalog")
     spark.conf.set("spark.sql.catalog.wrong.user", "ada")
     fails("has no option user", "SELECT * FROM wrong.default.files")
@@ -87,6 +91,16 @@ def writes_every_type():
     spark.sql("CREATE TABLE nokv.default.typed (id INT NOT NULL)")
     fails("23502", "INSERT INTO nokv.default.typed VALUES (NULL)")
 
+    spark.sql("CREATE TABLE nokv.default.`Bounded.Texts` (name VARCHAR(3), code CHAR(2), tags ARRAY<VARCHAR(2)>)")
+    spark.sql("INSERT INTO nokv.default.`bounded.texts` VALUES ('abc', 'xy', array('a'))")
+    fails("22001", "INSERT INTO nokv.default.`bounded.texts` VALUES ('abcd', 'xy', NULL)")
+    assert rows("SELECT * FROM nokv.default.`BOUNDED.TEXTS`") == [("abc", "xy", ["a"])]
+    assert "Bounded.Texts" in {row[1] for row in rows("SHOW TABLES IN nokv.default")}
+    spark.sql("CREATE TABLE local_texts (name VARCHAR(3), code CHAR(2), tags ARRAY<VARCHAR(2)>) USING parquet LOCATION '" + root + "/local_texts'")
+    spark.sql("INSERT INTO local_texts SELECT * FROM nokv.default.`bounded.texts`")
+    spark.sql("CREATE TABLE nokv.default.copied_texts AS SELECT * FROM local_texts")
+    assert rows("SELECT * FROM nokv.default.copied_texts") == [("abc", "xy", ["a"])]
+
 
 def writes_atomically():
     execute("CREATE TYPE mood AS ENUM ('sad', 'glad')")
@@ -116,3 +130,66 @@ def writes_atomically():
     spark.sql("SELECT j, m, 'end' AS name, id, CAST(NULL AS BIGINT) AS n FROM nokv.default.kept WHERE id > 12").write.mode("overwrite").saveAsTable("nokv.default.kept")
     assert query(content) == ["2|13|end"] and query(definition) == before
     fails("drop it first", "REPLACE TABLE nokv.default.kept AS SELECT 1 AS id")
+
+
+def cut_one_commit(port, is_delivered):
+    """Relays connections to a port. It cuts the first one that sends COMMIT, before the server gets it or before the client gets the response."""
+    listener, cuts = socket.create_server(("127.0.0.1", 0)), []
+
+    def pump(source, target, committing, is_request):
+        try:
+            while data := source.recv(65536):
+                if is_request and b"COMMIT\0" in data and not cuts:
+                    cuts.append(data)
+                    committing.set()
+                if committing.is_set() and is_request != is_delivered:
+                    break
+                target.sendall(data)
+            target.shutdown(socket.SHUT_RDWR)
+            source.shutdown(socket.SHUT_RDWR)
+        except OSError:
+            pass  # The other direction has closed the connection.
+
+    def accept():
+        while True:
+            client, server, committing = listener.accept()[0], socket.create_connection(("127.0.0.1", port)), threading.Event()
+            for direction in (client, server, committing, True), (server, client, committing, False):
+                threading.Thread(target=pump, args=direction, daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()
+    return listener.getsockname()[1], cuts
+
+
+def add_catalog(name, **options):
+    spark.conf.set(f"spark.sql.catalog.{name}", "io.nokv.hadoop.spark.NokvCatalog")
+    for option, value in {"servers": "127.0.0.1", **options}.items():
+        spark.conf.set(f"fs.nokv.host.{name}.{option}", value)
+
+
+def survives_a_lost_commit():
+    execute("CREATE TABLE once (id bigint)")
+    for expected, is_delivered in (3, True), (6, False):
+        port, cuts = cut_one_commit(int(spark.conf.get("spark.hadoop.fs.nokv.host.nokv.sql.port")), is_delivered)
+        add_catalog(f"lossy{expected}", **{"sql.port": port})
+        spark.sql(f"INSERT INTO lossy{expected}.default.once SELECT id FROM range(3)")
+        assert len(cuts) == 1 and query("SELECT count(*) FROM once") == [str(expected)], (cuts, is_delivered)
+
+
+def explains_an_ended_lease():
+    execute("CREATE TABLE unchanged (id bigint)")
+    with socket.create_server(("127.0.0.1", 0)) as gate, concurrent.futures.ThreadPoolExecutor() as pool:
+        address = gate.getsockname()
+
+        def after_the_gate(value):
+            with socket.create_connection(address) as waiting:
+                waiting.recv(1)
+            return [value]
+
+        source = spark.sparkContext.parallelize([1], 1).map(after_the_gate).toDF("id LONG")
+        write = pool.submit(fails, "the lease of the write has expired or was ended", source.writeTo("nokv.default.unchanged").append)
+        with gate.accept()[0]:
+            query("SELECT e.lease FROM LEASES() l, LATERAL END_LEASE(l.mount, l.lease) e")
+            while query("SELECT relname FROM pg_class WHERE relname LIKE 'nokv_staged%'"):
+                pass
+        write.result()
+    assert query("SELECT count(*) FROM unchanged") == ["0"]

@@ -38,10 +38,11 @@ record CatalogOptions(SqlServers servers, int partitions, long leaseSeconds, lon
 
     /** Returns the option {@code partitions} of a catalog or of one read. */
     static int partitions(CaseInsensitiveStringMap options, int otherwise) {
-        int partitions = options.getInt("partitions", otherwise);
-        require(partitions >= 0 && partitions <= MAX_PARTITIONS,
-                "the option partitions must be between 0 and " + MAX_PARTITIONS + ", not " + partitions);
-        return partitions;
+        String text = options.getOrDefault("partitions", Integer.toString(otherwise)).strip();
+        require(text.matches("[0-9]{1,4}") && Integer.parseInt(text) <= MAX_PARTITIONS,
+                "the option partitions must be a number between 1 and " + MAX_PARTITIONS
+                        + ", or 0 to choose it by the number of rows, not \"" + text + "\"");
+        return Integer.parseInt(text);
     }
 
     private static void require(boolean condition, String message) {

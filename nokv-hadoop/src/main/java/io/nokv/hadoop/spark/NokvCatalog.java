@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,7 +78,7 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
     }
 
     private static TableName nameOf(Identifier table) {
-        return new TableName(String.join(".", table.namespace()), table.name().toLowerCase(Locale.ROOT));
+        return new TableName(String.join(".", table.namespace()), table.name());
     }
 
     private List<SqlColumn> describe(Identifier table, @Nullable String asOf) {
@@ -94,6 +93,10 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
     private Table load(Identifier table, @Nullable String asOf) throws NoSuchTableException {
         List<SqlColumn> columns = describe(table, asOf);
         if (columns.isEmpty()) {
+            if (asOf == null && inMount(table.namespace(), "describe table " + nameOf(table), false, nameOf(table)::isView)) {
+                throw new UnsupportedOperationException(nameOf(table) + " is a view, and the Spark catalog has only tables;"
+                        + " query its tables, or read it with Spark's JDBC source");
+            }
             throw new NoSuchTableException(table);
         }
         return new NokvTable(options, versions, nameOf(table), columns, asOf);

@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Helpers that build and run statements. */
 final class Sql {
+    static final String NO_TABLE = "42P01";
+    static final String NO_PRIVILEGE = "42501";
+
     private Sql() {}
 
     static String name(String identifier) {

@@ -14,11 +14,13 @@ import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.catalyst.util.GenericArrayData;
 import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.CharType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.types.VarcharType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,12 @@ record SqlColumn(String name, String sqlType, boolean isNotNull, WireType wire, 
     static SqlColumn ofSpark(StructField field) {
         boolean isArray = field.dataType() instanceof ArrayType;
         DataType element = isArray ? ((ArrayType) field.dataType()).elementType() : field.dataType();
+        String bounded = element instanceof VarcharType varchar
+                ? "character varying(" + varchar.length() + ")"
+                : element instanceof CharType fixed ? "character(" + fixed.length() + ")" : null;
+        if (bounded != null) {
+            return ofSql(field.name(), bounded + (isArray ? "[]" : ""), !field.nullable());
+        }
         WireType wire = element instanceof DecimalType
                 ? WireType.NUMERIC
                 : Stream.of(WireType.values()).filter(each -> each.spark.equals(element)).findFirst()

@@ -25,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class StagedWrite implements BatchWrite {
     private static final String ATTEMPT = "nokv_attempt";
-    private static final String NO_TABLE = "42P01";
     private static final int MAX_LISTED_ATTEMPTS = 1_000;
 
     enum Mode {
-        CREATE, APPEND, OVERWRITE
+        CREATE, APPEND("INSERT"), OVERWRITE("INSERT", "TRUNCATE");
+
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+        final List<String> privileges;
+
+        Mode(String... privileges) {
+            this.privileges = List.of(privileges);
+        }
     }
 
     final TableName table;
@@ -88,6 +94,7 @@ final class StagedWrite implements BatchWrite {
                         ? column.definition()
                         : Sql.name(column.name()) + " " + column.wireSql())
                 .collect(Collectors.joining(", "));
+        requirePrivileges();
         try {
             Lease taken = Lease.acquire(options, table.mount(), null, SparkSession.active().sparkContext());
             lease = taken;
@@ -97,12 +104,28 @@ final class StagedWrite implements BatchWrite {
             return taken.stagingTable();
         } catch (SQLException e) {
             hasEnded = true;
-            throw Sql.failure("create a staging table to write table " + table, e);
+            throw Sql.failure("create a staging table to write table " + table, Sql.NO_PRIVILEGE.equals(e.getSQLState())
+                    ? new SQLException("the user lacks the privilege CREATE on mount " + table.mount(), Sql.NO_PRIVILEGE, e)
+                    : e);
         } finally {
             Lease kept = lease;
             if (kept != null) {
                 Lease.inBackground(() -> kept.keepWhile(() -> !hasEnded));
             }
+        }
+    }
+
+    /** Checks before the job what the server checks after it. */
+    private void requirePrivileges() {
+        try {
+            options.servers().call(table.mount(), connection -> {
+                for (String privilege : mode.privileges) {
+                    table.require(connection, privilege);
+                }
+                return true;
+            });
+        } catch (SQLException e) {
+            throw Sql.failure("write table " + table, e);
         }
     }
 
@@ -146,7 +169,7 @@ final class StagedWrite implements BatchWrite {
             // No straggling attempt can add rows from here on.
             Sql.execute(connection, "LOCK TABLE " + staging + " IN ACCESS EXCLUSIVE MODE");
         } catch (SQLException e) {
-            if (!NO_TABLE.equals(e.getSQLState())) {
+            if (!Sql.NO_TABLE.equals(e.getSQLState())) {
                 throw e;
             }
             Sql.execute(connection, "ROLLBACK");
@@ -154,7 +177,7 @@ final class StagedWrite implements BatchWrite {
             if (mayHaveCommitted && held.renew(connection)) {
                 return;
             }
-            throw new SQLException("its lease " + held.id() + " has expired or was ended", NO_TABLE, e);
+            throw new SQLException("its lease " + held.id() + " has expired or was ended", Sql.NO_TABLE, e);
         }
         keepOnly(connection, staging, tasks);
         if (mode == Mode.CREATE) {

@@ -89,6 +89,10 @@ final class StagingWriter implements DataWriter<InternalRow> {
                 copy(data);
                 return;
             } catch (SQLException e) {
+                if (Sql.NO_TABLE.equals(e.getSQLState())) {
+                    throw new IOException("cannot stage rows, because the lease of the write has expired or was ended;"
+                            + " the table is unchanged", e);
+                }
                 // After other failures the batch may have committed, so only a new attempt of the task is safe.
                 if (!"40001".equals(e.getSQLState()) || conflicts == MAX_CONFLICTS) {
                     throw Sql.failure("stage rows in table " + write.table, e).getCause();

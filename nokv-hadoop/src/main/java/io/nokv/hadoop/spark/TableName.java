@@ -3,15 +3,17 @@ package io.nokv.hadoop.spark;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 
-/** A table of a mount. The name is in lower case, because NoKV matches names without regard to case. */
+/** A table of a mount. NoKV keeps the case of its name, but matches names without regard to case. */
 record TableName(String mount, String name) {
     static final List<String> BUILT_IN = List.of("entries", "files", "xattrs");
     /** Only built-in objects have lower OIDs. Outside PostgreSQL mode, both kinds of tables have the same schema. */
-    private static final String IS_PERMANENT = "c.relkind = 'r' AND c.oid >= 100000";
+    private static final String IS_STORED = "c.oid >= 100000";
+    private static final String IS_PERMANENT = "c.relkind = 'r' AND " + IS_STORED;
 
     boolean isBuiltIn() {
-        return BUILT_IN.contains(name);
+        return BUILT_IN.contains(name.toLowerCase(Locale.ROOT));
     }
 
     private String schema() {
@@ -25,11 +27,28 @@ record TableName(String mount, String name) {
     /** Returns the columns at the version that a session reads, or none if the table does not exist. */
     List<SqlColumn> describe(Connection connection) throws SQLException {
         return Sql.rows(connection, "SELECT a.attname, format_type(a.atttypid, a.atttypmod), a.attnotnull::text"
-                + " FROM pg_catalog.pg_attribute a JOIN pg_catalog.pg_class c ON c.oid = a.attrelid WHERE lower(c.relname) = "
-                + Sql.literal(name)
+                + " FROM pg_catalog.pg_attribute a JOIN pg_catalog.pg_class c ON c.oid = a.attrelid WHERE "
+                + hasName()
                 + (isBuiltIn() ? " AND c.relnamespace = 'nokv'::regnamespace" : " AND " + IS_PERMANENT)
                 + " AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum").stream()
                 .map(row -> SqlColumn.ofSql(row.get(0), row.get(1), Boolean.parseBoolean(row.get(2)))).toList();
+    }
+
+    private String hasName() {
+        return "lower(c.relname) = " + Sql.literal(name.toLowerCase(Locale.ROOT));
+    }
+
+    boolean isView(Connection connection) throws SQLException {
+        return !Sql.values(connection, "SELECT c.relname FROM pg_catalog.pg_class c WHERE c.relkind = 'v' AND " + IS_STORED
+                + " AND " + hasName()).isEmpty();
+    }
+
+    /** Fails unless the session's user has a privilege on the table. */
+    void require(Connection connection, String privilege) throws SQLException {
+        if (!Sql.values(connection, "SELECT has_table_privilege(" + Sql.literal(sql()) + ", " + Sql.literal(privilege)
+                + ")::text").equals(List.of("true"))) {
+            throw new SQLException("the user lacks the privilege " + privilege + " on it", Sql.NO_PRIVILEGE);
+        }
     }
 
     /** Returns the names of the permanent tables of a session's mount. */

@@ -91,7 +91,7 @@ final class TableScan implements Batch, SupportsReportStatistics {
 
     private List<String> ranges(Connection connection, String column, int parts) throws SQLException {
         return Sql.values(connection,
-                "SELECT " + column + " FROM TABLE_RANGES(" + Sql.literal(table.table().name()) + ", "
+                "SELECT " + column + " FROM TABLE_RANGES(" + Sql.literal(table.table().sql()) + ", "
                         + parts + (request.subtree.isEmpty() ? "" : ", " + Sql.literal(request.subtree))
                         + ") ORDER BY part");
     }

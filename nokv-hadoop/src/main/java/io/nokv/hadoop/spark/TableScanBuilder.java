@@ -86,7 +86,7 @@ final class TableScanBuilder
 
     @Override
     public Scan build() {
-        String subtree = table.table().name().equals("files")
+        String subtree = table.table().name().equalsIgnoreCase("files")
                 ? pushed.stream().map(PredicateSql::subtree).max(Comparator.comparingInt(String::length)).orElse("")
                 : "";
         return new TableScan(table, table.versions().current(),

@@ -145,6 +145,7 @@ class SparkClusterTest {
     void jobsReadOneVersionAndWriteEachRowOnce() throws Exception {
         survivesFailures();
         discardsASpeculativeTask();
+        checksPrivilegesBeforeTheJob();
         List<String> plans = driver.run("""
                 spark.sql("SELECT * FROM nokv.default.boxes WHERE class = 1").explain("extended")
                 spark.sql("INSERT INTO nokv.default.boxes VALUES ('a', 1)").explain("extended")
@@ -212,6 +213,24 @@ class SparkClusterTest {
                 """);
         assertEquals(List.of("5000 5000"), query("SELECT count(*) || ' ' || count(DISTINCT line) FROM copied"));
         Files.createFile(directory.resolve("slow"));
+    }
+
+    private void checksPrivilegesBeforeTheJob() throws Exception {
+        driver.run("""
+                def missing_privilege(mode):
+                    try:
+                        spark.sql(f"INSERT {mode} nokv.default.guarded SELECT raise_error('a task ran ' || id) FROM range(1)")
+                    except Exception as error:
+                        print(str(error).partition("lacks the privilege ")[2].split(" ")[0] or error)
+                """);
+        query("CREATE TABLE guarded (id bigint)");
+        query("GRANT SELECT ON guarded TO ada");
+        assertEquals("INSERT", driver.run("missing_privilege('INTO')"));
+        query("GRANT INSERT ON guarded TO ada");
+        assertEquals("TRUNCATE", driver.run("missing_privilege('OVERWRITE')"));
+        query("REVOKE CREATE ON MOUNT \"default\" FROM ada");
+        assertEquals("CREATE", driver.run("missing_privilege('INTO')"));
+        query("GRANT CREATE ON MOUNT \"default\" TO ada");
     }
 
     private void cleansUpAfterTheDriver() throws Exception {

@@ -149,7 +149,7 @@ class SparkJobsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pushes_columns_filters_and_limits", "reads_one_version", "writes_every_type",
-            "writes_atomically"})
+            "writes_atomically", "survives_a_lost_commit", "explains_an_ended_lease"})
     void theCatalog(String check) throws IOException {
         spark.run(check + "()");
         Await.value("the removal of the staging tables",

@@ -31,7 +31,7 @@ public final class Identifiers {
      *
      * @throws SqlFailure 42602 if the text is not a name
      */
-    static List<String> split(String text) {
+    public static List<String> split(String text) {
         List<String> parts = new ArrayList<>();
         Matcher part = PART.matcher(text);
         while (part.lookingAt()) {

@@ -183,6 +183,14 @@ final class TableRangesTest {
         assertEquals(2L, sql.value("SELECT estimated_rows FROM TABLE_RANGES('Later', 1)"));
     }
 
+    @Test
+    void aTableIsNamedAsInAStatement() {
+        sql.update("CREATE TABLE \"Odd.Name\" AS SELECT 1 AS a");
+        for (String name : List.of("\"Odd.Name\"", "public.\"odd.name\"", "\"default\".PUBLIC.\"Odd.Name\"")) {
+            assertEquals(1L, sql.value("SELECT estimated_rows FROM TABLE_RANGES(?, 1)", name), name);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"keyed | k.path >= '/tree/d1' AND k.path < '/tree/d2'",
             "keyed | path IN ('/tree0', '/flat')",
@@ -198,6 +206,7 @@ final class TableRangesTest {
             "22023 | TABLE_RANGES('files', 5000)",
             "22023 | TABLE_RANGES('entries', 2, '/tree')", "22023 | TABLE_RANGES('files', 2, 'tree')",
             "22004 | TABLE_RANGES(NULL, 2)", "42P01 | TABLE_RANGES('quotas', 2)",
+            "42P01 | TABLE_RANGES('pg_temp.plain', 2)", "42P01 | TABLE_RANGES('other.public.plain', 2)", "42602 | TABLE_RANGES('a b', 2)",
             "0A000 | files WHERE IN_KEY_RANGE('', '')",
             "0A000 | plain WHERE NOT IN_KEY_RANGE('', '')", "0A000 | plain WHERE IN_KEY_RANGE('0', '')",
             "0A000 | plain, keyed WHERE IN_KEY_RANGE('', '')"})

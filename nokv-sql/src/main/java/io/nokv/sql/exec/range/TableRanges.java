@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.RangeRow;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
@@ -13,6 +14,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.pgcatalog.Identifiers;
 import io.nokv.sql.table.RowKeyRange;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -20,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The function TABLE_RANGES. The ranges of a table cover all possible rows, so only their sizes depend on the version. */
@@ -38,7 +41,7 @@ public final class TableRanges {
             throw SqlState.NULL_NOT_ALLOWED
                     .failure("the arguments table_name and parts of TABLE_RANGES must not be NULL");
         }
-        String table = ((String) arguments[0]).toLowerCase(Locale.ROOT);
+        String table = unqualified(x, (String) arguments[0]);
         long parts = Values.whole(arguments[1]);
         if (parts < 1 || parts > MAX_PARTS) {
             throw SqlState.INVALID_PARAMETER
@@ -58,6 +61,22 @@ public final class TableRanges {
             case "xattrs" -> ofXattrs(request);
             default -> ofPermanentTable(request, table);
         };
+    }
+
+    /** Returns the lower-case name of a table that is written as in a statement, with optional quotes, schema and mount. */
+    private static String unqualified(Execution x, String written) {
+        List<String> parts = Identifiers.split(written);
+        List<String> qualifiers = parts.subList(0, parts.size() - 1);
+        if (!qualifiers.isEmpty() && Stream.of("public", "nokv").noneMatch(
+                schema -> qualifiers.equals(List.of(schema)) || qualifiers.equals(List.of(x.mount(), schema)))) {
+            throw missing(written);
+        }
+        return parts.getLast().toLowerCase(Locale.ROOT);
+    }
+
+    private static SqlFailure missing(String table) {
+        return SqlState.UNDEFINED_TABLE.failure("table \"" + table + "\" does not exist")
+                .withHint("TABLE_RANGES divides files, entries, xattrs and the permanent tables of the session's mount");
     }
 
     private static List<RangeRow> ofEntries(RangeRequest request) {
@@ -129,8 +148,7 @@ public final class TableRanges {
         TableDefinition definition = StoredTables.find(request.view(), request.mount(), name,
                 TableDefinition.Kind.TABLE);
         if (definition == null) {
-            throw SqlState.UNDEFINED_TABLE.failure("table \"" + name + "\" does not exist")
-                    .withHint("TABLE_RANGES divides files, entries, xattrs and permanent tables");
+            throw missing(name);
         }
         StoredTable table = Objects.requireNonNull(definition.stored()).table();
         TableReader reader = request.view().tables(request.mount());
