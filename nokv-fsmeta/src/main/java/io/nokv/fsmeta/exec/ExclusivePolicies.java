@@ -31,6 +31,12 @@ record ExclusivePolicies(TxnRunner runner, ExecutorOptions options) implements S
         return runner.readVersion();
     }
 
+    /** A new version is free, and causes fewer conflicts. */
+    @Override
+    public boolean batchesShareVersion() {
+        return false;
+    }
+
     @Override
     public Numbering numbering() {
         return new Numbering.Local();
@@ -44,6 +50,11 @@ record ExclusivePolicies(TxnRunner runner, ExecutorOptions options) implements S
     @Override
     public JobLeases newJobLeases(Ports ports, Attempts attempts) {
         return new JobLeases(runner, ports);
+    }
+
+    @Override
+    public boolean storesJobLeases() {
+        return false;
     }
 
     @Override

@@ -23,7 +23,6 @@ import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
-import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.read.TreeListing;
 import io.nokv.fsmeta.exec.read.XattrListing;
 import io.nokv.fsmeta.txn.History;
@@ -35,7 +34,7 @@ import java.util.List;
 interface ExecutorReads extends ExecutorCalls {
     @Override
     default long readVersion() {
-        return gate().call(() -> ReadViews.latestVersion(parts().runner, parts().asyncLeader));
+        return gate().call(() -> parts().reads.latestVersion());
     }
 
     @Override

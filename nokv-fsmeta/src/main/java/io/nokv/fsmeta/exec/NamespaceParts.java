@@ -4,7 +4,6 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.TableCodec;
-import io.nokv.fsmeta.api.VersionLease;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.LockWaits;
@@ -65,8 +64,6 @@ import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeeds;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The wiring of one open namespace. Only {@link NamespaceExecutor} holds it; each part receives just the parts that it uses. */
@@ -97,6 +94,7 @@ final class NamespaceParts {
     final RowLocks rowLocks;
     final JournalService.Parts journals;
     final AsynchronousChanges asynchronous;
+    final ReadViews reads;
     final ChangeFeeds feed;
     final @Nullable ColumnCache columns;
     final ViewSources viewSources;
@@ -127,6 +125,7 @@ final class NamespaceParts {
         expiry = new ExpiryClock(given.clock(), policies.clockSkew());
         ports = given.withClock(expiry);
         asyncLeader = policies.newAsyncLeader();
+        reads = new ReadViews(runner, asyncLeader, policies.batchesShareVersion());
         JournaledMounts journaled = new JournaledMounts(runner);
         attempts = new Attempts(runner, ports, options, counters, journaled::markSettings);
         MountSettings settings = new MountSettings(runner);
@@ -167,19 +166,19 @@ final class NamespaceParts {
                 new AtomicReference<>(columns),
                 ports.memory().prefetches(), journalReads, journals.claims(), runner,
                 new TableCounters(runner, attempts));
-        transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
+        transactions = new Transactions(runner, options, reads, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
         merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons,
-                new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led));
+                new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led), policies.storesJobLeases());
         DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);
-        storedHolds = new StoredHolds(runner, mounts, journalWorker, restores);
+        storedHolds = new StoredHolds(runner, mounts, journalWorker, restores, reclaimer);
         horizons = changeSets.horizons;
         uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons);
-        holds = new BackupHolds(runner, expiry, attempts, mounts, this::pinnedVersions);
+        holds = new BackupHolds(runner, expiry, attempts, mounts, storedHolds::blobPins);
         collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, holds);
         watches = new Watches(runner, mounts, feed);
         sessions = new Sessions(runner, ports, mounts, led, transactions);
@@ -188,13 +187,6 @@ final class NamespaceParts {
         usageCheck = new UsageCheck(runner, ports, mounts, usage, totals, transactions);
         versionLeases = new VersionLeaseTable(runner, expiry, attempts, mounts, led,
                 () -> new ExecutorTxn(viewSources, changeSets, rowLocks, merges, users, runner, runner.begin()));
-    }
-
-    private LongStream pinnedVersions(View view, Mounts.Registered mount) {
-        return Stream.of(Snapshots.versions(view, mount.mount()), DraftTable.pins(view, mount),
-                restores.versions(view, mount), reclaimer.copiedVersions(view, mount),
-                VersionLeaseTable.list(view, mount.name()).stream().mapToLong(VersionLease::version))
-                .flatMapToLong(versions -> versions);
     }
 
     private long countInodes(NamespaceReads reads) {
@@ -207,7 +199,7 @@ final class NamespaceParts {
     }
 
     View viewAt(long version) {
-        return ReadViews.at(runner, asyncLeader, version);
+        return reads.at(version);
     }
 
     SubtreeRestore newSubtreeRestore(SubtreeRestore.Trees trees, RestoreRequest request, int atOnce,

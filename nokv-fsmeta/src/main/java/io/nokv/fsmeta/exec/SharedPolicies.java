@@ -35,6 +35,12 @@ record SharedPolicies(TxnRunner runner, ExecutorOptions options) implements Stor
         return ReadViews.ALWAYS_DURABLE;
     }
 
+    /** Each version costs a request to another process. */
+    @Override
+    public boolean batchesShareVersion() {
+        return true;
+    }
+
     @Override
     public Numbering numbering() {
         return new Numbering.Claimed(runner.peers());
@@ -48,6 +54,11 @@ record SharedPolicies(TxnRunner runner, ExecutorOptions options) implements Stor
     @Override
     public JobLeases newJobLeases(Ports ports, Attempts attempts) {
         return new StoredJobLeases(runner, ports, attempts);
+    }
+
+    @Override
+    public boolean storesJobLeases() {
+        return true;
     }
 
     @Override

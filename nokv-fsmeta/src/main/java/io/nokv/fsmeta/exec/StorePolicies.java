@@ -31,11 +31,17 @@ sealed interface StorePolicies permits ExclusivePolicies, SharedPolicies {
     /** Returns the value with which clients name this executor in asynchronous commits. */
     long newAsyncLeader();
 
+    /** Returns whether the calls of a batch read at one version. */
+    boolean batchesShareVersion();
+
     Numbering numbering();
 
     Allowances newAllowances(Ports ports, Attempts attempts, ExecutorCounters counters);
 
     JobLeases newJobLeases(Ports ports, Attempts attempts);
+
+    /** Returns whether the leases of jobs are rows, which a transaction reads at its own version. Otherwise they are in memory. */
+    boolean storesJobLeases();
 
     RowLocks newRowLocks(Ports ports, Attempts attempts, Mounts mounts);
 

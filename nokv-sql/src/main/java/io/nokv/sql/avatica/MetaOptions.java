@@ -87,11 +87,6 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
                 settings);
     }
 
-    public MetaOptions withDialect(Dialect other) {
-        return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, other, settings);
-    }
-
     public MetaOptions withSettings(Map<String, String> values) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
                 maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, values);

@@ -28,8 +28,6 @@ public enum PostgresType {
 
     private static final Map<Integer, PostgresType> BY_OID = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(PostgresType::oid, Function.identity()));
-    private static final Map<Integer, PostgresType> BY_ARRAY = Arrays.stream(values()).filter(type -> type.array != 0)
-            .collect(Collectors.toUnmodifiableMap(PostgresType::array, Function.identity()));
 
     private final int oid;
     private final int size;
@@ -71,11 +69,6 @@ public enum PostgresType {
     /** Null when it is none of these. */
     public static PostgresType of(int oid) {
         return BY_OID.get(oid);
-    }
-
-    /** Of the elements of an array; null when {@code oid} is no such type. */
-    public static PostgresType ofElements(int oid) {
-        return BY_ARRAY.get(oid);
     }
 
     public static PostgresType of(Column.Type type) {

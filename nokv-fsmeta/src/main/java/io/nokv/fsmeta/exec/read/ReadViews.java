@@ -10,39 +10,47 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 
-/** The choice of the view that a read uses. */
-public final class ReadViews {
+/**
+ * The choice of the view that a read uses.
+ *
+ * @param asyncLeader the value with which clients name this executor in asynchronous commits
+ * @param batchesShareVersion whether the calls of a {@link CallBatch} read at one version
+ */
+public record ReadViews(TxnRunner runner, long asyncLeader, boolean batchesShareVersion) {
     /** The leader that {@code sync} returns on a shared store. Changes made under it are durable when they are answered. */
     public static final long ALWAYS_DURABLE = 1;
 
-    private ReadViews() {}
+    /** Returns whether the current call commits asynchronously, and must therefore see commits that are not durable yet. */
+    public boolean isAsynchronousCall() {
+        return CallContext.current().asyncLeader() == asyncLeader;
+    }
 
     /** Returns the latest durable version that the current call's context requires. Waits for the caller's asynchronous commits. */
-    public static long latestVersion(TxnRunner runner, long asyncLeader) {
+    public long latestVersion() {
         CallContext context = CallContext.current();
         if (context.asyncLeader() == asyncLeader && asyncLeader != ALWAYS_DURABLE) {
             return runner.viewAt(runner.ordered().version()).version();
         }
         if (context.maxStalenessMillis() != 0) {
-            return at(runner, asyncLeader, 0).version();
+            return at(0).version();
         }
-        long shared = batchVersion(runner);
+        long shared = batchVersion();
         return shared == 0 ? runner.readVersion() : shared;
     }
 
-    /** Returns the read version of the call's batch, or 0. A single server shares none: a new one is free, and causes fewer conflicts. */
-    private static long batchVersion(TxnRunner runner) {
-        return CallBatch.isActive() && runner.isDistributed() ? CallBatch.readVersion(runner::readVersion) : 0;
+    /** Returns the read version of the call's batch, or 0. */
+    private long batchVersion() {
+        return batchesShareVersion && CallBatch.isActive() ? CallBatch.readVersion(runner::readVersion) : 0;
     }
 
     /** Begins the first attempt of a client's change. */
-    public static Txn beginCall(TxnRunner runner) {
-        long shared = batchVersion(runner);
+    public Txn beginCall() {
+        long shared = batchVersion();
         return shared == 0 ? runner.begin() : runner.begin(shared);
     }
 
     /** Returns the store at {@code version}. For 0 it returns the latest version that the current call's context requires. */
-    public static View at(TxnRunner runner, long asyncLeader, long version) {
+    public View at(long version) {
         if (version == 0) {
             CallContext context = CallContext.current();
             if (context.asyncLeader() == asyncLeader) {
@@ -51,7 +59,7 @@ public final class ReadViews {
             if (context.maxStalenessMillis() != 0) {
                 return runner.recent(context.maxStalenessMillis());
             }
-            long shared = batchVersion(runner);
+            long shared = batchVersion();
             return shared == 0 ? runner.latest() : runner.viewAt(shared);
         }
         if (version < 0) {

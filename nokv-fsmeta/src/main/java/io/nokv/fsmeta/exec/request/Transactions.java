@@ -1,10 +1,5 @@
 package io.nokv.fsmeta.exec.request;
 
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.Invariant;
-import io.nokv.base.error.NokvException;
-import io.nokv.base.error.StaleVersionException;
-import io.nokv.base.port.CallBatch;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Entry;
@@ -36,19 +31,19 @@ import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.ReadViews;
+import io.nokv.fsmeta.exec.request.AttemptLoop.Scope;
+import io.nokv.fsmeta.exec.request.AttemptLoop.Work;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Attempts.Done;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.CommitOutcome;
-import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -59,13 +54,6 @@ public final class Transactions {
     /** A longer transaction rarely stays in one region, and would lose more work than the request for a version costs. */
     private static final int MAX_SPECULATIVE_STEPS = 3;
 
-    /** The part of a client's call that a transaction is. A whole call may share the work of a {@link CallBatch}, and a short one may speculate. */
-    private enum Scope {
-        PART, CALL, SHORT_CALL,
-        /** An asynchronous call that only opens and closes files. It starts no sync. */
-        HANDLES
-    }
-
     /** The answers of a run, and the version they were given at when an earlier run gave them. */
     private record Answers(List<MutationResult> results, long earlierVersion) {}
 
@@ -73,28 +61,26 @@ public final class Transactions {
     private final ExecutorOptions options;
     private final long asyncLeader;
     private final ExecutorCounters counters;
-    private final Attempts attempts;
+    private final AttemptLoop loop;
     private final Mounts mounts;
     private final EarlierAnswers earlierAnswers;
     private final AsynchronousChanges asynchronous;
-    private final ChangeSets changeSets;
     private final Function<View, NamespaceView> views;
     private final DirectoryCache directories;
     private final Claims claims;
 
-    public Transactions(TxnRunner runner, ExecutorOptions options, long asyncLeader, ExecutorCounters counters,
+    public Transactions(TxnRunner runner, ExecutorOptions options, ReadViews reads, ExecutorCounters counters,
             Attempts attempts, Mounts mounts, EarlierAnswers earlierAnswers, AsynchronousChanges asynchronous,
             ChangeSets changeSets, Function<View, NamespaceView> views, DirectoryCache directories, Claims claims) {
         this.claims = claims;
         this.runner = runner;
         this.options = options;
-        this.asyncLeader = asyncLeader;
+        this.asyncLeader = reads.asyncLeader();
         this.counters = counters;
-        this.attempts = attempts;
+        this.loop = new AttemptLoop(runner, reads, counters, attempts, asynchronous, changeSets);
         this.mounts = mounts;
         this.earlierAnswers = earlierAnswers;
         this.asynchronous = asynchronous;
-        this.changeSets = changeSets;
         this.views = views;
         this.directories = directories;
     }
@@ -104,19 +90,19 @@ public final class Transactions {
             throw new NamespaceException(Reason.TOO_LARGE,
                     "transaction of " + steps.size() + " steps exceeds the limit of " + NamespaceLimits.MAX_STEPS);
         }
-        return run(steps, false, id);
+        return runCall(steps, false, id);
     }
 
     /** A rename of a directory; NOT_A_DIRECTORY when the source is something else at the moment of the change. */
     public MutationResult renameSubtree(Mutation.Rename rename, RequestId id) {
-        return run(List.of(rename), true, id).getFirst();
+        return runCall(List.of(rename), true, id).getFirst();
     }
 
-    private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id) {
+    private List<MutationResult> runCall(List<? extends Operation> steps, boolean subtree, RequestId id) {
         long leader = CallContext.current().asyncLeader();
         Scope scope = steps.size() <= MAX_SPECULATIVE_STEPS ? Scope.SHORT_CALL : Scope.CALL;
         if (leader == 0 || leader == ReadViews.ALWAYS_DURABLE) {
-            return run(steps, subtree, id, null, scope);
+            return runOnce(steps, subtree, id, null, scope);
         }
         if (leader != asyncLeader) {
             throw new NamespaceException(Reason.VERSION_TOO_OLD,
@@ -124,14 +110,14 @@ public final class Transactions {
                             + " for asynchronous commits is no longer valid; call Sync to get a new token");
         }
         if (runner.syncsOnDemand() && steps.stream().allMatch(Transactions::opensOrCloses)) {
-            List<MutationResult> results = run(steps, subtree, id, null, Scope.HANDLES);
+            List<MutationResult> results = runOnce(steps, subtree, id, null, Scope.HANDLES);
             if (!results.isEmpty() && runner.ordered().version() < results.getFirst().version()) {
                 // An earlier commit is not in the log yet, and the caller's next read must see this one.
                 runner.viewAt(results.getFirst().version());
             }
             return results;
         }
-        return asynchronous.make(early -> run(steps, subtree, id, early, scope));
+        return asynchronous.make(early -> runOnce(steps, subtree, id, early, scope));
     }
 
     /** Returns whether a step only opens or closes a file. */
@@ -140,18 +126,22 @@ public final class Transactions {
         return change instanceof Mutation.Open || change instanceof Mutation.Close;
     }
 
-    /** @param early gets the answers before they are durable, if possible; null for nobody */
-    private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id,
+    /**
+     * Runs the steps unless a request with this ID already has.
+     *
+     * @param early receives the results before they are durable, if possible; may be null
+     */
+    private List<MutationResult> runOnce(List<? extends Operation> steps, boolean subtree, RequestId id,
             Consumer<List<MutationResult>> early, Scope scope) {
         byte[] digest = id == null ? null : RequestDigest.of(steps, subtree);
         Done<Answers> done;
         try {
-            done = run(changes -> answer(changes, steps, subtree, id, digest),
+            done = loop.run(new Work<>(changes -> answer(changes, steps, subtree, id, digest),
                     answers -> answers.earlierVersion != 0,
                     early == null
                             ? null
                             : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)),
-                    scope);
+                    scope, ChangeSet::commit));
         } catch (NamespaceException e) {
             // VERSION_TOO_OLD asks the caller to send the same request again.
             if (id == null || steps.isEmpty() || !CallContext.current().isRetry() || !e.reason().isConclusive()
@@ -176,7 +166,7 @@ public final class Transactions {
      * @return the results of an earlier attempt that has committed meanwhile
      */
     private Done<Answers> storeRejection(NamespaceException rejection, Operation first, RequestId id, byte[] digest) {
-        Done<Answers> done = run(changes -> {
+        Done<Answers> done = loop.run(new Work<>(changes -> {
             RememberedAnswers remembered = new RememberedAnswers(changes.txn, mounts.number(changes.txn, first.mount()),
                     first, id, digest);
             RememberedAnswers.Found earlier = remembered.find(earlierAnswers);
@@ -185,7 +175,7 @@ public final class Transactions {
             }
             remembered.remember(rejection, options.requestTtlMillis());
             return new Answers(List.of(), 0);
-        }, answers -> answers.earlierVersion != 0, null, Scope.PART);
+        }, answers -> answers.earlierVersion != 0, null, Scope.PART, ChangeSet::commit));
         if (done.value().earlierVersion == 0) {
             throw rejection;
         }
@@ -194,7 +184,7 @@ public final class Transactions {
 
     /** Runs {@code body} in one transaction after the other until one commits. */
     public <T> Done<T> run(Function<ChangeSet, T> body) {
-        return run(body, _ -> false, null, Scope.PART);
+        return loop.run(new Work<>(body, _ -> false, null, Scope.PART, ChangeSet::commit));
     }
 
     /**
@@ -204,98 +194,10 @@ public final class Transactions {
      * @param tick runs regularly while the writes are staged. An exception from it ends the call without a commit
      */
     public <T> Done<T> runLarge(Function<ChangeSet, T> body, Predicate<T> isAbandoned, Runnable tick) {
-        return run(body, isAbandoned, null, Scope.PART, changes -> {
+        return loop.run(new Work<>(body, isAbandoned, null, Scope.PART, changes -> {
             CommitOutcome failure = changes.stage(tick);
             return failure != null ? failure : changes.commit();
-        });
-    }
-
-    /**
-     * @param known whether an answer needs no commit
-     * @param early is told an answer with the version of its commit, which is not durable yet; null for nobody
-     */
-    private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
-            ObjLongConsumer<T> early, Scope scope) {
-        return run(body, known, early, scope, ChangeSet::commit);
-    }
-
-    private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known, ObjLongConsumer<T> early,
-            Scope scope, Function<ChangeSet, CommitOutcome> commit) {
-        Txn speculative = scope == Scope.SHORT_CALL ? runner.beginSpeculative() : null;
-        for (int attempt = speculative == null ? 1 : 0;; attempt++) {
-            // Only the commit of a write validates a speculative attempt. After any other outcome, the first ordinary one follows at once.
-            boolean isSpeculative = attempt == 0;
-            Txn txn = speculative != null && isSpeculative
-                    ? speculative
-                    : CallContext.current().asyncLeader() == asyncLeader
-                            ? runner.beginOrdered()
-                            : scope != Scope.PART && attempt == 1 ? ReadViews.beginCall(runner) : runner.begin();
-            ChangeSet changes = changeSets.begin(txn);
-            if (scope == Scope.HANDLES || (scope != Scope.PART && CallBatch.isActive())) {
-                changes.deferDurability();
-            }
-            changes.retriedOnConflict();
-            if (early != null || scope == Scope.HANDLES) {
-                changes.mayBeToldEarly();
-            }
-            boolean outcomeUnknown = false;
-            CommitOutcome outcome;
-            try {
-                T value = body.apply(changes);
-                if (isSpeculative && (txn.isReadOnly() || known.test(value))) {
-                    continue;
-                }
-                if (known.test(value)) {
-                    return new Done<>(value, 0);
-                }
-                if (early != null) {
-                    txn.whenOrdered(version -> {
-                        if (changes.canBeToldEarly()) {
-                            early.accept(value, version);
-                        }
-                    });
-                }
-                outcome = commit.apply(changes);
-                if (outcome instanceof CommitOutcome.Committed committed) {
-                    return new Done<>(value, committed.version());
-                }
-            } catch (StaleVersionException e) {
-                Invariant.check(isSpeculative, "only a speculative transaction reads at a stale version", e);
-                continue;
-            } catch (NamespaceException e) {
-                if (isSpeculative && dependsOnVersion(e.reason())) {
-                    continue;
-                }
-                outcomeUnknown = e.reason() == Reason.UNKNOWN_OUTCOME;
-                counters.refusals.increment();
-                throw e;
-            } catch (NokvException e) {
-                if (isSpeculative && dependsOnVersion(Reason.of(e.code()))) {
-                    continue;
-                }
-                outcomeUnknown = e.code() == FailureCode.UNKNOWN_OUTCOME;
-                // Callers that work in batches split them after this reason.
-                throw e.code() == FailureCode.TOO_LARGE ? NamespaceException.of(e) : e;
-            } finally {
-                txn.close();
-                if (!outcomeUnknown && scope == Scope.HANDLES) {
-                    changes.ended(wait -> asynchronous.postpone(wait, changes.releasesResources()));
-                } else if (!outcomeUnknown) {
-                    changes.ended();
-                }
-            }
-            if (!isSpeculative) {
-                attempts.next(attempt, outcome);
-            }
-        }
-    }
-
-    /** Returns whether a failure has changed nothing, and may be absent at a newer version. */
-    private static boolean dependsOnVersion(Reason reason) {
-        return reason.isConclusive() || switch (reason) {
-            case CONFLICT, NOT_PERMITTED, NOT_AUTHENTICATED, MOUNT_NOT_FOUND, UNSUPPORTED, LOCKED -> true;
-            default -> false;
-        };
+        }));
     }
 
     private Answers answer(ChangeSet changes, List<? extends Operation> steps, boolean subtree, RequestId id,

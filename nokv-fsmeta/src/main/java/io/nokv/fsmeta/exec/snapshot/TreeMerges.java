@@ -54,9 +54,10 @@ public final class TreeMerges {
     private final Reclaimer reclaimer;
     private final Horizons horizons;
     private final CommitLabels labels;
+    private final boolean storesLeases;
 
     public TreeMerges(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, Transactions transactions,
-            Reclaimer reclaimer, Horizons horizons, CommitLabels labels) {
+            Reclaimer reclaimer, Horizons horizons, CommitLabels labels, boolean storesLeases) {
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
@@ -65,6 +66,7 @@ public final class TreeMerges {
         this.reclaimer = reclaimer;
         this.horizons = horizons;
         this.labels = labels;
+        this.storesLeases = storesLeases;
     }
 
     /** The memory and the progress of one call. */
@@ -405,7 +407,7 @@ public final class TreeMerges {
      */
     private void handOverPin(TreeNode source) {
         try {
-            if (!runner.isDistributed()) {
+            if (!storesLeases) {
                 pin(source, false);
             }
         } catch (NamespaceException | NokvException _) {

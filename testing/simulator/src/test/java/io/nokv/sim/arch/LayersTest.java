@@ -107,6 +107,16 @@ class LayersTest {
                 && House.isIn(to.getPackageName(), "io.nokv.base.system")));
     }
 
+    /** A new choice between the kinds of store belongs in {@code StorePolicies}. */
+    @Test
+    void fewClassesTestWhetherTheStoreIsDistributed() {
+        Set<String> callers = new TreeSet<>();
+        House.CLASSES.forEach(from -> from.getMethodCallsFromSelf().stream()
+                .filter(call -> call.getName().equals("isDistributed"))
+                .forEach(_ -> callers.add(from.getSimpleName())));
+        assertEquals(Set.of("StorePolicies", "TxnRunner", "ExecutorTxn", "UserTable"), callers);
+    }
+
     @Test
     void theRulesSawTheCode() {
         Set<String> layers = new TreeSet<>();
