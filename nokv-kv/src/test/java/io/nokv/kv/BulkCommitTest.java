@@ -213,6 +213,8 @@ class BulkCommitTest {
         try (World world = world()) {
             world.commit(put("a", "edge"), put("z", "edge"));
             world.commit(all(row -> new Mutation.Delete(key(name(row)))).toArray(Mutation[]::new));
+            // A scan skips deleted rows only after it has met some, so these stay deleted.
+            world.commit(all(row -> new Mutation.Delete(key("b" + row))).toArray(Mutation[]::new));
             // This scan teaches the store to skip the deleted rows.
             assertEquals(2, rows(world.kv).size());
             Set<String> reported = ConcurrentHashMap.newKeySet();

@@ -169,6 +169,21 @@ class SiblingBatchTest {
         }
     }
 
+    @Test
+    void aUsedNameWithinASortedBatchIsFound() {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open()) {
+            String[] names = IntStream.range(100, 150).mapToObj(i -> "f" + i).toArray(String[]::new);
+            for (int used : List.of(0, 20, names.length - 1)) {
+                long d = fs.mkdir(ROOT, "d" + used);
+                fs.apply(create(d, names[used], 0, 0));
+                assertFails(fs, creates(d, 0, names), Reason.ALREADY_EXISTS, used);
+                try (NamespaceTxn txn = fs.namespace().begin()) {
+                    assertEquals(Reason.ALREADY_EXISTS, apply(txn, creates(d, 0, names), true));
+                }
+            }
+        }
+    }
+
     private static void assertFails(NamespaceUnderTest fs, List<Mutation> steps, Reason reason, int step) {
         NamespaceException e = assertThrows(NamespaceException.class, () -> fs.namespace().transact(steps, null));
         assertEquals(reason, e.reason());

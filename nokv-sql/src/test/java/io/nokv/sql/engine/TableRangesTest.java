@@ -186,7 +186,7 @@ final class TableRangesTest {
     @Test
     void aTableIsNamedAsInAStatement() {
         sql.update("CREATE TABLE \"Odd.Name\" AS SELECT 1 AS a");
-        for (String name : List.of("\"Odd.Name\"", "public.\"odd.name\"", "\"default\".PUBLIC.\"Odd.Name\"")) {
+        for (String name : List.of("\"Odd.Name\"", "public.\"odd.name\"", "m.PUBLIC.\"Odd.Name\"")) {
             assertEquals(1L, sql.value("SELECT estimated_rows FROM TABLE_RANGES(?, 1)", name), name);
         }
     }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** A seeded series of all kinds of bulk work on an empty database, and everything that its clients can observe afterwards. */
 final class BulkWorkload implements AutoCloseable {
@@ -186,6 +187,11 @@ final class BulkWorkload implements AutoCloseable {
                 counts.merge(event.kind() + " " + name, 1, Integer::sum);
             }
         }
+        // A draft appears with one event.
+        run("SELECT name FROM files WHERE path LIKE '/data/%' AND path NOT LIKE '/data/draft%'").stream()
+                .collect(Collectors.groupingBy(row -> row.substring(1, row.length() - 1), Collectors.counting()))
+                .forEach((name, entries) -> assertEquals(entries, 
+                        (long) counts.getOrDefault("CREATED " + name, 0) + counts.getOrDefault("LINKED " + name, 0), name));
         observed.put("events", counts.entrySet().stream().map(Object::toString).toList());
     }
 
