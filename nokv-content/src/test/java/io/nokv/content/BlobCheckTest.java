@@ -21,9 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,28 +28,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The check and the collection of a store that the mount records. */
-class BlobCheckTest {
-    private static ContentDatabase database;
-
-    @TempDir
-    Path directory;
-    private MountContents files;
-
-    @BeforeAll
-    static void open() {
-        database = new ContentDatabase();
-    }
-
-    @AfterAll
-    static void close() {
-        database.close();
-    }
-
-    @AfterEach
-    void closeContents() {
-        files.close();
-    }
-
+class BlobCheckTest extends MountFixture {
     @BeforeEach
     void openContents() throws IOException {
         files = database.mount(MountStorage.NONE.withBlobStore(directory.toString()), ContentOptions.DEFAULT);

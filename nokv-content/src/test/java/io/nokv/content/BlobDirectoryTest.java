@@ -27,37 +27,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A blob directory that the mount does not record, as the examples of the releases used it. */
-class BlobDirectoryTest {
-    private static ContentDatabase database;
-
-    @TempDir
-    Path directory;
-    private MountContents files;
-
-    @BeforeAll
-    static void open() {
-        database = new ContentDatabase();
-    }
-
-    @AfterAll
-    static void close() {
-        database.close();
-    }
-
-    @AfterEach
-    void closeContents() {
-        files.close();
-    }
-
+class BlobDirectoryTest extends MountFixture {
     @BeforeEach
     void openContents() throws IOException {
         files = database.mount(MountStorage.NONE, ContentOptions.DEFAULT.withBlobDirectory(directory));

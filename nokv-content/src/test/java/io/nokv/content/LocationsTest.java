@@ -27,38 +27,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Locations in a directory, and in a small S3 service on the loopback interface that has no versions. */
 @Tag(Tier.SYSTEM)
-class LocationsTest {
-    private static ContentDatabase database;
-
-    @TempDir
-    Path directory;
-    private MountContents files;
-
-    @BeforeAll
-    static void open() {
-        database = new ContentDatabase();
-    }
-
-    @AfterAll
-    static void close() {
-        database.close();
-    }
-
-    @AfterEach
-    void closeContents() {
-        files.close();
-    }
-
+class LocationsTest extends MountFixture {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicInteger brokenResponses = new AtomicInteger();
     private HttpServer service;

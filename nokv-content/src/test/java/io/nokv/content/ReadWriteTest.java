@@ -41,9 +41,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,28 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads and writes on a directory that the mount records. */
-class ReadWriteTest {
-    private static ContentDatabase database;
-
-    @TempDir
-    Path directory;
-    private MountContents files;
-
-    @BeforeAll
-    static void open() {
-        database = new ContentDatabase();
-    }
-
-    @AfterAll
-    static void close() {
-        database.close();
-    }
-
-    @AfterEach
-    void closeContents() {
-        files.close();
-    }
-
+class ReadWriteTest extends MountFixture {
     @BeforeEach
     void openContents() throws IOException {
         files = database.mount(MountStorage.NONE.withBlobStore(directory.toString()),

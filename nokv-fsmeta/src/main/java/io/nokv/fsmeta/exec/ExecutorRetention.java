@@ -3,11 +3,11 @@ package io.nokv.fsmeta.exec;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.exec.content.HeldBlobSizes;
+import io.nokv.fsmeta.exec.draft.DraftTable;
+import io.nokv.fsmeta.exec.draft.SnapshotSpace;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.read.SettingsRows;
-import io.nokv.fsmeta.exec.snapshot.DraftTable;
-import io.nokv.fsmeta.exec.snapshot.SnapshotSpace;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
 

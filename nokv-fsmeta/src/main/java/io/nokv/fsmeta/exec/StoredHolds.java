@@ -5,10 +5,10 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.VersionLease;
+import io.nokv.fsmeta.exec.draft.DraftTable;
 import io.nokv.fsmeta.exec.journal.JournalWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
-import io.nokv.fsmeta.exec.snapshot.DraftTable;
 import io.nokv.fsmeta.exec.snapshot.RestoreJobs;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.snapshot.VersionLeaseTable;
@@ -47,7 +47,7 @@ final class StoredHolds {
      * A feature that holds old versions.
      *
      * @param rows the versions whose rows it needs
-     * @param blobs its pins, as {@link io.nokv.fsmeta.record.HorizonRecord} encodes them
+     * @param blobs its pins, as {@link io.nokv.fsmeta.record.blob.HorizonRecord} encodes them
      */
     private record Holder(Function<View, NeededVersions> rows, MountVersions blobs) {}
 

@@ -30,7 +30,7 @@ public record ContentRecord(Content.Kind kind, String checksum, String location,
 
     /**
      * A range of the file, up to the next segment, whose extents are the rows of one list. No extent crosses a segment's bounds. Rows of the list outside
-     * the file's segments belong to a {@link DropRecord}.
+     * the file's segments belong to a {@link io.nokv.fsmeta.record.blob.DropRecord}.
      */
     public record Segment(long from, long list) {}
 

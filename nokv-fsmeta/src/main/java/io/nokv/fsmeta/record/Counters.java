@@ -6,11 +6,11 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 
 /** Reads counter records with our header. */
-final class Counters {
+public final class Counters {
     private Counters() {}
 
     /** At least {@code slots} slots; a newer version may have more. */
-    static CounterRecord decode(byte[] value, RowKind kind, int slots) {
+    public static CounterRecord decode(byte[] value, RowKind kind, int slots) {
         CounterRecord record = CounterRecord.decode(value);
         ValueHeader.read(new ByteReader(record.header()), kind);
         if (record.slots() < slots) {

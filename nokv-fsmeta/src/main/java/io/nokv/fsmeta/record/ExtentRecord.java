@@ -48,7 +48,7 @@ public final class ExtentRecord {
         return new Extent(in.varint(), in.varint(), readBlob(in), in.varint());
     }
 
-    static BlobId readBlob(ByteReader in) {
+    public static BlobId readBlob(ByteReader in) {
         return BlobId.of(in.raw(BlobId.BYTES));
     }
 }

@@ -83,7 +83,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
                 has, facts, 0);
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.u8(type.code() | (rdev == 0 ? 0 : RDEV) | (hasXattrs ? XATTRS : 0) | (hasContent ? CONTENT : 0)
                 | (facts.isEmpty() ? 0 : FACTS) | (keptVersion == 0 ? 0 : KEPT_VERSION));
         out.varint(mode).varint(Integer.toUnsignedLong(uid)).varint(Integer.toUnsignedLong(gid)).varint(size);
@@ -105,7 +105,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
         }
     }
 
-    static InodeBody read(ByteReader in) {
+    public static InodeBody read(ByteReader in) {
         int flags = in.u8();
         FileType type = FileType.ofCode(flags & TYPE_MASK);
         if (type == null) {

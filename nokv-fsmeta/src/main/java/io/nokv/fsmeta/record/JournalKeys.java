@@ -2,8 +2,6 @@ package io.nokv.fsmeta.record;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,27 +11,27 @@ import java.util.List;
  * The keys of one journal. They are in group 0 of its mount. The generation distinguishes a journal from the remains of a dropped one.
  *
  * <pre>
- * key = mount 0 'j' generation, then   'c' name                      {@link ConsumerRecord}
- *                                      'e' u64:lastId                {@link JournalPage}
- *                                      'h'                           {@link JournalHead}
- *                                      'm' u64:consumer u64:change   {@link ClaimRecord}; change 0 is the lease of the consumer's reader
+ * key = mount 0 'j' generation, then   'c' name                      {@link io.nokv.fsmeta.record.journal.ConsumerRecord}
+ *                                      'e' u64:lastId                {@link io.nokv.fsmeta.record.journal.JournalPage}
+ *                                      'h'                           {@link io.nokv.fsmeta.record.journal.JournalHead}
+ *                                      'm' u64:consumer u64:change   {@link io.nokv.fsmeta.record.journal.ClaimRecord}; change 0 is the lease of the consumer's reader
  *                                      'p' directory 00 u64:lastId   the names that a page has in the directory with this path
- *                                      'q' u64:consumer u64:change   {@link ClaimRecord} of a requeued change, until it is finished
- *                                      's' u64:consumer u64:change   {@link SetAsideRecord}
+ *                                      'q' u64:consumer u64:change   {@link io.nokv.fsmeta.record.journal.ClaimRecord} of a requeued change, until it is finished
+ *                                      's' u64:consumer u64:change   {@link io.nokv.fsmeta.record.journal.SetAsideRecord}
  *                                      'u' user 00 u64:lastId        empty: the page has a change of this user
  * </pre>
  */
 public record JournalKeys(long mount, long generation) {
-    private static final char CONSUMER = 'c';
-    private static final char PAGE = 'e';
-    private static final char HEAD = 'h';
-    private static final char CLAIM = 'm';
-    private static final char PATH = 'p';
-    private static final char REQUEUED = 'q';
-    private static final char SET_ASIDE = 's';
-    private static final char USER = 'u';
+    public static final char CONSUMER = 'c';
+    public static final char PAGE = 'e';
+    public static final char HEAD = 'h';
+    public static final char CLAIM = 'm';
+    public static final char PATH = 'p';
+    public static final char REQUEUED = 'q';
+    public static final char SET_ASIDE = 's';
+    public static final char USER = 'u';
 
-    /** Returns the key of a mount's {@link JournalSettings}. Those of all mounts are adjacent, in the registry. */
+    /** Returns the key of a mount's {@link io.nokv.fsmeta.record.journal.JournalSettings}. Those of all mounts are adjacent, in the registry. */
     public static byte[] settings(long mount) {
         return Keys.start(Keys.SYSTEM_MOUNT, Keys.MOUNT_GROUP, RowKind.JOURNAL).orderedUnsigned(mount).toBytes();
     }
@@ -64,19 +62,6 @@ public record JournalKeys(long mount, long generation) {
         }
         ValueHeader.end(in, version);
         return names;
-    }
-
-    /** Throws CORRUPTION unless a row in group 0 of a mount can be decoded. */
-    public static void verify(RowKey.Journal key, byte[] value) {
-        var _ = switch (key.part()) {
-            case CONSUMER -> ConsumerRecord.decode(value);
-            case PAGE -> JournalPage.decode(value);
-            case HEAD -> JournalHead.decode(value);
-            case CLAIM, REQUEUED -> ClaimRecord.decode(value);
-            case SET_ASIDE -> SetAsideRecord.decode(value);
-            case PATH, USER -> indexedNames(value);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown part " + key.part() + " of a journal");
-        };
     }
 
     private ByteWriter start() {

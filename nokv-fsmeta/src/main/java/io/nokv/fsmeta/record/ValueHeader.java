@@ -6,35 +6,35 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 
 /** The three bytes before every value: magic, kind letter, version. */
-final class ValueHeader {
+public final class ValueHeader {
     static final int MAGIC = 0xF5;
-    static final int VERSION = 1;
+    public static final int VERSION = 1;
 
     /** From this version on a value must not be read by programs that do not know it. */
-    static final int FIRST_INCOMPATIBLE = 128;
+    public static final int FIRST_INCOMPATIBLE = 128;
 
     private ValueHeader() {}
 
-    static byte[] of(RowKind kind) {
+    public static byte[] of(RowKind kind) {
         return new byte[]{(byte) MAGIC, (byte) kind.letter(), VERSION};
     }
 
-    static ByteWriter write(RowKind kind) {
+    public static ByteWriter write(RowKind kind) {
         return new ByteWriter(64).u8(MAGIC).u8(kind.letter()).u8(VERSION);
     }
 
     /** @param version above {@link #VERSION}: whoever knows only that one reads as far as he does */
-    static ByteWriter write(RowKind kind, int version) {
+    public static ByteWriter write(RowKind kind, int version) {
         return new ByteWriter(64).u8(MAGIC).u8(kind.letter()).u8(version);
     }
 
     /** Reads the header and answers the value's version. CORRUPTION when it is of another kind. */
-    static int read(ByteReader in, RowKind kind) {
+    public static int read(ByteReader in, RowKind kind) {
         return read(in, kind, VERSION);
     }
 
     /** As {@link #read(ByteReader, RowKind)}, of a kind whose {@code known} version is above the first. */
-    static int read(ByteReader in, RowKind kind, int known) {
+    public static int read(ByteReader in, RowKind kind, int known) {
         int magic = in.u8();
         int letter = in.u8();
         if (magic != MAGIC || letter != kind.letter()) {
@@ -53,12 +53,12 @@ final class ValueHeader {
     }
 
     /** Ends a value of {@code version}: one we know ends here, a newer one may go on. */
-    static void end(ByteReader in, int version) {
+    public static void end(ByteReader in, int version) {
         end(in, version, VERSION);
     }
 
     /** As {@link #end(ByteReader, int)}, of a kind whose {@code known} version is above the first. */
-    static void end(ByteReader in, int version, int known) {
+    public static void end(ByteReader in, int version, int known) {
         if (version <= known) {
             in.end();
         }

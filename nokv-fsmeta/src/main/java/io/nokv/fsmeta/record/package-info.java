@@ -13,9 +13,9 @@
  * mount 0: the registry of mounts        group kind rest                value
  *   a mount's name                         0    M   name bytes          {@link io.nokv.fsmeta.record.RegistryRecord}
  *   a user's name                          0    A   name bytes          {@link io.nokv.fsmeta.record.UserRecord}
- *   the hold of a backup                   0    k   0 id bytes          {@link io.nokv.fsmeta.record.HoldRecord}
- *   a mount's snapshots that holds keep    0    k   1 mount version     a number of {@link io.nokv.fsmeta.record.HeldPinsRecord}
- *   the settings of a mount's journal      0    j   mount               {@link io.nokv.fsmeta.record.JournalSettings}
+ *   the hold of a backup                   0    k   0 id bytes          {@link io.nokv.fsmeta.record.blob.HoldRecord}
+ *   a mount's snapshots that holds keep    0    k   1 mount version     a number of {@link io.nokv.fsmeta.record.blob.HeldPinsRecord}
+ *   the settings of a mount's journal      0    j   mount               {@link io.nokv.fsmeta.record.journal.JournalSettings}
  *   the next mount number                  0    F                       {@link io.nokv.fsmeta.record.FenceRecord}
  *   new snapshots keep only their version  0    x                       {@link io.nokv.fsmeta.record.MarkerRecord}
  *   the last restore of the database       0    e                       {@link io.nokv.fsmeta.record.RestoreRecord}
@@ -27,10 +27,10 @@
  *   a group that may have H, u or d rows   n    N   group               empty body
  *   limits of a quota scope                n    Q   inode               {@link io.nokv.fsmeta.record.QuotaRecord}
  *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
- *   the versions whose blobs are kept      n    h                       {@link io.nokv.fsmeta.record.HorizonRecord}
+ *   the versions whose blobs are kept      n    h                       {@link io.nokv.fsmeta.record.blob.HorizonRecord}
  *   a pinned version below the horizon     n    h   version             the number 0
  *   a version with one pinned tree         n    h   2^61 + version      its directory, as a {@link io.nokv.fsmeta.record.NumberRecord}
- *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.BlobOwnerRecord}
+ *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.blob.BlobOwnerRecord}
  *   the unfinished restore of the mount    n    e                       {@link io.nokv.fsmeta.record.MountRestoreRecord}
  *   a draft                                n    f   inode               {@link io.nokv.fsmeta.record.DraftRecord}
  *   a recorded path                        n    g   kind, inode, name   {@link io.nokv.fsmeta.record.PathRecord}
@@ -62,10 +62,10 @@
  * mount n, group g &gt; 0: one directory and the inodes numbered in it (the root's group is 1)
  *   content of a file                      g    c   seq                 {@link io.nokv.fsmeta.record.ContentRecord}
  *   extent of a file with many             g    C   seq list end        {@link io.nokv.fsmeta.record.ExtentRecord}
- *   a blob whose id names this group       g    b   id                  {@link io.nokv.fsmeta.record.BlobRecord}
- *   its size, and the trees that need it   g    b   id 0                {@link io.nokv.fsmeta.record.BlobHoldersRecord}
+ *   a blob whose id names this group       g    b   id                  {@link io.nokv.fsmeta.record.blob.BlobRecord}
+ *   its size, and the trees that need it   g    b   id 0                {@link io.nokv.fsmeta.record.blob.BlobHoldersRecord}
  *   upload by expiry (also group 0)        g    u   millis id           empty body
- *   removed references (also group 0)      g    d   version random      {@link io.nokv.fsmeta.record.DropRecord}
+ *   removed references (also group 0)      g    d   version random      {@link io.nokv.fsmeta.record.blob.DropRecord}
  *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.DentryRecord}
  *   grant of a scope (earlier releases)    g    G                       {@link io.nokv.fsmeta.record.GrantRecord}
  *   how often an open file was opened      g    E   seq                 {@link io.nokv.fsmeta.record.OpenFileRecord}

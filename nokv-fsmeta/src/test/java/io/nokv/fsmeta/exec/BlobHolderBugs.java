@@ -1,8 +1,8 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.fsmeta.record.BlobHoldersRecord;
 import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.blob.BlobHoldersRecord;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;

@@ -2,11 +2,11 @@ package io.nokv.fsmeta.exec.content;
 
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.record.BlobHoldersRecord;
-import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKeys;
-import io.nokv.fsmeta.record.HorizonRecord;
-import io.nokv.fsmeta.record.PinRange;
+import io.nokv.fsmeta.record.blob.BlobHoldersRecord;
+import io.nokv.fsmeta.record.blob.BlobRecord;
+import io.nokv.fsmeta.record.blob.HorizonRecord;
+import io.nokv.fsmeta.record.blob.PinRange;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;

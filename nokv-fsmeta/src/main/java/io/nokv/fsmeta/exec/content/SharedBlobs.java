@@ -2,10 +2,10 @@ package io.nokv.fsmeta.exec.content;
 
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.BlobId;
-import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.blob.BlobRecord;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
 import java.util.Set;

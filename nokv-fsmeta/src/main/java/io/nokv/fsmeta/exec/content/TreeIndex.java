@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec.content;
 
-import io.nokv.fsmeta.record.HorizonRecord;
-import io.nokv.fsmeta.record.PinRange;
+import io.nokv.fsmeta.record.blob.HorizonRecord;
+import io.nokv.fsmeta.record.blob.PinRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

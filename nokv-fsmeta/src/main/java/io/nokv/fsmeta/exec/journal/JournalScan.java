@@ -8,7 +8,7 @@ import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.JournalKeys;
-import io.nokv.fsmeta.record.JournalPage;
+import io.nokv.fsmeta.record.journal.JournalPage;
 import io.nokv.fsmeta.txn.View;
 import java.util.Collections;
 import java.util.Iterator;

@@ -16,16 +16,16 @@ import java.util.List;
  *
  * @param mtimeNs of the source
  */
-record ContentCopy(String mount, StoredContent source, long size, long mtimeNs) {
+public record ContentCopy(String mount, StoredContent source, long size, long mtimeNs) {
     /** The offsets from {@code from} to {@code to}. The last range of a file ends at {@link Long#MAX_VALUE}. */
-    record Range(long from, long to) {}
+    public record Range(long from, long to) {}
 
-    ContentCopy(String mount, StoredContent source, Attributes attributes) {
+    public ContentCopy(String mount, StoredContent source, Attributes attributes) {
         this(mount, source, attributes.size(), attributes.mtimeNs());
     }
 
     /** Divides a file into ranges of at most {@code extents}. Returns none if {@link #start} copies everything. */
-    static List<Range> ranges(StoredContent source, int extents) {
+    public static List<Range> ranges(StoredContent source, int extents) {
         List<Range> ranges = new ArrayList<>();
         if (source.record().isPaged()) {
             long from = 0;
@@ -44,7 +44,7 @@ record ContentCopy(String mount, StoredContent source, long size, long mtimeNs) 
     }
 
     /** Returns the first change for a file that has the source's size, or none if it needs none. */
-    List<Mutation> start(StoredContent target) {
+    public List<Mutation> start(StoredContent target) {
         boolean done = source.record().isPaged()
                 ? target.record().kind() == Content.Kind.EXTENTS
                 : source.isSameAs(target);
@@ -61,7 +61,7 @@ record ContentCopy(String mount, StoredContent source, long size, long mtimeNs) 
     }
 
     /** Returns the changes for one range, which are none if it is the same already. The last range also sets the checksum. */
-    List<Mutation> copy(Range range, StoredContent target) {
+    public List<Mutation> copy(Range range, StoredContent target) {
         List<Mutation> changes = new ArrayList<>();
         if (target.record().kind() != Content.Kind.EXTENTS) {
             // A concurrent writer has replaced the content. The next pass of the restore starts again.

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * The rule that keeps the label of a fixed snapshot from moving: it is not shared with a snapshot of the same directory, an ancestor or a descendant.
  * Directories count as related by their paths and by their inodes, so neither replacing nor renaming one frees the label. Thread-safe.
  */
-final class FixedLabels {
+public final class FixedLabels {
     private final TxnRunner runner;
     /** The fixed snapshots of each mount by label, so that an ordinary snapshot does not read all the others. */
     private final Map<Long, TopicCache<Map<String, List<SnapshotInfo>>>> caches = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ final class FixedLabels {
     }
 
     /** Returns the fixed snapshots with a label. */
-    List<SnapshotInfo> fixed(NamespaceReads reads, String label) {
+    public List<SnapshotInfo> fixed(NamespaceReads reads, String label) {
         return caches.computeIfAbsent(reads.mount, mount -> new TopicCache<>(runner, Topic.FIXED_SNAPSHOTS.of(mount)))
                 .get(reads.view.version(), () -> Snapshots.list(reads.view, reads.mount, reads.mountName).stream()
                         .filter(SnapshotInfo::isFixed).collect(Collectors.groupingBy(SnapshotInfo::label)))
@@ -53,7 +53,7 @@ final class FixedLabels {
     }
 
     /** Fails with ALREADY_EXISTS unless a new snapshot may take a label. */
-    void requireFree(NamespaceReads reads, long root, String label, boolean isFixed) {
+    public void requireFree(NamespaceReads reads, long root, String label, boolean isFixed) {
         List<SnapshotInfo> rivals = isFixed
                 ? SnapshotInfo.labelled(Snapshots.list(reads.view, reads.mount, reads.mountName), label)
                 : fixed(reads, label);

@@ -46,7 +46,7 @@ public final class PathSelection {
         return new PathSelection(sorted, Bytes.EMPTY);
     }
 
-    boolean isPartial() {
+    public boolean isPartial() {
         return paths != null;
     }
 

@@ -20,12 +20,12 @@ import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.totals.SnapshotTotals;
-import io.nokv.fsmeta.record.HorizonRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.blob.HorizonRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -52,7 +52,7 @@ public final class Snapshots {
     private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
-    final FixedLabels labels;
+    public final FixedLabels labels;
 
     public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led) {
         this.runner = runner;
@@ -167,7 +167,7 @@ public final class Snapshots {
         }).value();
     }
 
-    static void requireFixedTexts(String label, String message, String author) {
+    public static void requireFixedTexts(String label, String message, String author) {
         requireText("label", label, Limits.MAX_LABEL_BYTES);
         requireText("message", message, SnapshotInfo.Fixed.MAX_MESSAGE_BYTES);
         requireText("author", author, SnapshotInfo.Fixed.MAX_AUTHOR_BYTES);
@@ -181,7 +181,7 @@ public final class Snapshots {
     }
 
     /** Claims the label of a new fixed snapshot, and returns the row to store. */
-    SnapshotRecord claimFixed(Txn txn, NamespaceReads reads, long root, String label, String message, String author) {
+    public SnapshotRecord claimFixed(Txn txn, NamespaceReads reads, long root, String label, String message, String author) {
         if (reads.rootOf(root) != Namespace.ROOT_INODE) {
             throw new NamespaceException(Reason.NOT_FOUND, "cannot create a fixed snapshot of directory " + root
                     + " of mount " + reads.mountName + ": it has been removed; restore it from the trash first");
@@ -221,7 +221,7 @@ public final class Snapshots {
         }).value();
     }
 
-    /** Returns the key of a snapshot's row, which {@link CommitLabels} may not have moved yet. */
+    /** Returns the key of a snapshot's row, which {@code CommitLabels} may not have moved yet. */
     private static byte[] keyOf(NamespaceReads reads, long root, long version) {
         byte[] provisional = Keys.snapshot(reads.mount, root, SnapshotRecord.OWN_COMMIT);
         return reads.view.versionOf(provisional) == version ? provisional : Keys.snapshot(reads.mount, root, version);

@@ -171,7 +171,7 @@ public final class SubtreeClone {
     }
 
     /** @param finish runs with the inode of the copy in the transaction that gives the copy its name */
-    long run(PathSelection selection, ObjLongConsumer<ChangeSet> finish) {
+    public long run(PathSelection selection, ObjLongConsumer<ChangeSet> finish) {
         Mounts.Registered registered = new Mounts.Registered(mount, from.reads.mount);
         FileName keeper = reclaimer.beginCopy(registered, from.version());
         boolean complete = false;
@@ -416,7 +416,7 @@ public final class SubtreeClone {
     }
 
     /** Returns a new inode with the attributes of {@code a}. */
-    static NewInode copyOf(Attributes a, long nowNs) {
+    public static NewInode copyOf(Attributes a, long nowNs) {
         return new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
                 new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts().unmapped());
     }

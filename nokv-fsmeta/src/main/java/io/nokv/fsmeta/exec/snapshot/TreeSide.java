@@ -42,10 +42,10 @@ public final class TreeSide {
      * @param parent 0 for the directory itself, which has no name in its tree
      * @param path relative to the directory
      */
-    record Place(long parent, FileName name, byte[] path) {
+    public record Place(long parent, FileName name, byte[] path) {
         private static final Place TOP = new Place(0, null, Bytes.EMPTY);
 
-        EntryKey key() {
+        public EntryKey key() {
             return new EntryKey(parent, name);
         }
     }
@@ -57,9 +57,9 @@ public final class TreeSide {
      * @param links how many names it has anywhere; 1 for a directory
      * @param version of the row that has {@code body}
      */
-    record State(List<Place> places, long links, InodeBody body, long version) {}
+    public record State(List<Place> places, long links, InodeBody body, long version) {}
 
-    final NamespaceReads reads;
+    public final NamespaceReads reads;
     private final long top;
     /** Of directories, as far as they were asked for. */
     private final Memo<byte[]> paths = Memo.bounded(MAX_PATHS_BYTES, path -> ARRAY_BYTES + path.length);
@@ -86,7 +86,7 @@ public final class TreeSide {
     }
 
     /** The i-th answer belongs to the i-th inode; null when it is not in the tree. */
-    List<State> states(List<Long> inodes) {
+    public List<State> states(List<Long> inodes) {
         siblings(inodes).entries();
         List<byte[]> keys = inodes.stream().map(inode -> Keys.inode(reads.mount, inode)).toList();
         List<View.Versioned> rows = reads.view.multiGetVersioned(keys);
@@ -161,7 +161,7 @@ public final class TreeSide {
                         .toBytes();
     }
 
-    long top() {
+    public long top() {
         return top;
     }
 
@@ -175,12 +175,12 @@ public final class TreeSide {
     }
 
     /** Null when the inode is not in the tree. */
-    State state(long inode) {
+    public State state(long inode) {
         return states(List.of(inode)).getFirst();
     }
 
     /** Whether the inode is a directory of the tree. */
-    boolean hasDirectory(long inode) {
+    public boolean hasDirectory(long inode) {
         return Inodes.mayBeDirectory(inode) && pathOf(inode) != null;
     }
 

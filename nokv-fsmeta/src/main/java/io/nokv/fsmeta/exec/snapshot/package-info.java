@@ -1,2 +1,2 @@
-/** Snapshots, and the comparison, cloning and restoring of trees. Start at {@code Snapshots} and {@code SubtreeRestore}. */
+/** Snapshots, clones, restores, and the comparison of trees by inode. Start at {@code Snapshots} and {@code SubtreeRestore}. */
 package io.nokv.fsmeta.exec.snapshot;

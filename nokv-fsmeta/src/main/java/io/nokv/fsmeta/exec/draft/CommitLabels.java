@@ -1,0 +1,117 @@
+package io.nokv.fsmeta.exec.draft;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.exec.change.MountChanges;
+import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.snapshot.Snapshots;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The fixed snapshots that transactions create of their own commits. The key of a snapshot contains its version, which a transaction does not know. It
+ * therefore writes a provisional row under {@link SnapshotRecord#OWN_COMMIT}, which readers and garbage collection already treat as a snapshot at the
+ * row's version. A second transaction moves the row to its final key, and narrows its hold from all blobs of the mount to those of its tree. Thread-safe.
+ */
+public final class CommitLabels {
+    private static final System.Logger LOG = System.getLogger(CommitLabels.class.getName());
+    /** The time that the committing call has to move the row itself, so that the journal names its user. */
+    private static final long GRACE_MILLIS = 10_000;
+
+    private final TxnRunner runner;
+    private final Ports ports;
+    private final Attempts attempts;
+    private final Snapshots snapshots;
+    private final Horizons horizons;
+
+    public CommitLabels(TxnRunner runner, Ports ports, Attempts attempts, Snapshots snapshots, Horizons horizons,
+            LedMounts led) {
+        this.runner = runner;
+        this.ports = ports;
+        this.attempts = attempts;
+        this.snapshots = snapshots;
+        this.horizons = horizons;
+        led.worker("commit-labels", this::sweep, Topic.COMMIT_LABELS);
+    }
+
+    /** Fails unless a directory could take the label at the version of {@code reads}. */
+    void check(NamespaceReads reads, long root, CommitLabel label) {
+        Snapshots.requireFixedTexts(label.name(), label.message(), label.author());
+        runner.requireFormat(6, "labelling a commit");
+        snapshots.labels.requireFree(reads, root, label.name(), true);
+    }
+
+    /** Returns whether a directory has a fixed snapshot with this label and version. */
+    boolean exists(NamespaceReads reads, long root, CommitLabel label, long version) {
+        return snapshots.labels.fixed(reads, label.name()).stream()
+                .anyMatch(one -> one.rootInode() == root && one.readVersion() == version);
+    }
+
+    /** Adds a {@linkplain #check checked} label to a transaction. The caller makes the commit depend on the path of {@code root}. */
+    void add(MountChanges m, long root, CommitLabel label) {
+        byte[] key = Keys.snapshot(m.mount, root, SnapshotRecord.OWN_COMMIT);
+        if (m.txn.get(key) != null) {
+            // Moving the row of an earlier commit makes this transaction conflict, so it cannot overwrite that row.
+            move(new Mounts.Registered(m.reads.mountName, m.mount), root);
+        }
+        m.txn.put(key,
+                snapshots.claimFixed(m.txn, m.reads, root, label.name(), label.message(), label.author()).encode());
+        Topic.COMMIT_LABELS.announce(m.txn, m.mount);
+    }
+
+    /** Moves the row after the commit. It does not fail, because the snapshot exists already. */
+    void committed(Mounts.Registered mount, long root) {
+        try {
+            move(mount, root);
+        } catch (NamespaceException | NokvException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot move the row of a new snapshot; the leader of the mount will",
+                    e);
+        }
+    }
+
+    private void move(Mounts.Registered mount, long root) {
+        byte[] key = Keys.snapshot(mount.mount(), root, SnapshotRecord.OWN_COMMIT);
+        attempts.runContended(txn -> {
+            View.Versioned row = txn.getVersioned(key);
+            if (row != null) {
+                horizons.pinTree(txn, new NamespaceReads(txn, mount.mount(), mount.name()), row.version(), root);
+                txn.delete(key);
+                txn.insert(Keys.snapshot(mount.mount(), root, row.version()), row.value());
+            }
+            return true;
+        });
+    }
+
+    /** Moves the rows that crashes have left, and returns the nanoseconds until the next check. */
+    private long sweep(Mounts.Registered mount) {
+        Map<Long, Long> createdAtMillis = new TreeMap<>();
+        PrefixScan.forEach(runner.latest(), Keys.settings(mount.mount(), RowKind.SNAPSHOT), (key, value) -> {
+            if (RowKey.parse(key) instanceof RowKey.Snapshot at && at.version() == SnapshotRecord.OWN_COMMIT) {
+                createdAtMillis.put(at.root(),
+                        NamespaceReads.decoded(key, value, SnapshotRecord::decode).createdAtMillis());
+            }
+        });
+        createdAtMillis.forEach((root, millis) -> {
+            if (Math.abs(ports.clock().wallNanos() / 1_000_000 - millis) >= GRACE_MILLIS) {
+                move(mount, root);
+            }
+        });
+        return createdAtMillis.isEmpty() ? BackgroundRounds.NEVER : TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS);
+    }
+}

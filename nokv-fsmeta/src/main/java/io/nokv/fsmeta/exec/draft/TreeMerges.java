@@ -1,0 +1,463 @@
+package io.nokv.fsmeta.exec.draft;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.DraftInfo;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MergeOptions.Winner;
+import io.nokv.fsmeta.api.MergeResult;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RollbackResult;
+import io.nokv.fsmeta.exec.change.ChangeSet;
+import io.nokv.fsmeta.exec.change.QuotaCheck;
+import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.draft.EntryPairs.Pair;
+import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.request.Transactions;
+import io.nokv.fsmeta.exec.snapshot.PathSelection;
+import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
+import io.nokv.fsmeta.exec.snapshot.TreeSide;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.trash.Reclaimer;
+import io.nokv.fsmeta.record.DraftRecord.Base;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.History;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges and rollbacks, each as one transaction. A merge checks every row of the origin that it has read, so a concurrent change of such a row makes it
+ * compare again. Thread-safe.
+ */
+public final class TreeMerges {
+    private static final long MEMORY_ALLOWANCE_BYTES = 64 << 10;
+    private static final int MAX_PLANNED_ROLLBACK_NAMES = 10_000;
+
+    private final TxnRunner runner;
+    private final Ports ports;
+    private final Attempts attempts;
+    private final Mounts mounts;
+    private final Transactions transactions;
+    private final Reclaimer reclaimer;
+    private final Horizons horizons;
+    private final CommitLabels labels;
+    private final boolean storesLeases;
+
+    public TreeMerges(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, Transactions transactions,
+            Reclaimer reclaimer, Horizons horizons, CommitLabels labels, boolean storesLeases) {
+        this.runner = runner;
+        this.ports = ports;
+        this.attempts = attempts;
+        this.mounts = mounts;
+        this.transactions = transactions;
+        this.reclaimer = reclaimer;
+        this.horizons = horizons;
+        this.labels = labels;
+        this.storesLeases = storesLeases;
+    }
+
+    /** The memory and the progress of one call. */
+    private final class Work implements LongConsumer, AutoCloseable {
+        private final Reservation memory = new Reservation(ports.memory().transactions(), MEMORY_ALLOWANCE_BYTES);
+        private final LongConsumer progress;
+        private long changes;
+
+        Work(LongConsumer progress) {
+            this.progress = progress;
+        }
+
+        @Override
+        public void accept(long bytes) {
+            memory.add(bytes);
+            report(changes);
+        }
+
+        void report(long done) {
+            changes = done;
+            progress.accept(done);
+            ports.scheduler().makeWay();
+        }
+
+        @Override
+        public void close() {
+            memory.close();
+        }
+    }
+
+    /** Implements {@link Drafts#create} and {@link Drafts#createPartial}. */
+    public DraftInfo createDraft(TreeSide origin, SubtreeClone clone, long toParent, PathSelection selection) {
+        String mount = origin.reads.mountName;
+        runner.requireFormat(5, "a draft");
+        if (selection.isPartial()) {
+            runner.requireFormat(6, "a partial draft");
+        }
+        NamespaceReads latest = mounts.reads(runner.latest(), mount);
+        requireLive(latest, origin.top(), "the origin", "");
+        latest.requireDirectory(toParent);
+        if (isAtOrBelow(latest, toParent, origin.top())) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a draft inside its origin, directory "
+                    + origin.top() + " of mount " + mount + "; choose a path outside that directory");
+        }
+        long inode = clone.run(selection, (changes, top) -> DraftTable.add(changes, mount, top, origin.top(),
+                selection.isPartial() ? Base.PARTIAL_DRAFT : Base.DRAFT));
+        DraftInfo draft = DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, latest.mount), inode);
+        if (selection.isPartial()) {
+            requireUnchangedUntilBase(origin, draft);
+        }
+        return draft;
+    }
+
+    /** Drops a new draft if its origin has changed since the copied version. A merge can detect only the changes after the base version. */
+    private void requireUnchangedUntilBase(TreeSide origin, DraftInfo draft) {
+        try (History.Retention _ = runner.history().retain(draft.baseVersion(), "draft");
+                Work work = new Work(_ -> {})) {
+            TreeNode copied = new TreeNode.Reader(origin.reads).inode(origin.top());
+            TreeNode atBase = new TreeNode.Reader(mounts.reads(runner.viewAt(draft.baseVersion()), draft.mount()))
+                    .inode(origin.top());
+            if (firstDifference(copied, atBase, ChangedEntries.between(copied, atBase, runner, work), work) != null) {
+                throw new NamespaceException(Reason.CONDITION_FAILED, "cannot create a partial draft of directory "
+                        + origin.top() + ", which has changed since version " + origin.version()
+                        + "; use a later version");
+            }
+        } catch (NamespaceException e) {
+            dropDraft(draft.mount(), draft.inode(), false);
+            throw e;
+        }
+    }
+
+    /** Implements {@link Drafts#attach}. */
+    public DraftInfo attachDraft(String mount, long origin, long draft) {
+        runner.requireFormat(6, "attaching a draft");
+        long number = transactions.run(changes -> {
+            NamespaceReads reads = changes.on(mount).reads;
+            reads.requireDirectory(origin);
+            reads.requireDirectory(draft);
+            requireSeparate(reads, draft, origin);
+            checkPath(changes, reads, origin);
+            checkPath(changes, reads, draft);
+            // A job recreates the directory with default permissions, which the merge would otherwise give to the origin.
+            TreeNode.Reader reader = new TreeNode.Reader(reads, key -> check(changes, key));
+            TreeNode model = reader.inode(origin);
+            model.dependOnState();
+            if (!TreeNode.areEqual(reader.inode(draft), model)) {
+                new EntryWriter(changes, mount, _ -> {}).update(reader.inode(draft), model);
+            }
+            DraftTable.add(changes, mount, draft, origin, Base.ORIGIN);
+            return reads.mount;
+        }).value();
+        return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, number), draft);
+    }
+
+    /** Implements {@link Drafts#drop}. */
+    public DraftInfo dropDraft(String mount, long draft, boolean keepFiles) {
+        return transactions.run(changes -> {
+            NamespaceReads reads = mounts.reads(changes.txn, mount);
+            DraftInfo info = DraftTable.require(reads, draft).info();
+            DraftTable.delete(changes.txn, reads.mount, draft);
+            if (!keepFiles && isLive(reads, draft)) {
+                Entry entry = reads.entryOf(draft);
+                changes.apply(new Mutation.RemoveSubtree(mount, entry.parent(), entry.name()));
+            } else {
+                changes.txn.releasesHistory();
+            }
+            return info;
+        }).value();
+    }
+
+    /** Implements {@link Drafts#merge}. */
+    public MergeResult merge(String mount, long draft, MergeOptions options, LongConsumer progress) {
+        runner.awaitDurable();
+        View view = options.version() == 0 ? runner.latest() : runner.viewAt(options.version());
+        try (History.Retention _ = runner.history().retain(view.version(), "merge"); Work work = new Work(progress)) {
+            NamespaceReads reads = CachingView.around(mounts.reads(view, mount));
+            DraftInfo info = DraftTable.require(mounts.reads(runner.latest(), mount), draft).info();
+            requireNotBeforeBase(info, options.version());
+            TreeNode source = new TreeNode.Reader(reads).inode(draft);
+            if (options.dryRun()) {
+                return attemptMerge(null, runner.readVersion(), source, options, work);
+            }
+            Attempts.Done<MergeResult> done = keepingBlobs(source, true, () -> transactions.runLarge(
+                    changes -> attemptMerge(changes, changes.txn.version(), source, options, work),
+                    result -> !result.merged(), () -> work.accept(0)));
+            MergeResult result = done.value();
+            if (result.merged() && options.label() != null) {
+                labels.committed(new Mounts.Registered(mount, reads.mount), info.origin());
+            }
+            return new MergeResult(result.merged(), result.draftVersion(),
+                    result.commitVersion() != 0 ? result.commitVersion() : done.version(), result.changes(),
+                    result.conflicts(), result.undonePaths());
+        }
+    }
+
+    /** Returns the merges and the label of a client's transaction. */
+    public Publication publicationOf(ChangeSet changes) {
+        return new Publication(this, labels, runner, mounts, changes);
+    }
+
+    /**
+     * Merges in a transaction that the caller commits.
+     *
+     * @param atEnd receives the actions that release the merged version after the transaction
+     */
+    MergeResult mergeInto(ChangeSet changes, String mount, long draft, MergeOptions options, LongConsumer progress,
+            Consumer<Runnable> atEnd) {
+        long version = options.version() == 0 ? changes.txn.version() : options.version();
+        atEnd.accept(runner.history().retain(version, "merge")::close);
+        NamespaceReads reads = CachingView.around(mounts.reads(runner.viewAt(version), mount));
+        TreeNode source = new TreeNode.Reader(reads).inode(draft);
+        Mounts.Registered registered = new Mounts.Registered(mount, reads.mount);
+        FileName lease = reclaimer.beginCopy(registered, version);
+        atEnd.accept(() -> {
+            handOverPin(source);
+            reclaimer.endCopy(registered, lease, true);
+        });
+        pin(source, true);
+        try (Work work = new Work(progress)) {
+            return attemptMerge(changes, changes.txn.version(), source, options, work);
+        }
+    }
+
+    private static void requireNotBeforeBase(DraftInfo draft, long version) {
+        if (version != 0 && version < draft.baseVersion()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot merge version " + version + " of draft "
+                    + draft.inode() + ": the draft was created, attached or merged at the later version "
+                    + draft.baseVersion());
+        }
+    }
+
+    /** @param changes null for a dry run */
+    private MergeResult attemptMerge(@Nullable ChangeSet changes, long version, TreeNode source, MergeOptions options,
+            Work work) {
+        String mount = source.reader().reads().mountName;
+        long reviewed = source.reader().reads().view.version();
+        NamespaceReads now = CachingView.around(mounts.reads(runner.viewAt(version), mount));
+        DraftTable.Row row = DraftTable.require(now, source.inode());
+        DraftInfo draft = row.info();
+        requireNotBeforeBase(draft, options.version());
+        requireSeparate(now, draft.inode(), draft.origin());
+        CommitLabel label = options.label();
+        if (label != null || options.requiresUnchangedOrigin() || draft.baseDirectory() != draft.inode()) {
+            // These options and an attachment promise a certain state, which a concurrent merge of a later version has passed.
+            requireNotBeforeBase(draft, reviewed);
+        } else if (reviewed <= draft.baseVersion()) {
+            // An earlier or concurrent merge has included this version.
+            return new MergeResult(changes != null, draft.baseVersion(), 0, 0, List.of());
+        }
+        work.memory.close();
+        try (History.Retention _ = runner.history().retain(draft.baseVersion(), "merge");
+                History.Retention _ = runner.history().retain(version, "merge")) {
+            NamespaceReads then = CachingView.around(mounts.reads(runner.viewAt(draft.baseVersion()), mount));
+            TreeNode base = new TreeNode.Reader(then).inode(draft.baseDirectory());
+            TreeNode target = new TreeNode.Reader(now, key -> check(changes, key)).inode(draft.origin());
+            ChangedEntries changed = ChangedEntries.between(base, source, runner, work);
+            if (label != null) {
+                if (labels.exists(now, draft.origin(), label, row.writtenAt())
+                        && firstDifference(base, source, changed, work) == null) {
+                    // The caller repeats the last merge.
+                    return new MergeResult(changes != null, draft.baseVersion(), changes == null ? 0 : row.writtenAt(),
+                            0, List.of());
+                }
+                labels.check(now, draft.origin(), label);
+            }
+            if (options.requiresUnchangedOrigin()) {
+                requireUnchanged(
+                        row.base() == Base.PARTIAL_DRAFT ? new TreeNode.Reader(then).inode(draft.origin()) : base,
+                        target, work);
+            }
+            MergePlan plan;
+            try (OriginHistory history = new OriginHistory(runner, then, now, row)) {
+                plan = new MergePlan(changed, target, options.winner(), history, work)
+                        .compute(new Pair(TreePath.TOP, target.entry().name(), base, source), target.entry().parent());
+            }
+            List<String> undone = MergedPaths.undone(row.mergedPaths(), base, source, target);
+            if (changes == null || (options.winner() == Winner.NONE && !plan.conflicts.isEmpty())) {
+                return new MergeResult(false, reviewed, 0, 0, plan.conflicts, undone);
+            }
+            checkPath(changes, now, draft.origin());
+            long count = write(changes, new Pair(TreePath.TOP, target.entry().name(), target, source), plan.edits,
+                    changed,
+                    ChangedEntries.UNKNOWN, work);
+            DraftTable.setBase(changes.txn, now.mount, row, draft.at(reviewed),
+                    runner.pendingUpgrade(6) == null ? MergedPaths.sample(plan.edits, row.mergedPaths()) : List.of());
+            if (label != null) {
+                labels.add(changes.on(mount), draft.origin(), label);
+            }
+            return new MergeResult(true, reviewed, 0, count, plan.conflicts, undone);
+        }
+    }
+
+    /** Reads the whole origin. The commit then checks each of its entries, and the row of each directory, which changes with a new entry. */
+    private static void requireUnchanged(TreeNode base, TreeNode origin, Work work) {
+        Pair found = firstDifference(base, origin, ChangedEntries.UNKNOWN, work);
+        if (found != null) {
+            throw new NamespaceException(Reason.CONDITION_FAILED, "the merge requires an unchanged origin, but ./"
+                    + NameEscapes.escape(found.path().bytes())
+                    + " differs from the base of the draft; start again from the current origin");
+        }
+    }
+
+    private static @Nullable Pair firstDifference(TreeNode before, TreeNode after, ChangedEntries changed, Work work) {
+        return new PathComparison(new Pair(TreePath.TOP, null, before, after), changed, () -> work.accept(0)).next();
+    }
+
+    private static void requireSeparate(NamespaceReads now, long draft, long origin) {
+        requireLive(now, draft, "the draft", "");
+        requireLive(now, origin, "the origin of the draft", ". " + DraftInfo.ATTACH_HINT);
+        if (isAtOrBelow(now, draft, origin) || isAtOrBelow(now, origin, draft)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot use draft " + draft
+                    + " while it and its origin are inside one another; move one of them out");
+        }
+    }
+
+    /** Implements {@link Namespace#rollback(String, long, long, long, FileName, LongConsumer)}. */
+    public RollbackResult rollback(String mount, long inode, long version, long directory, @Nullable FileName name,
+            LongConsumer progress) {
+        runner.awaitDurable();
+        View view = version == 0 ? runner.latest() : runner.viewAt(version);
+        try (History.Retention _ = runner.history().retain(view.version(), "rollback");
+                Work work = new Work(progress)) {
+            TreeNode source = new TreeNode.Reader(mounts.reads(view, mount)).inode(inode);
+            Attempts.Done<Long> done = keepingBlobs(source, false, () -> transactions.runLarge(
+                    changes -> attemptRollback(changes, source, directory, name, work), _ -> false,
+                    () -> work.accept(0)));
+            return new RollbackResult(done.version(), done.value());
+        }
+    }
+
+    private long attemptRollback(ChangeSet changes, TreeNode source, long directory, @Nullable FileName name,
+            Work work) {
+        String mount = source.reader().reads().mountName;
+        NamespaceReads now = mounts.reads(runner.viewAt(changes.txn.version()), mount);
+        now.requireDirectory(directory);
+        requireLive(now, directory, "the target of the rollback", "");
+        if (name == null && !TreeNode.isDirectory(source)) {
+            throw new NamespaceException(Reason.NOT_A_DIRECTORY, "cannot roll back directory " + directory
+                    + " of mount " + mount + " to inode " + source.inode() + ", which is not a directory");
+        }
+        if (name != null && directory == Namespace.ROOT_INODE && name.equals(NamespaceReads.TRASH_NAME)
+                && now.dentry(directory, name) == null) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "cannot roll back the trash of mount " + mount);
+        }
+        work.memory.close();
+        TreeNode.Reader reader = new TreeNode.Reader(now, key -> check(changes, key));
+        TreeNode target = name == null ? reader.inode(directory) : reader.lookup(directory, List.of(name)).getFirst();
+        Pair tops = new Pair(TreePath.TOP, name, target, source);
+        ChangedEntries changed = target == null
+                ? ChangedEntries.UNKNOWN
+                : ChangedEntries.between(target, source, runner, work);
+        // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
+        List<MergePlan.Edit> edits = changed.hasAtMost(MAX_PLANNED_ROLLBACK_NAMES)
+                ? new MergePlan(changed, target, Winner.DRAFT, null, work).compute(tops, directory).edits
+                : List.of(new MergePlan.Edit(directory, tops, true));
+        checkPath(changes, now, directory);
+        return write(changes, tops, edits, changed, changed, work);
+    }
+
+    /** Returns the number of changes. */
+    private static long write(ChangeSet changes, Pair tops, List<MergePlan.Edit> edits, ChangedEntries sinceBase,
+            ChangedEntries differing, Work work) {
+        String mount = Objects.requireNonNull(tops.after()).reader().reads().mountName;
+        changes.deferQuotas();
+        EntryWriter writer = new EntryWriter(changes, mount, work::report);
+        new MergeWriter(writer, tops, edits, differing, work).run(sinceBase.renames());
+        QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
+        changes.limitMemory(List.of());
+        changes.requireNotTooLarge();
+        return writer.count();
+    }
+
+    /**
+     * Keeps the blobs of a version while {@code action} runs, with the lease of a clone. Pinning the version in the action's own transaction would make
+     * a long one conflict with every move of the horizon.
+     *
+     * @param becomesBase whether the action stores the version as the base of the draft {@code source}
+     */
+    private <T> T keepingBlobs(TreeNode source, boolean becomesBase, Supplier<T> action) {
+        NamespaceReads reads = source.reader().reads();
+        Mounts.Registered mount = new Mounts.Registered(reads.mountName, reads.mount);
+        FileName lease = reclaimer.beginCopy(mount, reads.view.version());
+        try {
+            pin(source, becomesBase);
+            T result = action.get();
+            if (becomesBase) {
+                handOverPin(source);
+            }
+            return result;
+        } finally {
+            reclaimer.endCopy(mount, lease, true);
+        }
+    }
+
+    /**
+     * Restarts a move of the horizon that has read the drafts before the merge committed. On a single server, whose leases are in memory, it would
+     * otherwise see neither the new base nor the lease.
+     */
+    private void handOverPin(TreeNode source) {
+        try {
+            if (!storesLeases) {
+                pin(source, false);
+            }
+        } catch (NamespaceException | NokvException _) {
+            // The merge has committed and must not be reported as failed. Later merges read no blob of the base.
+        }
+    }
+
+    private void pin(TreeNode source, boolean asTree) {
+        NamespaceReads reads = source.reader().reads();
+        attempts.run(txn -> {
+            NamespaceReads latest = mounts.reads(txn, reads.mountName);
+            mounts.admit(txn, latest.mount, latest.mountName);
+            if (asTree) {
+                horizons.pinTree(txn, latest, reads.view.version(), source.inode());
+            } else {
+                horizons.pin(txn, latest, reads.view.version(), source.inode());
+            }
+            return true;
+        });
+    }
+
+    private static void check(@Nullable ChangeSet changes, byte[] key) {
+        if (changes != null) {
+            changes.limitMemory(List.of());
+            changes.txn.check(key);
+        }
+    }
+
+    /** Makes the commit fail if a directory or one of its ancestors is moved or removed meanwhile. */
+    static void checkPath(ChangeSet changes, NamespaceReads now, long directory) {
+        for (long at = directory; at != 0; at = now.parentOf(at)) {
+            check(changes, Keys.inode(now.mount, at));
+        }
+    }
+
+    static boolean isAtOrBelow(NamespaceReads reads, long directory, long ancestor) {
+        return reads.ancestors().nearestOrRoot(directory, at -> at == ancestor) == ancestor;
+    }
+
+    private static boolean isLive(NamespaceReads reads, long directory) {
+        return reads.directory(directory) != null && reads.rootOf(directory) == Namespace.ROOT_INODE;
+    }
+
+    private static void requireLive(NamespaceReads reads, long directory, String what, String hint) {
+        if (!isLive(reads, directory)) {
+            throw new NamespaceException(Reason.NOT_FOUND, what + ", directory " + directory + " of mount "
+                    + reads.mountName + ", has been removed; restore it from the trash if it is still there" + hint);
+        }
+    }
+}
