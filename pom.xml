@@ -17,6 +17,7 @@
 
   <modules>
     <module>nokv-common</module>
+    <module>testing/runner</module>
     <module>nokv-base</module>
     <module>nokv-lsm</module>
     <module>nokv-raft</module>
@@ -323,7 +324,8 @@
           <configuration><ignoredVersions>(?i).*[.-](alpha|beta|rc|m|cr)[0-9.-]*</ignoredVersions></configuration>
         </plugin>
         <plugin><groupId>net.revelc.code.formatter</groupId><artifactId>formatter-maven-plugin</artifactId><version>2.27.0</version></plugin>
-        <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version></plugin>
+        <!-- Later versions need Maven 3.9. -->
+        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -15,7 +15,7 @@ find_test() {
 
 # True if the file $1 records a build of all tests that is newer than every source, and no module has been cleaned since.
 tests_are_built() {
-  [ -e "$1" ] && [ -e "$root/nokv-common/target/test.classpath" ] && [ -e "$root/testing/source-checks/target/test.classpath" ] &&
+  [ -e "$1" ] && [ -e "$root/testing/runner/target/test.classpath" ] && [ -e "$root/testing/source-checks/target/test.classpath" ] &&
     [ -z "$(find "$root"/{.,*,*/*}/pom.xml "$root"/{*,*/*}/src -newer "$1" -print 2>/dev/null | head -n 1)" ]
 }
 
@@ -30,7 +30,7 @@ build_tests() {
   # Maven keeps the copy of a deleted resource, and JUnit fails on a service whose class is gone.
   rm -rf "$root"/{*,*/*}/target/test-classes/META-INF/services
   if ! with_progress "compiling the tests" "$state/build.log" run_maven -B ${threads[@]+"${threads[@]}"} package -DskipTests -Dformatter.skip=true \
-    "${jars[@]}" ${modules:+-pl "$modules" -am} ${maven_options[@]+"${maven_options[@]}"}; then
+    "${jars[@]}" ${modules:+-pl "$modules,testing/runner" -am} ${maven_options[@]+"${maven_options[@]}"}; then
     grep -E '^\[(ERROR|WARNING)\]' "$state/build.log" | head -n 40 >&2
     die 5 "the build failed; the full output is in $state/build.log"
   fi
@@ -39,12 +39,13 @@ build_tests() {
 
 # Runs the suite $1 in `modules`. The other arguments are names of tests, and options for their JVMs.
 run_tests() {
-  local common=$root/nokv-common/target libraries= jar
+  local common=$root/nokv-common/target runner=$root/testing/runner/target libraries= jar
   local driver=missing hadoop=missing
   for jar in "$root"/nokv-jdbc/target/*-all.jar; do [ ! "$jar" -nt "$driver" ] || driver=$jar; done
   for jar in "$root"/nokv-hadoop/target/*-all.jar; do [ ! "$jar" -nt "$hadoop" ] || hadoop=$jar; done
-  [ ! -r "$common/test.classpath" ] || libraries=$(<"$common/test.classpath")
-  (cd "$root" && exec "$java_home/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$common/test-classes:$common/classes:$libraries" \
+  [ ! -r "$runner/test.classpath" ] || libraries=$(<"$runner/test.classpath")
+  (cd "$root" && exec "$java_home/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -cp "$runner/test-classes:$common/test-classes:$common/classes:$libraries" \
     io.nokv.testing.runner.TestRunner "$1" "$modules" "-Ddriver.jar=$driver" "-Dhadoop.jar=$hadoop" "${@:2}")
 }
 

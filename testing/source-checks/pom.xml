@@ -30,6 +30,9 @@
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
         <!-- The modules that nothing else depends on, so that every module is compiled before this one runs. -->
         <dependency>
+          <groupId>io.nokv</groupId><artifactId>nokv-test-runner</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.nokv</groupId><artifactId>nokv-benchmark</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>

@@ -339,7 +339,7 @@ class LauncherTest {
         Map<String, String> environment = withMaven("echo \"$*\"");
         assertEquals(List.of("named", "one,two", "OneTest", "TwoTest", "-Dx=y"),
                 runnerArguments(environment, "test", "OneTest", "-Dx=y", "TwoTest"));
-        assertTrue(Files.readString(tree.resolve(".nokv-build/build.log")).contains(" -pl one,two -am"));
+        assertTrue(Files.readString(tree.resolve(".nokv-build/build.log")).contains(" -pl one,two,testing/runner -am"));
         assertEquals(List.of("named", "two", "TwoTest#name", "-Dnokv.seed=-7"),
                 runnerArguments(environment, "test", "TwoTest#name", "--seed", "-7"));
         assertEquals(List.of("default", "one"), runnerArguments(environment, "test", "-pl", "one", "-am"));
@@ -355,7 +355,7 @@ class LauncherTest {
 
     @Test
     void theTestsAreCompiledAgainOnlyAfterAChange() throws Exception {
-        for (String module : List.of("nokv-common", "testing/source-checks")) {
+        for (String module : List.of("testing/runner", "testing/source-checks")) {
             Files.createFile(Files.createDirectories(tree.resolve(module + "/target")).resolve("test.classpath"));
         }
         Path source = Files.createFile(Files.createDirectories(tree.resolve("one/src")).resolve("One.java"));
