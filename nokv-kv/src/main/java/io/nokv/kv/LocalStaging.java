@@ -67,7 +67,8 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
     private volatile @Nullable WriteTicket lastSegments;
     private volatile boolean closed;
 
-    LocalStaging(Engine engine, KvStore store, WrittenKeys observer, DeadRows dead, LatchTable latches, CommitSequencer sequencer,
+    LocalStaging(Engine engine, KvStore store, WrittenKeys observer, DeadRows dead, LatchTable latches,
+            CommitSequencer sequencer,
             SafePoint safePoint, KvOptions options, Ports ports) {
         this.engine = engine;
         this.store = store;

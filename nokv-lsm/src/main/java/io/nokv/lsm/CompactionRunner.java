@@ -363,7 +363,8 @@ final class CompactionRunner {
             installer.install(
                     narrowed.edit(result.tables(), nextNumber.get()).withValues(result.values(), List.of()), null);
             count(compaction, result);
-            drained = compaction.upperBytes() + TableMeta.bytes(narrowed.moved().stream().map(TableHandle::meta).toList());
+            drained = compaction.upperBytes()
+                    + TableMeta.bytes(narrowed.moved().stream().map(TableHandle::meta).toList());
             return result.tables();
         } finally {
             if (drains) {

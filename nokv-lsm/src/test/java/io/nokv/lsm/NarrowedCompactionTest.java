@@ -27,7 +27,8 @@ class NarrowedCompactionTest {
     void ingestedTablesLeaveLevelZeroWithoutARewrite() {
         EngineOptions options = EngineOptions.defaults().withWalSegmentBytes(1 << 20);
         options = options.withTables(new EngineOptions.Tables(options.tables().shape(), 64 << 10, Compression.NONE,
-                Compression.NONE, 64)).withLevels(new EngineOptions.Levels(2, 6, 10, 2, 64 << 20, 8, 1L << 30, 4 << 10));
+                Compression.NONE, 64))
+                .withLevels(new EngineOptions.Levels(2, 6, 10, 2, 64 << 20, 8, 1L << 30, 4 << 10));
         try (ThreadScheduler scheduler = new ThreadScheduler(1);
                 Engine engine = Engine.open("db", options, TestWorld.ports(new MemVfs(), scheduler))) {
             for (int load = 0; load < 8; load++) {

@@ -173,7 +173,8 @@ final class NamespaceParts {
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
         merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons,
-                new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led), policies.storesJobLeases());
+                new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led),
+                policies.storesJobLeases());
         DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);
         storedHolds = new StoredHolds(runner, mounts, journalWorker, restores, reclaimer);
         horizons = changeSets.horizons;

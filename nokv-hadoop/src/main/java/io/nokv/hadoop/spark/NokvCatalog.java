@@ -93,9 +93,11 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
     private Table load(Identifier table, @Nullable String asOf) throws NoSuchTableException {
         List<SqlColumn> columns = describe(table, asOf);
         if (columns.isEmpty()) {
-            if (asOf == null && inMount(table.namespace(), "describe table " + nameOf(table), false, nameOf(table)::isView)) {
-                throw new UnsupportedOperationException(nameOf(table) + " is a view, and the Spark catalog has only tables;"
-                        + " query its tables, or read it with Spark's JDBC source");
+            if (asOf == null
+                    && inMount(table.namespace(), "describe table " + nameOf(table), false, nameOf(table)::isView)) {
+                throw new UnsupportedOperationException(
+                        nameOf(table) + " is a view, and the Spark catalog has only tables;"
+                                + " query its tables, or read it with Spark's JDBC source");
             }
             throw new NoSuchTableException(table);
         }

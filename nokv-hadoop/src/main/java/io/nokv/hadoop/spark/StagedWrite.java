@@ -105,7 +105,8 @@ final class StagedWrite implements BatchWrite {
         } catch (SQLException e) {
             hasEnded = true;
             throw Sql.failure("create a staging table to write table " + table, Sql.NO_PRIVILEGE.equals(e.getSQLState())
-                    ? new SQLException("the user lacks the privilege CREATE on mount " + table.mount(), Sql.NO_PRIVILEGE, e)
+                    ? new SQLException("the user lacks the privilege CREATE on mount " + table.mount(),
+                            Sql.NO_PRIVILEGE, e)
                     : e);
         } finally {
             Lease kept = lease;

@@ -39,8 +39,10 @@ record TableName(String mount, String name) {
     }
 
     boolean isView(Connection connection) throws SQLException {
-        return !Sql.values(connection, "SELECT c.relname FROM pg_catalog.pg_class c WHERE c.relkind = 'v' AND " + IS_STORED
-                + " AND " + hasName()).isEmpty();
+        return !Sql
+                .values(connection, "SELECT c.relname FROM pg_catalog.pg_class c WHERE c.relkind = 'v' AND " + IS_STORED
+                        + " AND " + hasName())
+                .isEmpty();
     }
 
     /** Fails unless the session's user has a privilege on the table. */

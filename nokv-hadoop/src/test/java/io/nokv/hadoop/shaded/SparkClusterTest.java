@@ -216,13 +216,14 @@ class SparkClusterTest {
     }
 
     private void checksPrivilegesBeforeTheJob() throws Exception {
-        driver.run("""
-                def missing_privilege(mode):
-                    try:
-                        spark.sql(f"INSERT {mode} nokv.default.guarded SELECT raise_error('a task ran ' || id) FROM range(1)")
-                    except Exception as error:
-                        print(str(error).partition("lacks the privilege ")[2].split(" ")[0] or error)
-                """);
+        driver.run(
+                """
+                        def missing_privilege(mode):
+                            try:
+                                spark.sql(f"INSERT {mode} nokv.default.guarded SELECT raise_error('a task ran ' || id) FROM range(1)")
+                            except Exception as error:
+                                print(str(error).partition("lacks the privilege ")[2].split(" ")[0] or error)
+                        """);
         query("CREATE TABLE guarded (id bigint)");
         query("GRANT SELECT ON guarded TO ada");
         assertEquals("INSERT", driver.run("missing_privilege('INTO')"));

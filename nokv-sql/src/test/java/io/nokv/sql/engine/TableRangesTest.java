@@ -206,7 +206,8 @@ final class TableRangesTest {
             "22023 | TABLE_RANGES('files', 5000)",
             "22023 | TABLE_RANGES('entries', 2, '/tree')", "22023 | TABLE_RANGES('files', 2, 'tree')",
             "22004 | TABLE_RANGES(NULL, 2)", "42P01 | TABLE_RANGES('quotas', 2)",
-            "42P01 | TABLE_RANGES('pg_temp.plain', 2)", "42P01 | TABLE_RANGES('other.public.plain', 2)", "42602 | TABLE_RANGES('a b', 2)",
+            "42P01 | TABLE_RANGES('pg_temp.plain', 2)", "42P01 | TABLE_RANGES('other.public.plain', 2)",
+            "42602 | TABLE_RANGES('a b', 2)",
             "0A000 | files WHERE IN_KEY_RANGE('', '')",
             "0A000 | plain WHERE NOT IN_KEY_RANGE('', '')", "0A000 | plain WHERE IN_KEY_RANGE('0', '')",
             "0A000 | plain, keyed WHERE IN_KEY_RANGE('', '')"})

@@ -60,7 +60,8 @@ record AttemptLoop(TxnRunner runner, ReadViews reads, ExecutorCounters counters,
                     return finished.done;
                 }
                 case Outcome.NotCommitted<T> failed -> attempts.next(number, failed.cause);
-                case Outcome.Unvalidated<T> _ -> throw new IllegalStateException("an ordinary attempt is always validated");
+                case Outcome.Unvalidated<T> _ ->
+                    throw new IllegalStateException("an ordinary attempt is always validated");
             }
         }
     }

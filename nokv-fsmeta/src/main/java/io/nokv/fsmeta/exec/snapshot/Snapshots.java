@@ -181,7 +181,8 @@ public final class Snapshots {
     }
 
     /** Claims the label of a new fixed snapshot, and returns the row to store. */
-    public SnapshotRecord claimFixed(Txn txn, NamespaceReads reads, long root, String label, String message, String author) {
+    public SnapshotRecord claimFixed(Txn txn, NamespaceReads reads, long root, String label, String message,
+            String author) {
         if (reads.rootOf(root) != Namespace.ROOT_INODE) {
             throw new NamespaceException(Reason.NOT_FOUND, "cannot create a fixed snapshot of directory " + root
                     + " of mount " + reads.mountName + ": it has been removed; restore it from the trash first");

@@ -239,8 +239,9 @@ public final class SubtreeRestore {
     }
 
     private List<Found> differences(TreeSide now, TreeSide then) {
-        TreeComparison comparison = new TreeComparison(now.caching(), then.caching(), TouchedInodes.between(now, then, runner,
-                TouchedInodes.SMALL_TREE, _ -> reportProgress()));
+        TreeComparison comparison = new TreeComparison(now.caching(), then.caching(),
+                TouchedInodes.between(now, then, runner,
+                        TouchedInodes.SMALL_TREE, _ -> reportProgress()));
         List<Found> all = new ArrayList<>();
         for (List<Found> some = comparison.next(); some != null; some = comparison.next()) {
             reportProgress();

@@ -76,7 +76,8 @@ public final class TableRanges {
 
     private static SqlFailure missing(String table) {
         return SqlState.UNDEFINED_TABLE.failure("table \"" + table + "\" does not exist")
-                .withHint("TABLE_RANGES divides files, entries, xattrs and the permanent tables of the session's mount");
+                .withHint(
+                        "TABLE_RANGES divides files, entries, xattrs and the permanent tables of the session's mount");
     }
 
     private static List<RangeRow> ofEntries(RangeRequest request) {

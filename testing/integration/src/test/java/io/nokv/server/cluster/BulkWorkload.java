@@ -158,7 +158,8 @@ final class BulkWorkload implements AutoCloseable {
     private void changeFiles() {
         String files = " WHERE path LIKE '/data/tree/%' AND type = 'FILE'";
         run("SELECT 1 FROM SNAPSHOT_SUBTREE('/data/tree', label => 'loaded')",
-                "INSERT INTO xattrs (inode, name, text) SELECT DISTINCT inode, 'user.split', 'train' FROM files" + files,
+                "INSERT INTO xattrs (inode, name, text) SELECT DISTINCT inode, 'user.split', 'train' FROM files"
+                        + files,
                 "UPDATE files SET xattrs = xattrs || '{\"user.kind\": \"k1\"}'" + files
                         + " AND link_count = 1 AND mod(size, 5) > 0",
                 "SELECT 1 FROM CREATE_DRAFT('/data/tree', '/data/draft')");
@@ -190,8 +191,9 @@ final class BulkWorkload implements AutoCloseable {
         // A draft appears with one event.
         run("SELECT name FROM files WHERE path LIKE '/data/%' AND path NOT LIKE '/data/draft%'").stream()
                 .collect(Collectors.groupingBy(row -> row.substring(1, row.length() - 1), Collectors.counting()))
-                .forEach((name, entries) -> assertEquals(entries, 
-                        (long) counts.getOrDefault("CREATED " + name, 0) + counts.getOrDefault("LINKED " + name, 0), name));
+                .forEach((name, entries) -> assertEquals(entries,
+                        (long) counts.getOrDefault("CREATED " + name, 0) + counts.getOrDefault("LINKED " + name, 0),
+                        name));
         observed.put("events", counts.entrySet().stream().map(Object::toString).toList());
     }
 
