@@ -84,6 +84,8 @@ final class OriginHistory implements AutoCloseable {
     private Optional<NamespaceReads> atLastMerge() {
         try {
             held = runner.history().retain(mergedAt, "merge");
+            // Nothing else holds this version, so other nodes may have given it up already.
+            runner.history().confirm(mergedAt);
             return Optional
                     .of(CachingView.around(new NamespaceReads(runner.viewAt(mergedAt), now.mount, now.mountName)));
         } catch (NokvException e) {
