@@ -56,6 +56,11 @@ public final class MountWorker {
         return rounds.isClosed() || !(isOnEveryNode || led.leads(mount.mount()));
     }
 
+    /** Pauses the calling thread, without delaying a shutdown. */
+    public void rest(long nanos) {
+        rounds.rest(nanos);
+    }
+
     boolean isOnEveryNode() {
         return isOnEveryNode;
     }

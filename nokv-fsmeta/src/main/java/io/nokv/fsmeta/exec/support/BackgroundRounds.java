@@ -10,6 +10,7 @@ public final class BackgroundRounds {
     /** Nothing is due until somebody {@linkplain #wake says so}. */
     public static final long NEVER = Long.MAX_VALUE;
     public static final long RETRY_NANOS = 1_000_000_000L;
+    private static final long REST_STEP_NANOS = 100_000_000L;
 
     private final Scheduler scheduler;
     private final String name;
@@ -33,6 +34,15 @@ public final class BackgroundRounds {
 
     public boolean isClosed() {
         return closed;
+    }
+
+    /** Pauses the calling thread, but not much beyond {@link #stop}. */
+    public void rest(long nanos) {
+        long left = nanos;
+        do {
+            scheduler.pause(Math.min(left, REST_STEP_NANOS));
+            left -= REST_STEP_NANOS;
+        } while (left > 0 && !closed);
     }
 
     /** There may be something to do. */

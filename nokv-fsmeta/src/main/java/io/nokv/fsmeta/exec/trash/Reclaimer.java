@@ -166,7 +166,7 @@ public final class Reclaimer {
             due = expire(mount);
             due = Math.min(due, reclaim(mount, Inodes.RECLAIMED));
         }
-        TableReclaim tables = new TableReclaim(runner, ports, attempts, mount.mount(), REST,
+        TableReclaim tables = new TableReclaim(runner, ports, attempts, mount.mount(), worked -> worker.rest(REST * worked),
                 () -> worker.shouldStop(mount));
         if (settings.purged()) {
             tables.deleteAll();
@@ -332,7 +332,7 @@ public final class Reclaimer {
             });
         }, _ -> changes[0].commit()).value();
         if (rest > 0) {
-            ports.scheduler().pause(rest * (ports.clock().monotonicNanos() - began));
+            worker.rest(rest * (ports.clock().monotonicNanos() - began));
         }
         return taken;
     }

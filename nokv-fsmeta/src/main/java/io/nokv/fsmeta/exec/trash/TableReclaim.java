@@ -12,15 +12,16 @@ import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The deletion of the key spaces and sequences that no table lists any longer. It deletes a marker after the rows that the marker names, so the work
  * resumes after a crash. Earlier versions keep the rows for as long as a snapshot needs them.
  *
- * @param rest the length of the pause after each transaction, as a multiple of the time worked
+ * @param rest pauses after a transaction that has taken so many nanoseconds
  */
-record TableReclaim(TxnRunner runner, Ports ports, Attempts attempts, long mount, int rest,
+record TableReclaim(TxnRunner runner, Ports ports, Attempts attempts, long mount, LongConsumer rest,
         BooleanSupplier shouldStop) {
     private static final int BATCH_KEYS = 2_048;
     private static final int BATCH_BYTES = 256 << 10;
@@ -55,7 +56,7 @@ record TableReclaim(TxnRunner runner, Ports ports, Attempts attempts, long mount
             byte[] from = next;
             ports.scheduler().makeWay();
             next = attempts.run(txn -> deleteBatch(txn, from, end)).value();
-            ports.scheduler().pause(rest * (ports.clock().monotonicNanos() - began));
+            rest.accept(ports.clock().monotonicNanos() - began);
         }
         return true;
     }
