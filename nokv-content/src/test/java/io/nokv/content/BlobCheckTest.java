@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,15 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The check and the collection of a store that the mount records. */
-class BlobCheckTest extends MountFixture {
+class BlobCheckTest {
+    @AutoClose
+    private static final ContentDatabase database = new ContentDatabase();
+
+    @TempDir
+    Path directory;
+    @AutoClose
+    private MountContents files;
+
     @BeforeEach
     void openContents() throws IOException {
         files = database.mount(MountStorage.NONE.withBlobStore(directory.toString()), ContentOptions.DEFAULT);

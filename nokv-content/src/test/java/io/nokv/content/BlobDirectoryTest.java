@@ -27,13 +27,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A blob directory that the mount does not record, as the examples of the releases used it. */
-class BlobDirectoryTest extends MountFixture {
+class BlobDirectoryTest {
+    @AutoClose
+    private static final ContentDatabase database = new ContentDatabase();
+
+    @TempDir
+    Path directory;
+    @AutoClose
+    private MountContents files;
+
     @BeforeEach
     void openContents() throws IOException {
         files = database.mount(MountStorage.NONE, ContentOptions.DEFAULT.withBlobDirectory(directory));

@@ -28,13 +28,23 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Locations in a directory, and in a small S3 service on the loopback interface that has no versions. */
 @Tag(Tier.SYSTEM)
-class LocationsTest extends MountFixture {
+class LocationsTest {
+    @AutoClose
+    private static final ContentDatabase database = new ContentDatabase();
+
+    @TempDir
+    Path directory;
+    @AutoClose
+    private MountContents files;
+
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicInteger brokenResponses = new AtomicInteger();
     private HttpServer service;

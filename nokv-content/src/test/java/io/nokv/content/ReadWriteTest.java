@@ -41,6 +41,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads and writes on a directory that the mount records. */
-class ReadWriteTest extends MountFixture {
+class ReadWriteTest {
+    @AutoClose
+    private static final ContentDatabase database = new ContentDatabase();
+
+    @TempDir
+    Path directory;
+    @AutoClose
+    private MountContents files;
+
     @BeforeEach
     void openContents() throws IOException {
         files = database.mount(MountStorage.NONE.withBlobStore(directory.toString()),

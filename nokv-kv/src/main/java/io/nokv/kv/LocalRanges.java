@@ -11,17 +11,13 @@ import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.TableIngestion;
 import io.nokv.lsm.WriteBatch;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 
 /**
  * Changes whole ranges of a single server's rows without a commit. They bypass conflict checks, the change log and the subscribers of written keys.
  * Thread-safe.
  */
 public final class LocalRanges {
-    private static final int STEP_BYTES = 256 << 10;
-
     private final Engine engine;
     private final SafePoint safePoint;
     private final DeadRows dead;
@@ -50,13 +46,7 @@ public final class LocalRanges {
                 .encode();
         // A later deletion of a key must not be collected before the version that it hides is there.
         try (SafePoint.Hold _ = safePoint.hold(version, "ingestion"); TableIngestion tables = engine.beginIngestion()) {
-            while (keys.hasNext()) {
-                List<WriteBatch.Op.Put> step = new ArrayList<>();
-                for (int bytes = 0; bytes < STEP_BYTES && keys.hasNext(); bytes += step.getLast().key().length) {
-                    step.add(new WriteBatch.Op.Put(Family.WRITE, VersionedKey.at(keys.next(), version), record));
-                }
-                tables.append(step);
-            }
+            tables.appendKeys(Family.WRITE, keys, key -> VersionedKey.at(key, version), record);
             dead.whileIngesting(range, () -> tables.finish(new WriteBatch()));
         }
     }

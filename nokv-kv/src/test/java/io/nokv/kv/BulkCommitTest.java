@@ -25,6 +25,8 @@ import io.nokv.kv.staged.StagedCommit;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.EngineStats;
+import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -152,6 +155,7 @@ class BulkCommitTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void aRunWaitsForAWriterThatHoldsTheLatchOfOneOfItsKeys() {
         try (World world = world()) {
             Timestamp readTs = world.kv.readVersion();
@@ -165,9 +169,8 @@ class BulkCommitTest {
                             staged.complete(commit.stage(0, inserts()));
                         }
                     });
-                    while (large.isAlive() && large.getState() != Thread.State.WAITING) {
-                        Thread.onSpinWait();
-                    }
+                    Await.until("the large transaction waits or ends",
+                            () -> !large.isAlive() || large.getState() == Thread.State.WAITING);
                 }
             });
             world.commit(put(name(100), "small"));

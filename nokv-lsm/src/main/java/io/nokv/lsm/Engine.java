@@ -6,6 +6,7 @@ import io.nokv.lsm.transfer.Checkpoint;
 import io.nokv.lsm.transfer.Export;
 import io.nokv.lsm.wal.LogChannel;
 import io.nokv.lsm.wal.LogConsumer;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -141,6 +142,18 @@ public interface Engine extends AutoCloseable {
     /** Begins to add sorted rows as new SSTables. Close the result. */
     default TableIngestion beginIngestion() {
         throw new UnsupportedOperationException("only a local engine can ingest rows");
+    }
+
+    /**
+     * Ingests keys that all have the same value. This form of {@link #beginIngestion} is part of the released API.
+     *
+     * @param keys ascending, distinct and within {@code range}
+     */
+    default void ingestKeys(Family family, Range range, Iterator<byte[]> keys, byte[] value) {
+        try (TableIngestion tables = beginIngestion()) {
+            tables.appendKeys(family, keys, key -> key, value);
+            tables.finish(new WriteBatch());
+        }
     }
 
     /**

@@ -87,6 +87,12 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
                 settings);
     }
 
+    /** Part of the released API. */
+    public MetaOptions withDialect(Dialect other) {
+        return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, other, settings);
+    }
+
     public MetaOptions withSettings(Map<String, String> values) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
                 maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect, values);
