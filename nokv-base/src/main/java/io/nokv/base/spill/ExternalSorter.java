@@ -126,7 +126,11 @@ public final class ExternalSorter implements AutoCloseable {
         return cursor(() -> {});
     }
 
-    /** @param tick runs for each pair while runs are merged into fewer, and may throw to cancel the sort */
+    /**
+     * Returns the pairs in key order.
+     *
+     * @param tick runs for each pair while runs are merged into fewer, and may throw to cancel the sort
+     */
     public Cursor cursor(Runnable tick) {
         SortedRuns<Pair> spilled = runs;
         if (spilled == null) {

@@ -166,9 +166,10 @@ final class ColumnIndexBuild {
         boolean run() {
             byte[] next = read();
             RowIngestion ingestion = runner.rowIngestion();
-            if (!(ingestion != null && entries.count() >= MIN_INGESTED_ENTRIES
+            boolean isWritten = (ingestion != null && entries.count() >= MIN_INGESTED_ENTRIES)
                     ? ingest(ingestion, entries.cursor())
-                    : writeEntries(entries.cursor()))) {
+                    : writeEntries(entries.cursor());
+            if (!isWritten) {
                 return false;
             }
             for (int from = 0; from < directories.size() && !host.shouldStop(); from += DIRECTORIES_PER_STEP) {

@@ -166,7 +166,8 @@ public final class Reclaimer {
             due = expire(mount);
             due = Math.min(due, reclaim(mount, Inodes.RECLAIMED));
         }
-        TableReclaim tables = new TableReclaim(runner, ports, attempts, mount.mount(), worked -> worker.rest(REST * worked),
+        TableReclaim tables = new TableReclaim(runner, ports, attempts, mount.mount(),
+                worked -> worker.rest(REST * worked),
                 () -> worker.shouldStop(mount));
         if (settings.purged()) {
             tables.deleteAll();
