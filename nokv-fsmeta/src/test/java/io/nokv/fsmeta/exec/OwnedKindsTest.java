@@ -101,6 +101,8 @@ class OwnedKindsTest {
             };
         };
         creation.run();
+        // The completion of an index conflicts with an open transaction, such as that of a later kind.
+        namespace.awaitIndexes();
         fs.awaitBackground();
         return directory;
     }
