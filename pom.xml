@@ -338,7 +338,8 @@
           <excludes><exclude>**/package-info.java</exclude></excludes>
           <testExcludes><testExclude>**/package-info.java</testExclude></testExcludes>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
+            <!-- Without "path": Maven puts target/classes on the class path even if a module has only tests, and so lacks that directory. -->
+            <arg>-Xlint:all,-processing,-classfile,-requires-automatic,-path</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
