@@ -93,7 +93,7 @@ check_archive() {
   [ -s "$machine/opt/nokv-$version/proto/nokv/fsmeta/v1/fsmeta.proto" ] || fails "the archive lacks fsmeta.proto"
   local archive
   for archive in "nokv-$version-linux-x64.tar.gz" "nokv-$version.tar.gz" "nokv-$version.tgz"; do
-    expect 2 "$(tar -tzf "$packages/$archive" | grep -cE '/monitoring/(alerts.yaml|grafana-dashboard.json)$')"
+    expect 2 "$(tar -tzf "$packages/$archive" | grep -cE '^[^/]+/monitoring/(alerts.yaml|grafana-dashboard.json)$')"
   done
   (inside "$machine" $nokv quickstart /opt --data /tmp/quickstart) >"$scratch/out" 2>&1 || fails "quickstart: $(cat "$scratch/out")"
   grep -q 'Which files are the largest' "$scratch/out" || fails "quickstart: $(cat "$scratch/out")"
