@@ -61,6 +61,7 @@ public final class Push {
     }
 
     public Report run() throws IOException {
+        staging.requireOutsideDataset();
         state.recover(dataset, folder, transfers);
         if (!options.force) {
             state.requireMounted(folder);

@@ -16,6 +16,19 @@ import org.jspecify.annotations.Nullable;
 record Staging(Dataset dataset, EntryPath directory, String folderId) {
     static final String PREFIX = ".nokv-push-";
 
+    /** Fails if the drafts would be inside the dataset. The server also detects that behind a symlink, but can name only inodes. */
+    void requireOutsideDataset() {
+        if (directory.startsWith(dataset.path())) {
+            throw unusable(Reason.INVALID_ARGUMENT, "it is a part of the dataset");
+        }
+    }
+
+    private NamespaceException unusable(Reason reason, String cause) {
+        return new NamespaceException(reason, "cannot prepare the push in " + directory + ": " + cause
+                + ". A push needs write access to both " + dataset.path() + " and a directory outside it;"
+                + " name one with --staging, or push to a subdirectory of a directory that you may write");
+    }
+
     /** Returns the inodes of the folder's drafts. */
     List<Long> list() {
         return drafts(dataset, folderId).stream().map(DraftInfo::inode).toList();
@@ -51,9 +64,8 @@ record Staging(Dataset dataset, EntryPath directory, String folderId) {
             if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
-            throw new NamespaceException(e.reason(), "cannot prepare the push in " + directory + ": "
-                    + (e.reason() == Reason.NOT_FOUND ? "it is missing, or you have no access to it" : e.getMessage())
-                    + "; name a directory that you may write with --staging");
+            throw unusable(e.reason(),
+                    e.reason() == Reason.NOT_FOUND ? "it is missing, or you have no access to it" : e.getMessage());
         }
     }
 

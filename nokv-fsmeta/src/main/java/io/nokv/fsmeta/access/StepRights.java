@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -201,9 +202,21 @@ final class StepRights implements StepGuard {
         }
         if (!mayChange(view, mount, inode)) {
             requireRead(view, mount, inode);
-            throw rights.readOnly(directories.isEmpty() ? "mount " + mount : "inode " + inode + " of mount " + mount);
+            throw rights.readOnly(directories.isEmpty() ? "mount " + mount : describe(view, mount, inode));
         }
         inside.computeIfAbsent(mount, _ -> new InodeSet()).add(inode);
+    }
+
+    /** Names a visible inode for an error, with a path that the user may see. */
+    private String describe(NamespaceView view, String mount, long inode) {
+        String number = "inode " + inode + " of mount " + mount;
+        SubtreeView part = seen(view, mount);
+        try {
+            return number + " (" + NameEscapes.escape(part == null ? view.pathOf(mount, inode) : part.pathOf(inode)) + ")";
+        } catch (NamespaceException _) {
+            // The inode is missing or unlinked, or its path is too long. The caller's error matters more.
+            return number;
+        }
     }
 
     private @Nullable SubtreeView seen(NamespaceView view, String mount) {

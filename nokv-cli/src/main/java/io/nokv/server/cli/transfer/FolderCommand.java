@@ -11,6 +11,7 @@ import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.folders.Report;
 import io.nokv.server.folders.Transfers;
+import io.nokv.server.log.Amounts;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.net.URI;
@@ -63,7 +64,7 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
 
     final Terminal terminal;
     private final String verb;
-    private volatile Phase phase = new Phase("starting", 0, new LongAdder());
+    private volatile Phase phase = new Phase("opening the database", 0, new LongAdder());
 
     FolderCommand(Terminal terminal, String verb) {
         this.terminal = terminal;
@@ -172,8 +173,8 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
 
     private String status() {
         Phase now = phase;
-        return StatusLine.bar(now.done.sum(), now.bytes) + now.name
-                + (now.bytes == 0 ? "" : ", " + (now.done.sum() >> 20) + " of " + (now.bytes >> 20) + " MiB");
+        return (terminal.interactiveOutput() ? StatusLine.bar(now.done.sum(), now.bytes) : verb + "ing: ") + now.name
+                + (now.bytes == 0 ? "" : ", " + Amounts.bytes(now.done.sum()) + " of " + Amounts.bytes(now.bytes));
     }
 
     @Override

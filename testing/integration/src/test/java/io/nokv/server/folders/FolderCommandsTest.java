@@ -188,16 +188,19 @@ class FolderCommandsTest {
         run("push ~/a /sets/ds --label v1").expect(0);
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + top.resolve("data"));
                 Statement sql = connection.createStatement()) {
-            sql.execute("INSERT INTO files (path) VALUES ('/home/f')");
+            sql.execute("INSERT INTO files (path) VALUES ('/home/f'), ('/shared/f')");
             sql.execute("CREATE USER boss SUPERUSER PASSWORD 'a long secret'");
             sql.execute("CREATE USER ann PASSWORD 'a long secret'");
             sql.execute("GRANT ALL ON DIRECTORY '/sets/ds' TO ann");
             sql.execute("GRANT ALL ON DIRECTORY '/home' TO ann");
+            sql.execute("GRANT SELECT ON DIRECTORY '/shared' TO ann");
         }
         try (LocalServer server = LocalServer.start(top.resolve("data"))) {
             where = "--addr " + server.grpcAddress() + " --user ann --password-file ~/password";
             write(top, "a/f", large(2));
             assertHas("--staging", run("push ~/a /sets/ds --label v2").expect(1).err());
+            assertHas("push to a subdirectory", run("push ~/a /sets/ds --dry-run --staging /sets/ds").expect(1).err());
+            assertHas("of mount default (/shared)", run("push ~/a /sets/ds --label v2 --staging /shared").expect(1).err());
             run("push ~/a /sets/ds --label v2 --staging /home").expect(0);
             run("pull /sets/ds@v2 ~/b").expect(0);
             assertEquals(read(top.resolve("a")), read(top.resolve("b")));
