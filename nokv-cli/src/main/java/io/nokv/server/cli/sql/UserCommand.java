@@ -7,6 +7,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.database.DataDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -79,9 +80,17 @@ public final class UserCommand implements Runnable {
                 where.requireFiles();
             }
             String at = url != null ? url : SqlCommand.configuredUrl(where, where.config().mount());
+            boolean isNew = url == null && DataDirectory.reasonForNone(where.dataDirectory()) != null;
             try (Connection connection = DriverManager.getConnection(at);
                     Statement statement = connection.createStatement()) {
-                run(statement);
+                try {
+                    run(statement);
+                } finally {
+                    if (isNew) {
+                        terminal.err().println("nokv: created a new database in " + where.dataDirectory()
+                                + "; for a running server or cluster, use --url");
+                    }
+                }
                 return ExitCode.OK;
             } catch (SQLException e) {
                 throw new CommandFailure(String.valueOf(e.getSQLState()).startsWith("08")

@@ -57,6 +57,14 @@ class PostgresModeClientsTest {
     }
 
     @Test
+    void theCommandReportsThatItHasCreatedADatabase() {
+        String data = directory.resolve("data").toString();
+        String first = CapturedRun.of("postgres-mode", "--enable", "--data", data).expect(0).err();
+        assertTrue(first.contains("created a new database in " + data), first);
+        assertEquals("", CapturedRun.of("postgres-mode", "--data", data).expect(0).err());
+    }
+
+    @Test
     void onlyTheCommandSwitchesAnExistingDatabase() {
         assertTrue(nokv("postgres-mode").contains("BEGIN means READ COMMITTED"));
         try (LocalServer server = start()) {
