@@ -51,6 +51,7 @@ class DraftModelTest {
 
     /** A server whose disk can lose power. */
     private static final class Run implements AutoCloseable {
+        private final long seed;
         private final Random random;
         private final DraftModel model;
         private final UnaryOperator<TxnRunner> bug;
@@ -63,12 +64,12 @@ class DraftModelTest {
         private DraftModel.Server server;
 
         Run(long seed, UnaryOperator<TxnRunner> bug) {
+            this.seed = seed;
             this.random = new Random(seed);
             this.bug = bug;
             this.bufferedWrites = seed % 2 == 0 ? 8 : KvOptions.defaults().bufferedWrites();
             this.model = new DraftModel(random::nextInt, (rule, details) -> {
-                throw new AssertionError(rule + " is broken; replay: ./nokv test DraftModelTest --seed " + seed + "\n"
-                        + details);
+                throw new AssertionError(broken(rule) + "\n" + details);
             });
             open();
         }
@@ -133,6 +134,23 @@ class DraftModelTest {
         }
 
         Map<String, Integer> run(int rounds) {
+            try {
+                return runRounds(rounds);
+            } catch (NamespaceException e) {
+                // The collector runs in the background, so any call can miss a blob before the model's next check does.
+                if (e.reason() == Reason.BLOB_NOT_FOUND
+                        || (e.reason() == Reason.VERSION_TOO_OLD && e.getMessage().contains("blobs"))) {
+                    throw new AssertionError(broken(DraftModel.BLOBS_RULE), e);
+                }
+                throw e;
+            }
+        }
+
+        private String broken(String rule) {
+            return rule + " is broken; replay: ./nokv test DraftModelTest --seed " + seed;
+        }
+
+        private Map<String, Integer> runRounds(int rounds) {
             model.createOrigin(server);
             IntStream.range(0, 40).forEach(_ -> model.change(server, false));
             model.createDraft(server);
@@ -186,12 +204,6 @@ class DraftModelTest {
             try {
                 model.rollBack(server, disturbance());
                 model.checkRollback(server);
-            } catch (NamespaceException e) {
-                // The background collector can pass a version before the model's next check of the blobs.
-                if (e.reason() == Reason.VERSION_TOO_OLD && e.getMessage().contains("blobs")) {
-                    throw new AssertionError(DraftModel.BLOBS_RULE + " is broken", e);
-                }
-                throw e;
             } catch (Killed _) {
                 kill();
             }
