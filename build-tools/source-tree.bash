@@ -16,7 +16,7 @@ Development commands:
                        To run only some tests, name them: ./nokv test WalTest EngineModelTest#method. --seed replays
                        a randomized test. --coverage writes a JaCoCo report for each module. -pl selects modules,
                        and -DNAME=VALUE sets a property for the tests. Other options are passed to Maven.
-  lint                 Checks the format, and runs Error Prone and NullAway.
+  lint                 Checks the format and the layer rules, and runs Error Prone and NullAway.
   build                Builds anything that is missing or out of date.
   driver               Builds the JDBC driver as a single jar for tools such as DBeaver and Spark, and prints its path.
   package [--check] [--record]

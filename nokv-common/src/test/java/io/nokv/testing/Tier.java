@@ -17,7 +17,7 @@ public final class Tier {
     public static final String SYSTEM_CASES = "system-cases";
     /** Tag of long searches and fault-injection runs, which only {@code ./nokv test --all} runs. */
     public static final String SLOW = "slow";
-    /** Tag of the static analysis, which {@code ./nokv lint} runs. */
+    /** Tag of the checks that read the code without running it, which {@code ./nokv lint} runs. */
     public static final String LINT = "lint";
 
     private static final String CURRENT = System.getProperty("nokv.tier", "default");

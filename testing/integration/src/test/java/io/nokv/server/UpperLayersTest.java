@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The arrows above the namespace: the driver and the shell know nothing of the database, and nobody knows the server. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.LINT)
 class UpperLayersTest {
     static {
         // The rules look at packages of what our classes use; reading those class files too takes most of the time.

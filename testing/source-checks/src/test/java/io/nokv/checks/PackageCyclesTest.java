@@ -10,13 +10,16 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the packages of all modules form no cycle. Every package counts by itself, including one that has subpackages. */
+@Tag(Tier.LINT)
 class PackageCyclesTest {
     /**
      * The data types of the engine's released API. They must stay in {@code io.nokv.lsm}, although its subpackages use them, so they count as a

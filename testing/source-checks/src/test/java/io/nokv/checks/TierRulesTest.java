@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that each test is in the right tier, by following its calls through the class files. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.LINT)
 class TierRulesTest {
     /** Opening a socket, in the test's code or in the product. */
     private static final Pattern SOCKET = Pattern.compile(String.join("|", "java/net/(Server)?Socket\\.<init>",

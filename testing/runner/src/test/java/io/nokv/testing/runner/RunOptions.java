@@ -96,6 +96,10 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
             // Huge pages save page faults and TLB misses, which are expensive in virtual machines.
             options.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
         }
+        if (suite.isDeterministic() || suite == Suite.LINT_TIER) {
+            // The heap and the metaspace would otherwise grow in steps, each with a full collection.
+            options.addAll(List.of("-XX:InitialRAMPercentage=6", "-XX:MetaspaceSize=256m"));
+        }
         if (mayRunSlowTests()) {
             // SimulatedScaleTest keeps the disks and memtables of 100 stores in one heap.
             options.add("-Xmx6g");

@@ -5,6 +5,7 @@ import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.sim.disk.DiskCall.Op;
 import java.nio.ByteBuffer;
 import java.util.function.IntSupplier;
+import java.util.zip.CRC32;
 
 /** An open file of a {@link FaultyVfs}. */
 final class FaultyFile implements VfsFile {
@@ -55,13 +56,11 @@ final class FaultyFile implements VfsFile {
         vfs.disk().bytes().damage(path(), at, 1 << vfs.disk().random().nextInt(8));
     }
 
-    /** FNV-1a. */
     private static long hash(ByteBuffer bytes) {
-        long h = 0xCBF29CE484222325L;
-        for (int i = bytes.position(); i < bytes.limit(); i++) {
-            h = (h ^ bytes.get(i)) * 0x100000001B3L;
-        }
-        return h;
+        // Not CRC32C: a block that ends with its own CRC32C could always have the same hash.
+        CRC32 checksum = new CRC32();
+        checksum.update(bytes.duplicate());
+        return checksum.getValue();
     }
 
     @Override

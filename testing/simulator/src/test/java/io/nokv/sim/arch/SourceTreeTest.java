@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,9 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Habits of the house that class files do not show. */
+@Tag(Tier.LINT)
 class SourceTreeTest {
     private static final int MOST_LINES = 700;
     private static final Pattern POOR_NAME = Pattern.compile("\\w*(Impl|Manager|Util|Utils|Common|Helper)\\.java");
