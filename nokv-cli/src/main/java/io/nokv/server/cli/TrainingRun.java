@@ -17,6 +17,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -27,7 +28,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A run that does a bit of everything in a temporary directory, so that the launcher's ahead-of-time cache holds the
@@ -35,6 +38,7 @@ import java.util.TreeMap;
  */
 public final class TrainingRun {
     private static final int NODES = 3;
+    private static final int MAX_CLUSTER_ATTEMPTS = 5;
     private static final String REPORT = "SELECT uid, sum(size) FROM entries WHERE type = 'FILE' GROUP BY uid";
 
     private TrainingRun() {}
@@ -64,7 +68,7 @@ public final class TrainingRun {
                     "INSERT INTO files (path, size) SELECT '/many/' || i, i FROM generate_series(1, 1100) g(i); "
                             + REPORT);
             serve(data);
-            lead(directory);
+            leadOnFreePorts(directory);
         } finally {
             delete(directory);
         }
@@ -106,6 +110,21 @@ public final class TrainingRun {
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!response.startsWith("HTTP/1.1 200")) {
                 throw new IOException("the S3 request " + method + " " + target + " failed: " + response);
+            }
+        }
+    }
+
+    /** Repeats the start if another socket has taken a node's port meanwhile. After a failed run, the launcher would never create the cache. */
+    private static void leadOnFreePorts(Path directory) throws IOException {
+        for (int attempt = 1;; attempt++) {
+            try {
+                lead(Files.createDirectory(directory.resolve("cluster" + attempt)));
+                return;
+            } catch (RuntimeException e) {
+                if (attempt == MAX_CLUSTER_ATTEMPTS || Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .noneMatch(BindException.class::isInstance)) {
+                    throw e;
+                }
             }
         }
     }
