@@ -36,38 +36,27 @@ class BenchmarkChartsTest {
                 .filter(row -> !row.getFirst().matches("how many entries|du of .*"))
                 .map(row -> new Row(row.getFirst(), List.of(quotient(row, 3, 1), quotient(row, 4, 1)))).toList();
         check("sql", new RatioChart("SQL queries: speed relative to PostgreSQL and DuckDB",
-                "A realistic tree of 11 million entries, warm caches. Right of 1×, NoKV is faster.",
+                "A realistic tree of 3.3 million entries, warm caches. Right of 1×, NoKV is faster.",
                 List.of("Against PostgreSQL", "Against DuckDB"), rows));
     }
 
     @Test
     void engine() throws IOException {
         List<Row> rows = new ArrayList<>();
-        for (String section : List.of("YCSB", "YCSB with fsync", "Namespace rows")) {
+        for (String section : List.of("YCSB", "YCSB with fsync")) {
             rows.add(Row.heading(section));
-            rates(section, "Workload", section.startsWith("YCSB") ? "ops/s" : "rows/s", "RocksDB")
+            rates(section, "Workload", "ops/s", "RocksDB")
                     .forEach(row -> rows.add(new Row(row.getFirst(), List.of(number(row.getLast())))));
         }
-        rows.add(Row.heading("Data larger than the cache, 1 million rows"));
-        tables.section("Data larger than the cache")
-                .table("Workload", "Rows", "NoKV ops/s", "NoKV CPU, µs", "RocksDB ops/s", "RocksDB CPU, µs").stream()
-                .filter(row -> row.get(1).equals("1 million"))
-                .forEach(row -> rows.add(new Row(row.getFirst(), List.of(quotient(row, 2, 4)))));
         check("engine", new RatioChart("Storage engine: throughput relative to RocksDB",
                 "Equal settings; RocksDB is called through JNI. Right of 1×, NoKV is faster.", List.of(), rows));
     }
 
     @Test
     void raft() throws IOException {
-        List<Row> rows = new ArrayList<>(List.of(Row.heading("Against etcd, three processes")));
-        tables.section("Against etcd")
-                .table("Workload", "NoKV ops/s", "NoKV p50, ms", "NoKV p99, ms", "NoKV CPU, µs", "etcd ops/s",
-                        "etcd p50, ms", "etcd p99, ms", "etcd CPU, µs", "Ratio")
-                .forEach(row -> rows.add(new Row(row.getFirst(), List.of(number(row.getLast())))));
-        rows.add(Row.heading("Against SOFAJRaft, one process"));
-        rates("Against SOFAJRaft", "Clients", "writes/s", "SOFAJRaft").forEach(
-                row -> rows.add(new Row("write, " + row.getFirst() + " clients", List.of(number(row.getLast())))));
-        check("raft", new RatioChart("Raft: throughput relative to etcd and SOFAJRaft",
+        List<Row> rows = rates("Raft", "Clients", "writes/s", "SOFAJRaft").stream()
+                .map(row -> new Row("write, " + row.getFirst() + " clients", List.of(number(row.getLast())))).toList();
+        check("raft", new RatioChart("Raft: throughput relative to SOFAJRaft",
                 "Three replicas on loopback, commands of 128 bytes. Right of 1×, NoKV is faster.", List.of(), rows));
     }
 
