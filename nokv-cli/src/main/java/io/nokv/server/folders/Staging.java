@@ -23,7 +23,7 @@ record Staging(Dataset dataset, EntryPath directory, String folderId) {
         }
     }
 
-    private NamespaceException unusable(Reason reason, String cause) {
+    private NamespaceException unusable(Reason reason, @Nullable String cause) {
         return new NamespaceException(reason, "cannot prepare the push in " + directory + ": " + cause
                 + ". A push needs write access to both " + dataset.path() + " and a directory outside it;"
                 + " name one with --staging, or push to a subdirectory of a directory that you may write");
