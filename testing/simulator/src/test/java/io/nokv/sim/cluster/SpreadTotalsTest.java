@@ -68,6 +68,7 @@ class SpreadTotalsTest {
             awaitCheckpoint(other, moved);
             requireEverywhere(tops.getLast(), joined);
             movesWithDifferentHomesKeepTheirOrder(other, tops);
+            aMoveFollowsTheCreationThatAnotherStoreHasLogged(other, tops);
             aLargeTransactionAndAnInterruptedCheckpointNeedNoBuild(other, tops.get(1), tops.get(2));
             assertEquals(0,
                     cluster.on(other, process -> process.namespace().checkDatabase(_ -> {}, _ -> {})).findings(), RULE);
@@ -95,6 +96,23 @@ class SpreadTotalsTest {
         });
         requireEverywhere(tops.get(2), new DiskUsage(0, 2 + PER_REGION, 0));
         requireEverywhere(tops.get(1), new DiskUsage(0, PER_REGION, 0));
+    }
+
+    /** One store may log all moves of directories, whereas a creation is logged with its parent. */
+    private void aMoveFollowsTheCreationThatAnotherStoreHasLogged(long node, List<Long> tops) {
+        long target = cluster.on(node, process -> {
+            Namespace namespace = process.namespace();
+            long into = namespace.apply(SpreadMount.mkdir(Namespace.ROOT_INODE, "target"), null).entry().inode();
+            for (long top : tops) {
+                String name = "from" + top;
+                long directory = namespace.apply(SpreadMount.mkdir(top, name), null).entry().inode();
+                namespace.apply(SpreadMount.newFile(directory, "f"), null);
+                namespace.apply(new Mutation.Rename(MOUNT, top, FileName.of(name), MOUNT, into, FileName.of(name),
+                        Mutation.RenameMode.NO_REPLACE), null);
+            }
+            return into;
+        });
+        requireEverywhere(target, new DiskUsage(REGIONS, 1 + REGIONS, 0));
     }
 
     private void aLargeTransactionAndAnInterruptedCheckpointNeedNoBuild(long node, long top, long apart) {
