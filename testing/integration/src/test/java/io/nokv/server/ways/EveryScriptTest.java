@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -53,7 +54,7 @@ class EveryScriptTest {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path directory;
-    /** Shared by scripts until one registers a mount, which cannot be undone. */
+    /** Shared by scripts until one registers a mount, which cannot be undone, or leaves a relation behind. */
     private static ShuffledCluster cluster;
     private static int turn;
 
@@ -86,11 +87,12 @@ class EveryScriptTest {
         int node = turn++ % ShuffledCluster.NODES;
         boolean isReusable = false;
         try (NamespaceClient together = cluster.connect(node)) {
+            long relations = countRelations(cluster.address(node, "jdbc"));
             String differences = differences(script, directory.resolve("alone-" + script), together,
                     cluster.address(node, "jdbc"));
             if (together.mounts().size() == 2) {
                 reset(together, cluster.address(node, "jdbc"));
-                isReusable = true;
+                isReusable = countRelations(cluster.address(node, "jdbc")) == relations;
             }
             assertEquals("", differences);
         } finally {
@@ -152,6 +154,15 @@ class EveryScriptTest {
     private static List<String> comparable(String sql, String answer) {
         Stream<String> lines = OWN.matcher(answer).replaceAll("ITS OWN").lines();
         return (sql.contains("ORDER BY") || sql.startsWith("EXPLAIN") ? lines : lines.sorted()).toList();
+    }
+
+    private static long countRelations(String address) throws SQLException {
+        try (Connection connection = connect(address);
+                Statement statement = connection.createStatement();
+                ResultSet count = statement.executeQuery("SELECT count(*) FROM pg_class")) {
+            count.next();
+            return count.getLong(1);
+        }
     }
 
     /** Makes the cluster's mount as good as new. */
