@@ -121,8 +121,9 @@ public final class TrainingRun {
                 lead(Files.createDirectory(directory.resolve("cluster" + attempt)));
                 return;
             } catch (RuntimeException e) {
-                if (attempt == MAX_CLUSTER_ATTEMPTS || Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                        .noneMatch(BindException.class::isInstance)) {
+                if (attempt == MAX_CLUSTER_ATTEMPTS
+                        || Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                                .noneMatch(BindException.class::isInstance)) {
                     throw e;
                 }
             }

@@ -49,7 +49,8 @@ record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean is
                 isWhole ? null : "only the restore of a whole mount copies this kind";
             case TABLE -> isWhole ? null : "tables were not restored because of --to; omit it, or use --table";
             case GRANT -> withGrants ? null : "grant access again, or restore with --with-grants";
-            case SNAPSHOT -> "a restore copies the files of one version without its label, and --as-of LABEL selects that version";
+            case SNAPSHOT ->
+                "a restore copies the files of one version without its label, and --as-of LABEL selects that version";
             case DRAFT -> "a draft becomes a plain directory, which cannot be merged";
             case JOURNAL, CONSUMER -> "the copy has no history of changes";
             case SOURCE -> "start nokv import --follow for the copy";

@@ -212,7 +212,8 @@ final class StepRights implements StepGuard {
         String number = "inode " + inode + " of mount " + mount;
         SubtreeView part = seen(view, mount);
         try {
-            return number + " (" + NameEscapes.escape(part == null ? view.pathOf(mount, inode) : part.pathOf(inode)) + ")";
+            return number + " (" + NameEscapes.escape(part == null ? view.pathOf(mount, inode) : part.pathOf(inode))
+                    + ")";
         } catch (NamespaceException _) {
             // The inode is missing or unlinked, or its path is too long. The caller's error matters more.
             return number;

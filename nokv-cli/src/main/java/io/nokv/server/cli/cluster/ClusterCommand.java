@@ -140,7 +140,8 @@ public final class ClusterCommand implements Runnable {
                 List<String> postgres = all.values().stream().filter(node -> node != null)
                         .map(Node::getPostgresAddress).filter(address -> !address.isEmpty()).toList();
                 if (serves && !postgres.isEmpty()) {
-                    terminal.out().println("Connect with psql: psql postgresql://" + String.join(",", postgres) + "/default");
+                    terminal.out()
+                            .println("Connect with psql: psql postgresql://" + String.join(",", postgres) + "/default");
                 }
                 if (serves) {
                     terminal.out().println("Connect to any node: nokv sql jdbc:nokv://" + all.values().stream()

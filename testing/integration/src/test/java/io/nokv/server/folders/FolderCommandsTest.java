@@ -200,7 +200,8 @@ class FolderCommandsTest {
             write(top, "a/f", large(2));
             assertHas("--staging", run("push ~/a /sets/ds --label v2").expect(1).err());
             assertHas("push to a subdirectory", run("push ~/a /sets/ds --dry-run --staging /sets/ds").expect(1).err());
-            assertHas("of mount default (/shared)", run("push ~/a /sets/ds --label v2 --staging /shared").expect(1).err());
+            assertHas("of mount default (/shared)",
+                    run("push ~/a /sets/ds --label v2 --staging /shared").expect(1).err());
             run("push ~/a /sets/ds --label v2 --staging /home").expect(0);
             run("pull /sets/ds@v2 ~/b").expect(0);
             assertEquals(read(top.resolve("a")), read(top.resolve("b")));
