@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * only once, by whichever comes first of the watch, an open and a lock.
  *
  * <p>A reply must not reveal that a file has grown while programs read it. The kernel would adopt the size before it drops the old last page, whose rest
- * is zeros. Decision 0375 has the details.
+ * is zeros. Decision 0119 has the details.
  */
 final class KernelCache {
     /** The source of a file's current bytes. */

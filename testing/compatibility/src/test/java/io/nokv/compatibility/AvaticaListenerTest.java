@@ -125,8 +125,10 @@ class AvaticaListenerTest {
                         .map(AvaticaListenerTest::withoutLayout).toList();
                 assertEquals(shown.size() == 1 ? shown : shown.subList(1, shown.size()), run(connection, sql.group(1)));
                 compared++;
-            } else if (!step.group(1).matches("./nokv (version|init|server)")) {
-                run(connection, equivalent(step.group(1)));
+            } else if (!step.group(1).matches("./nokv (version|init|server|pull .*)")) {
+                for (String statement : equivalent(step.group(1)).split(";", -1)) {
+                    run(connection, statement);
+                }
             }
         }
         assertTrue(compared >= 7, compared + " statements");
@@ -146,6 +148,9 @@ class AvaticaListenerTest {
             // DELETE does not use the trash.
             case "./nokv snapshot restore /demo v1" ->
                 "SELECT * FROM RESTORE_SUBTREE('/demo', 'v1', missing_files => 'recreate')";
+            case "./nokv push demo/images /datasets/pets --label first -m \"Cats and dogs\"" -> """
+                    INSERT INTO files (path, type) VALUES ('/datasets/pets', 'DIRECTORY');
+                    SELECT * FROM SNAPSHOT_SUBTREE('/datasets/pets', label => 'first', fixed => true)""";
             default -> throw new AssertionError("the tutorial has a new command: " + command);
         };
     }
