@@ -15,6 +15,7 @@ import tempfile
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import nokv
 from support import control
@@ -31,7 +32,7 @@ def program(page, until=None):
 def run_python_guide(until=None):
     """Runs the examples of the guide in order, and returns what they print and what the guide says that they print."""
     text = program("python.md", until)
-    with contextlib.redirect_stdout(io.StringIO()) as out:
+    with mock.patch.dict(os.environ, NOKV_URL=f"nokv://{SERVER}"), contextlib.redirect_stdout(io.StringIO()) as out:
         exec(text.replace("localhost:8090", SERVER), {})
     return re.findall(r"^ *print.*  # (.*)", text, re.MULTILINE), out.getvalue().splitlines()
 
