@@ -1,6 +1,5 @@
 package io.nokv.sql.catalog;
 
-import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.setting.SettingRules;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +12,8 @@ public enum SearchPath {
     /** The rule inside views, and of a session whose {@code search_path} has {@code nokv} before {@code public}. */
     BUILT_IN_FIRST;
 
-    public static SearchPath of(Map<String, String> settings) {
-        if (!"on".equals(settings.get(SettingRegistry.POSTGRES_MODE))) {
+    public static SearchPath of(boolean isPostgresMode, Map<String, String> settings) {
+ if (!isPostgresMode) {
             return SHARED;
         }
         return SettingRules.names(settings.getOrDefault("search_path", "")).stream().filter(Catalog::isStoredSchema)

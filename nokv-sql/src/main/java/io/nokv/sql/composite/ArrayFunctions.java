@@ -18,6 +18,7 @@ import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Operand;
 import io.nokv.sql.typing.Resolution;
@@ -191,9 +192,10 @@ final class ArrayFunctions {
         ofDimension("array_upper", Dimension::upper);
         strict("trim_array", ARRAY, List.of(ARRAY, INTEGER),
                 (v, _, _) -> ArrayOperations.trim(array(v[0]), integer(v[1])));
-        strict("array_sample", ARRAY, List.of(ARRAY, INTEGER),
+        ArrayFunctions random = new ArrayFunctions(table.declaring(Effect.VOLATILE));
+random.strict("array_sample", ARRAY, List.of(ARRAY, INTEGER),
                 (v, _, frame) -> sample(array(v[0]), integer(v[1]), 1, frame));
-        strict("array_shuffle", ARRAY, List.of(ARRAY), (v, _, frame) -> array(v[0]).isEmpty()
+        random.strict("array_shuffle", ARRAY, List.of(ARRAY), (v, _, frame) -> array(v[0]).isEmpty()
                 ? v[0]
                 : sample(array(v[0]), array(v[0]).dimensions().getFirst().length(),
                         array(v[0]).dimensions().getFirst().lower(), frame));

@@ -10,6 +10,7 @@ import io.nokv.sql.expr.PathGlob;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.table.RowKeyRange;
 import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Signature;
@@ -37,15 +38,15 @@ public final class DatasetFunctions {
         table.addTotal("HASHTEXT", Column.Type.INTEGER, List.of(TEXT), v -> (int) Hashes.jenkins((String) v[0], 0));
         table.addTotal("HASHTEXTEXTENDED", BIGINT, List.of(TEXT, BIGINT),
                 v -> Hashes.jenkins((String) v[0], Values.whole(v[1])));
-        table.add("RANDOM", Signature
+        table.declaring(Effect.VOLATILE).add("RANDOM", Signature
                 .of(DOUBLE, List.of(), Computed.ofSession("RANDOM", (_, frame) -> random(frame).next())).asTotal());
         for (Column.Type type : List.of(Column.Type.INTEGER, BIGINT)) {
-            table.add("RANDOM", Signature.of(type, List.of(type, type), Computed.ofSession("RANDOM", (v, frame) -> {
+            table.declaring(Effect.VOLATILE).add("RANDOM", Signature.of(type, List.of(type, type), Computed.ofSession("RANDOM", (v, frame) -> {
                 long value = between(Values.whole(v[0]), Values.whole(v[1]), random(frame));
                 return type == BIGINT ? (Object) value : (Object) (int) value;
             })).asTotal());
         }
-        table.add("SETSEED", Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
+        table.declaring(Effect.VOLATILE, Effect.CHANGE).add("SETSEED", Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
             double seed = ((Number) v[0]).doubleValue();
             if (Double.isNaN(seed) || Math.abs(seed) > 1) {
                 throw SqlState.INVALID_PARAMETER
@@ -60,8 +61,8 @@ public final class DatasetFunctions {
         table.add(SAMPLED, Signature.of(Column.Type.BOOLEAN, List.of(TEXT, DOUBLE, DOUBLE), sampled));
         table.addTotal(RowKeyRange.TEST, Column.Type.BOOLEAN, Collections.nCopies(3, Column.Type.VARBINARY),
                 v -> RowKeyRange.contains((byte[]) v[0], (byte[]) v[1], (byte[]) v[2]));
-        VersionFunctions.register(table);
-        SourceFunctions.register(table);
+        VersionFunctions.register(table.declaring(Effect.PRIVILEGED_READ));
+        SourceFunctions.register(table.declaring(Effect.CHANGE));
         SelectionFunctions.register(table);
     }
 

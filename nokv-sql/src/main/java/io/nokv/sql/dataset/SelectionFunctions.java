@@ -14,6 +14,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Signature;
@@ -46,7 +47,7 @@ public final class SelectionFunctions {
         for (Column.Type type : List.of(INTEGER, BIGINT, Column.Type.DECIMAL, DOUBLE, Column.Type.TIMESTAMP)) {
             table.addTotal("WIDTH_BUCKET", INTEGER, List.of(type, type.array()), v -> bucket(v[0], (ArrayValue) v[1]));
         }
-        table.add("GEN_RANDOM_UUID", Signature
+        table.declaring(Effect.VOLATILE).add("GEN_RANDOM_UUID", Signature
                 .of(VARCHAR, List.of(), Computed.ofSession("GEN_RANDOM_UUID",
                         (_, frame) -> uuid(DatasetFunctions.random(frame).entropy())))
                 .asTotal());

@@ -2,7 +2,6 @@ package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
@@ -35,7 +34,7 @@ record ColumnRules(SessionContext context) {
     }
 
     private boolean isPostgresMode() {
-        return context.searchPath() != SearchPath.SHARED;
+        return context.rules().isPostgresMode();
     }
 
     /** Returns whether a new CHAR(n) column has that type. Otherwise it becomes VARCHAR(n), as in earlier releases. */

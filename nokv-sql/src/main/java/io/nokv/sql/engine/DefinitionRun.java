@@ -182,7 +182,7 @@ final class DefinitionRun {
     /** Returns the relations of all users, with the transaction's changes. */
     MountRelations allRelations(String mount) {
         return new MountRelations(mount,
-                context.searchPath() != SearchPath.SHARED || context.engine.unrestricted().isPostgresMode()
+                context.rules().isPostgresMode() || context.engine.unrestricted().isPostgresMode()
                         ? SearchPath.PUBLIC_FIRST
                         : SearchPath.SHARED,
                 txn().tables(mount).forConstraints(),

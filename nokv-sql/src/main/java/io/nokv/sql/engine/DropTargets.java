@@ -3,7 +3,6 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.DefinitionCodec;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record DropTargets(SessionContext context) {
     /** Returns a statement without the objects that it must spare. Without IF EXISTS it fails instead. */
     RelationStatement narrowed(RelationStatement statement) {
-        return context.searchPath() == SearchPath.SHARED ? statement : switch (statement) {
+        return !context.rules().isPostgresMode() ? statement : switch (statement) {
             case RelationStatement.DropTables drop -> new RelationStatement.DropTables(
                     exact(drop.names(), drop.ifExists()), drop.ifExists(), drop.cascades());
             case RelationStatement.DropViews drop ->
@@ -42,14 +41,14 @@ record DropTargets(SessionContext context) {
 
     /** Works like {@link #narrowed(RelationStatement)} for the indexes of permanent tables. */
     IndexStatement.Drop narrowed(IndexStatement.Drop drop) {
-        return context.searchPath() == SearchPath.SHARED
+        return !context.rules().isPostgresMode()
                 ? drop
                 : new IndexStatement.Drop(exact(drop.written(), drop.ifExists()), drop.ifExists(), drop.cascades());
     }
 
     /** Returns whether DROP COLUMN means the column with a label. */
     boolean isColumn(Alteration.DropColumn drop, String label) {
-        boolean isExact = context.searchPath() == SearchPath.SHARED || label.equals(drop.column());
+        boolean isExact = !context.rules().isPostgresMode() || label.equals(drop.column());
         if (!isExact) {
             spare(SqlState.UNDEFINED_COLUMN, "column \"" + drop.column() + "\"", Identifiers.quote(label),
                     drop.ifExists());

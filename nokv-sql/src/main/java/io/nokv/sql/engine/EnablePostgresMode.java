@@ -58,7 +58,7 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
         if (isPreview) {
             return new Rows(mounts.stream()
                     .flatMap(mount -> affected(context, mount)
-                            .map(object -> new Object[]{mount.name(), object, context.dialect().label()}))
+                            .map(object -> new Object[]{mount.name(), object, context.rules().dialect().label()}))
                     .toList().iterator());
         }
         if (!isOn) {
@@ -93,7 +93,7 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
             if (!OpenDialects.in(table).isEmpty()) {
                 run.lock(name, TableCommands.storage(table));
                 run.writer(name).alter(DefinitionCodec.replace(TableCommands.storage(table),
-                        OpenDialects.bound(table, context.dialect())));
+                        OpenDialects.bound(table, context.rules().dialect())));
             }
         }
         MountRelations relations = run.allRelations(name);
@@ -105,7 +105,7 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
             if (view.dialect() == null) {
                 run.views().store().setQuery(name, view.name(),
                         run.storesBindings()
-                                ? ViewCodec.encode(view.withDialect(context.dialect()))
+                                ? ViewCodec.encode(view.withDialect(context.rules().dialect()))
                                 : StoredText.ofQuery(view.query()).print(view, relations.lookup(),
                                         new ParsedText.Schemas(true, false)));
             }

@@ -35,7 +35,7 @@ final class LockingAttempts {
 
     /** Returns the transaction of the block for a statement. One with a locking clause moves it to the latest version. */
     NamespaceTxn join(Run run) {
-        if (run.plan().locks() && context.state().isolation() == SessionState.Isolation.DEFAULT) {
+        if (run.plan().locks() && context.rules().isolation() == SessionState.Isolation.DEFAULT) {
             context.transaction.advance();
         }
         NamespaceTxn txn = context.transaction.join(run.plan().locks());

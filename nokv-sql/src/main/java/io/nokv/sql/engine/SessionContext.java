@@ -9,7 +9,6 @@ import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -24,8 +23,8 @@ import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.AssignedSequences;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.relation.TableUses;
-import io.nokv.sql.type.Dialect;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -55,8 +54,9 @@ final class SessionContext {
     /** The collector of the running statement's calls of setval, or null. */
     private @Nullable AssignedSequences assigned;
     private boolean forbidsStaleReads;
-    private SearchPath searchPath = SearchPath.SHARED;
-    private @Nullable String parsedSearchPath;
+    private @Nullable SessionRules rules;
+    /** The settings from which {@link #rules} was derived. */
+    private Map<String, String> settingsOfRules = Map.of();
 
     SessionContext(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
             BooleanSupplier administers) {
@@ -82,17 +82,16 @@ final class SessionContext {
         return Objects.requireNonNull(state);
     }
 
-    Dialect dialect() {
-        return Dialect.of(state().values(), options.ofPostgres());
-    }
-
-    SearchPath searchPath() {
-        String text = state().values().getOrDefault("search_path", "");
-        if (!text.equals(parsedSearchPath)) {
-            searchPath = SearchPath.of(state().values());
-            parsedSearchPath = text;
+    /** Returns the rules in effect. They are derived again only after a setting or the isolation level has changed. */
+    @SuppressWarnings("ReferenceEquality") // Each change of a setting creates a new map.
+    SessionRules rules() {
+        Map<String, String> settings = state().values();
+        SessionState.Isolation isolation = state().isolation();
+        if (rules == null || settings != settingsOfRules || isolation != rules.isolation()) {
+            rules = SessionRules.of(settings, options.ofPostgres(), isolation);
+            settingsOfRules = settings;
         }
-        return searchPath;
+        return rules;
     }
 
     void attach(SessionState ofSession) {
@@ -238,12 +237,12 @@ final class SessionContext {
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */
     boolean keepsSnapshot() {
-        return state().isolation() == SessionState.Isolation.REPEATABLE_READ;
+        return rules().isolation() == SessionState.Isolation.REPEATABLE_READ;
     }
 
     /** Returns whether each statement of the open transaction reads the latest version. */
     boolean isReadCommitted() {
-        return transaction.inBlock() && state().isolation() == SessionState.Isolation.READ_COMMITTED;
+        return transaction.inBlock() && rules().isolation() == SessionState.Isolation.READ_COMMITTED;
     }
 
     /**
@@ -269,7 +268,7 @@ final class SessionContext {
      * the statement began, even if it did not wait and the rows are unchanged.
      */
     void advanceAfter(StatementLocks locks) {
-        if (state().isolation() == SessionState.Isolation.DEFAULT && locks.hasLockedRow()) {
+        if (rules().isolation() == SessionState.Isolation.DEFAULT && locks.hasLockedRow()) {
             transaction.advanceAfterStatement();
         }
     }
@@ -288,7 +287,7 @@ final class SessionContext {
                                 .failure(
                                         "cannot call a function that changes snapshots, trees or storage settings inside a transaction block or a statement that locks rows")
                         : null;
-        return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
+        return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(), rules().isPostgresMode(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
                 state().values(), administers, state(), advisoryLocks, backend,
                 new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations),

@@ -51,9 +51,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The executor of a session. In a transaction, reads before the first change go to a view of their own at the transaction's version, so
- * their results outlive it; reads after a change go through the transaction, and what is left of them is read into memory
- * before the next change or the end.
+ * The executor of a session. A planned statement passes {@link #bindAndRun}, {@link #chooseAttempt} and {@link #runPlan}. The state of the transaction
+ * decides what a query reads, unless the session has pinned a snapshot:
+ *
+ * <pre>
+ * State          A query reads                             BEGIN   A change         COMMIT, ROLLBACK
+ * no block       its own view of the latest version        clean   commits itself   no block
+ * clean block    its own view of the transaction's version         dirty            no block
+ * dirty block    through the transaction                           dirty            no block
+ * </pre>
+ *
+ * <p>Invariant: an open result never sees a change that was made after its query began. A result with its own view cannot, and may outlive the
+ * transaction. The remaining rows of any other result are buffered before the next change, and before the transaction ends.
+ *
+ * <p>For example, in {@code BEGIN; SELECT a; INSERT 1; SELECT b; INSERT 2; COMMIT}, the client fetches both results last. Result a streams from its
+ * view, and has neither row. Result b was buffered before the second INSERT, and has only row 1.
  */
 final class SessionExecutor implements SqlExecutor {
     /** A larger batch is converted and inserted row by row. */
@@ -169,11 +181,11 @@ final class SessionExecutor implements SqlExecutor {
                 case SharedStatement shared -> {
                     ParameterValues.requireCount(parameters, shared.parameters());
                     yield plans.run(shared, each -> bind(shared.rows().getFirst(), each.plan()),
-                            each -> run(each, each.parameters().isEmpty() ? List.of(parameters) : shared.rows(),
+                            each -> bindAndRun(each, each.parameters().isEmpty() ? List.of(parameters) : shared.rows(),
                                     statementId, maxRows, timeoutMillis));
                 }
                 default -> plans.run(statement, each -> bind(parameters, each.plan()),
-                        each -> run(each, List.of(parameters), statementId, maxRows, timeoutMillis));
+                        each -> bindAndRun(each, List.of(parameters), statementId, maxRows, timeoutMillis));
             };
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             throw ConflictPaths.named(SqlErrors.of(e), namespace, mount());
@@ -252,7 +264,7 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     /** @param rows the parameters; several lists only for the rows of a shared INSERT */
-    private SqlResult run(Prepared prepared, List<List<Object>> rows, long statementId, long maxRows,
+    private SqlResult bindAndRun(Prepared prepared, List<List<Object>> rows, long statementId, long maxRows,
             long timeoutMillis) {
         PlannedStatement plan = rows.size() == 1
                 ? prepared.plan()
@@ -265,11 +277,12 @@ final class SessionExecutor implements SqlExecutor {
             return queryWithSetval(run);
         }
         return OutageWait.appliesTo(context, run)
-                ? OutageWait.run(context, run, each -> run(prepared, each))
-                : run(prepared, run);
+                ? OutageWait.run(context, run, each -> chooseAttempt(prepared, each))
+ : chooseAttempt(prepared, run);
     }
 
-    private SqlResult run(Prepared prepared, Run run) {
+    /** Limits the work of a statement if the current thread must not wait or work for long. */
+    private SqlResult chooseAttempt(Prepared prepared, Run run) {
         if (WaitFree.isHere() && !prepared.isBrief()) {
             if (engine.isOfCluster()) {
                 // Most scans would wait for another node.
@@ -279,8 +292,8 @@ final class SessionExecutor implements SqlExecutor {
             return query(run, execution -> new LoopAttempt(prepared, execution));
         }
         return prepared.startsShort(transaction.holdsRowLocks()) && !engine.ports().scheduler().mayWorkLong()
-                ? ShortAttempt.run(context, run, this::run)
-                : run(run);
+                ? ShortAttempt.run(context, run, this::runPlan)
+ : runPlan(run);
     }
 
     private Object[] convert(List<Object> parameters, PlannedStatement plan) {
@@ -292,7 +305,7 @@ final class SessionExecutor implements SqlExecutor {
                 engine.serverMemory().rows());
         for (int i = 0; i < bound.length; i++) {
             if (bound[i] != null && plan.parameters().get(i).hasTimes()) {
-                bound[i] = TimeValues.limit(plan.parameters().get(i), bound[i], isPostgresMode);
+                bound[i] = TimeValues.limit(plan.parameters().get(i), bound[i], context.rules().isPostgresMode());
             }
         }
         return bound;
@@ -305,7 +318,7 @@ final class SessionExecutor implements SqlExecutor {
                 : bound;
     }
 
-    private SqlResult run(Run run) {
+    private SqlResult runPlan(Run run) {
         PlannedStatement plan = run.plan();
         return StatementTime.limit(engine.ports().clock(), run.timeoutMillis(),
                 () -> plan.changes()
@@ -317,7 +330,7 @@ final class SessionExecutor implements SqlExecutor {
     private SqlResult queryWithSetval(Run run) {
         WaitFree.refuse();
         AssignedSequences assigned = new AssignedSequences();
-        QueryResult result = (QueryResult) context.assigning(assigned, () -> run(run));
+        QueryResult result = (QueryResult) context.assigning(assigned, () -> runPlan(run));
         try {
             result.complete();
             if (!assigned.byName().isEmpty()) {

@@ -106,7 +106,7 @@ final class SessionPlans {
     }
 
     SearchPath searchPath() {
-        return context.searchPath();
+        return context.rules().searchPath();
     }
 
     boolean hasStoredView(String name) {
@@ -154,19 +154,19 @@ final class SessionPlans {
     @Nullable
     Dialect recordedDialect(boolean isTemporary) {
         return isTemporary || context.transaction.begin().tables(unbound.mount()).hasFormat(6)
-                ? context.dialect()
+                ? context.rules().dialect()
                 : null;
     }
 
     /** Plans a query without parameters in a dialect, or in the session's if that is null. */
     Prepared prepareIn(@Nullable Dialect dialect, String sql) {
-        return plan(sql, List.of(), dialect == null ? context.dialect() : dialect, temporary.current().definitions(),
+        return plan(sql, List.of(), dialect == null ? context.rules().dialect() : dialect, temporary.current().definitions(),
                 unbound);
     }
 
     /** Plans a statement of the client. */
     Prepared prepareStatement(String sql, List<Column.Type> declared) {
-        return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound(true));
+        return plan(sql, declared, context.rules().dialect(), temporary.current().definitions(), unbound(true));
     }
 
     /**
@@ -175,7 +175,7 @@ final class SessionPlans {
      */
     Prepared prepareShared(String sql, List<Column.Type> declared) {
         Prepared plan = sharedChanges.contains(sql)
-                ? context.engine.plans().find(sql, normalized(declared), context.dialect(),
+                ? context.engine.plans().find(sql, normalized(declared), context.rules().dialect(),
                         temporary.current().definitions(),
                         unbound)
                 : null;
@@ -213,12 +213,12 @@ final class SessionPlans {
 
     /** Plans a query that is part of the running statement. */
     Prepared prepare(String sql, List<Column.Type> declared) {
-        return plan(sql, declared, context.dialect(), temporary.current().definitions(), unbound);
+        return plan(sql, declared, context.rules().dialect(), temporary.current().definitions(), unbound);
     }
 
     /** Plans a statement over one permanent table, which the user need not be able to see. */
     Prepared prepareOver(String sql, TableDefinition table) {
-        return plan(sql, List.of(), context.dialect(), TempDefinitions.NONE, new StoredRelations() {
+        return plan(sql, List.of(), context.rules().dialect(), TempDefinitions.NONE, new StoredRelations() {
             @Override
             public String mount() {
                 return unbound.mount();
@@ -239,7 +239,7 @@ final class SessionPlans {
     /** Plans a statement over a table that does not exist yet, to find its errors. */
     Prepared validate(String sql, TableDefinition table, @Nullable Dialect dialect) {
         try {
-            return plan(sql, List.of(), dialect == null ? context.dialect() : dialect,
+            return plan(sql, List.of(), dialect == null ? context.rules().dialect() : dialect,
                     new TempDefinitions(Map.of(table.name(), table), Map.of()), unbound);
         } catch (SqlFailure e) {
             // The position and the clause belong to a text that the client has not written.
@@ -342,7 +342,7 @@ final class SessionPlans {
 
     /** Plans the query of a new view. */
     Prepared prepareView(String query, boolean isTemporary, @Nullable Dialect dialect) {
-        return plan(query, List.of(), dialect == null ? context.dialect() : dialect,
+        return plan(query, List.of(), dialect == null ? context.rules().dialect() : dialect,
                 isTemporary ? temporary.current().definitions() : TempDefinitions.NONE, unbound);
     }
 
@@ -383,7 +383,7 @@ final class SessionPlans {
     private Constants constants(StoredText text, String query, @Nullable Dialect dialect,
             StatementRelations relations) {
         return new Constants(text, () -> context.engine.plans().constants(query,
-                dialect == null ? context.dialect() : dialect, relations, context.active::isEnding));
+                dialect == null ? context.rules().dialect() : dialect, relations, context.active::isEnding));
     }
 
     ViewDefiner viewDefiner() {

@@ -39,7 +39,7 @@ final class SessionRelations implements StoredRelations {
 
     @Override
     public SearchPath searchPath() {
-        return context.searchPath();
+        return context.rules().searchPath();
     }
 
     @Override

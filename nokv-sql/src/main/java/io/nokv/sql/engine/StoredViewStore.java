@@ -4,7 +4,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -77,6 +76,6 @@ record StoredViewStore(SessionContext context, DefinitionRun run) implements Dep
 
     @Override
     public boolean blocksConversions() {
-        return context.searchPath() != SearchPath.SHARED;
+        return context.rules().isPostgresMode();
     }
 }

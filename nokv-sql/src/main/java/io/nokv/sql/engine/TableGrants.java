@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.DefinitionCodec;
-import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -42,7 +41,7 @@ record TableGrants(SessionContext context, DefinitionRun run) {
             change(mount, table, grantees(statement.users()), storable(statement, mount), statement.grant());
         }
         if (statement.names().isEmpty() && (statement.privileges() & StoredTable.SELECT) != 0
-                && context.searchPath() != SearchPath.SHARED) {
+                && context.rules().isPostgresMode()) {
             run.views().stored().forEach(view -> changeReaders(view, statement));
         }
     }

@@ -16,7 +16,6 @@ import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.PathFunctions;
 import io.nokv.sql.limit.RowMemory;
-import io.nokv.sql.setting.SettingRegistry;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ public final class Execution implements Frame, AutoCloseable {
      * @param session null in a fragment of another node's statement, as are the locks
      * @param backend the client's connection; null unless it uses PostgreSQL's protocol
      */
-    public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
+    public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode, long timeoutNanos,
             MemoryPool memory,
             Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
@@ -70,7 +69,6 @@ public final class Execution implements Frame, AutoCloseable {
     private final boolean isPart;
     private long nowMillis;
     private long statementMillis;
-    private boolean isPostgresMode;
     /** The scan that {@link #open} is opening, and its input; null otherwise. */
     private Fragment.Scan slicedScan;
     private ScanExtent.Slice slice;
@@ -93,8 +91,6 @@ public final class Execution implements Frame, AutoCloseable {
         this.isPart = false;
         this.statementMillis = ports.clock().wallMillis();
         this.nowMillis = terms.session() == null ? statementMillis : terms.session().nowMillis(statementMillis);
-        this.isPostgresMode = terms.session() != null
-                && "on".equals(terms.settings().get(SettingRegistry.POSTGRES_MODE));
     }
 
     private Execution(Execution whole) {
@@ -114,7 +110,6 @@ public final class Execution implements Frame, AutoCloseable {
         this.isPart = true;
         this.nowMillis = whole.nowMillis;
         this.statementMillis = whole.statementMillis;
-        this.isPostgresMode = whole.isPostgresMode;
     }
 
     /** Returns whether another thread can run a part. Only one thread can see the changes of a transaction, or run subqueries. */
@@ -211,11 +206,10 @@ public final class Execution implements Frame, AutoCloseable {
         return parameters;
     }
 
-    /** Adopts the times and the mode of the statement whose fragment this executes. */
-    public void adopt(long now, long statement, boolean postgresMode) {
+    /** Adopts the times of the statement whose fragment this executes. */
+    public void adopt(long now, long statement) {
         nowMillis = now;
         statementMillis = statement;
-        isPostgresMode = postgresMode;
     }
 
     Scheduler scheduler() {
@@ -286,7 +280,7 @@ public final class Execution implements Frame, AutoCloseable {
 
     @Override
     public boolean isPostgresMode() {
-        return isPostgresMode;
+        return terms.isPostgresMode();
     }
 
     @Override

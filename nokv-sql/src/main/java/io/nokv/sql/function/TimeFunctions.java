@@ -26,6 +26,7 @@ import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.TimeField;
 import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Signature;
 import io.nokv.sql.typing.TypedCall;
@@ -49,7 +50,7 @@ final class TimeFunctions {
         table.alias("NOW", "TRANSACTION_TIMESTAMP");
         table.add("STATEMENT_TIMESTAMP", Signature.of(TIMESTAMP, List.of(),
                 Computed.ofSession("STATEMENT_TIMESTAMP", (_, frame) -> frame.statementMillis())).asTotal());
-        table.add("CLOCK_TIMESTAMP", Signature.of(TIMESTAMP, List.of(),
+        table.declaring(Effect.VOLATILE).add("CLOCK_TIMESTAMP", Signature.of(TIMESTAMP, List.of(),
                 Computed.ofSession("CLOCK_TIMESTAMP", (_, frame) -> frame.clockMillis())).asTotal());
         table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(DATE), v -> !Infinity.isDate((Integer) v[0]));
         table.addTotal("ISFINITE", Column.Type.BOOLEAN, List.of(INTERVAL), _ -> true);

@@ -26,12 +26,12 @@ public record ForeignDefault(TableDefinition table, int position) {
     }
 
     /** Returns the call of {@code value}, which runs the planned query. */
-    public SqlNode call(Expr value) {
+    public SqlNode call(RelationResolver relations, Expr value) {
         TableColumn column = table.columns().get(position);
         String name = "DEFAULT " + table.name() + "." + position;
         Computed function = new Computed(name, true, (Computed.OfCatalog) (_, _) -> value);
         // The position object identifies a volatile call.
-        return new TypedCall(VolatileCall.mayBeIn(text()) ? VolatileCall.DEFAULT : name,
+        return new TypedCall(FunctionEffects.isVolatile(relations.expression(text(), List.of())) ? VolatileCall.DEFAULT : name,
                 (resolver, _) -> new Resolution(List.of(),
                         resolver.nullable(
                                 column.enumType() == null ? resolver.type(column.id()) : column.type(resolver.types()),

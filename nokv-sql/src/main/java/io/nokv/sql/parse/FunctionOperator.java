@@ -163,7 +163,8 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
      */
     public static final SqlFunction OPAQUE_TEXT = ComparisonRules.OPAQUE_TEXT;
 
-    private static final class Scalar extends SqlFunction {
+    /** A function that is evaluated against the namespace, with the privileges of the user. */
+    static final class Scalar extends SqlFunction {
         private final List<SqlTypeName> types;
 
         Scalar(String name, SqlTypeName returns, List<SqlTypeFamily> families, List<SqlTypeName> types) {

@@ -1,7 +1,6 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.typing.VolatileCall;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,7 +71,7 @@ public record GivenRows(List<TableColumn> columns, List<List<Cell>> rows, List<S
             Map<String, Shared> known) {
         String text = column.name() + " " + mount + " " + expression;
         // Two parameters, or two random values, look the same.
-        Shared before = text.indexOf('?') < 0 && !VolatileCall.mayBeIn(text)
+        Shared before = text.indexOf('?') < 0 && !FunctionEffects.isVolatile(expression)
                 ? known.get(text)
                 : null;
         if (before != null) {

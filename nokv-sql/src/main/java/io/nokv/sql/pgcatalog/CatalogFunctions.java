@@ -9,6 +9,7 @@ import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Signature;
@@ -84,17 +85,23 @@ public final class CatalogFunctions {
     /** Returns all scalar functions and operators of a dialect. */
     public static FunctionTable withBuiltins(Dialect dialect) {
         return TABLES.computeIfAbsent(dialect, _ -> {
-            CatalogFunctions functions = new CatalogFunctions(Builtins.of(dialect));
+            FunctionTable table = Builtins.of(dialect);
+CatalogFunctions functions = new CatalogFunctions(table.declaring(Effect.PRIVILEGED_READ));
             DescriptionFunctions.register(functions);
             PrivilegeFunctions.register(functions);
             SessionFunctions.register(functions);
             SequenceFunctions.register(functions);
-            EnumFunctions.register(functions.table);
+            EnumFunctions.register(table);
             Keywords.register(functions);
-            FormatFunctions.register(functions.table);
-            DatasetFunctions.register(functions.table);
-            return functions.table;
+            FormatFunctions.register(table);
+            DatasetFunctions.register(table);
+            return table;
         });
+    }
+
+    /** Returns a view that adds functions with exactly these effects. Any other function counts as a privileged read, because it receives the catalog. */
+    CatalogFunctions declaring(Effect... effects) {
+        return new CatalogFunctions(table.declaring(effects));
     }
 
     /** Adds a function that is NULL if an argument is. A sole parameter of type regclass accepts a name or an OID. */

@@ -108,7 +108,7 @@ final class CatalogSnapshot {
     }
 
     SearchPath searchPath() {
-        return SearchPath.of(execution.terms().settings());
+        return SearchPath.of(execution.isPostgresMode(), execution.terms().settings());
     }
 
     /** Returns whether {@code search_path} names {@code public}. pg_dump clears it to get qualified names. */

@@ -46,7 +46,7 @@ final class DescriptionFunctions {
             into.add("to_" + type.name().toLowerCase(Locale.ROOT), type, List.of(TEXT),
                     (catalog, a) -> CatalogNames.findVisible(type, a.text(0), catalog));
         }
-        into.add("oidvectortypes", TEXT, List.of(Column.Type.OIDVECTOR), (_, a) -> a.elements(0).stream()
+        into.declaring().add("oidvectortypes", TEXT, List.of(Column.Type.OIDVECTOR), (_, a) -> a.elements(0).stream()
                 .map(oid -> CatalogType.find(((Number) oid).longValue()).map(CatalogType::sqlName).orElse("???"))
                 .collect(Collectors.joining(", ")));
         into.add("pg_get_userbyid", NAME, List.of(OID),
@@ -56,7 +56,7 @@ final class DescriptionFunctions {
                 (_, a) -> a.text(0).matches("(?i)utf-?8|unicode") ? Oids.UTF8 : -1);
         options(into, "option_name", option -> option.split("=", 2)[0]);
         options(into, "option_value", option -> option.contains("=") ? option.split("=", 2)[1] : null);
-        into.add("acldefault", Column.Type.TEXT_ARRAY, List.of(Column.Type.CHAR, OID),
+        into.declaring().add("acldefault", Column.Type.TEXT_ARRAY, List.of(Column.Type.CHAR, OID),
                 DescriptionFunctions::defaultAcl);
         into.add("pg_tablespace_location", TEXT, List.of(OID), (_, _) -> "");
     }
@@ -93,7 +93,7 @@ final class DescriptionFunctions {
     }
 
     private static void definitions(CatalogFunctions into) {
-        into.addNullable("format_type", TEXT, List.of(OID, INTEGER),
+        into.declaring().addNullable("format_type", TEXT, List.of(OID, INTEGER),
                 (catalog, a) -> a.isNull(0) ? null : formatType(catalog, a));
         for (List<Column.Type> parameters : List.of(List.of(OID), List.of(OID, INTEGER, BOOLEAN))) {
             into.add("pg_get_indexdef", TEXT, parameters, DescriptionFunctions::indexDefinition);

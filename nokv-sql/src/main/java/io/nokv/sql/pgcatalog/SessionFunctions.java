@@ -14,6 +14,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.CatalogQueries;
 import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
 import io.nokv.sql.setting.SettingRegistry;
+import io.nokv.sql.typing.Effect;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,41 +26,44 @@ final class SessionFunctions {
     private SessionFunctions() {}
 
     static void register(CatalogFunctions into) {
+CatalogFunctions unprivileged = into.declaring();
+CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE);
         String product = "NoKV " + SettingRegistry.PRODUCT_VERSION;
         String postgres = "PostgreSQL " + SettingRegistry.POSTGRES_VERSION + " (" + product + ")";
         // Clients of PostgreSQL parse this text.
-        into.add("version", TEXT, List.of(), (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
+        unprivileged.add("version", TEXT, List.of(), (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
         into.add("pg_version", TEXT, List.of(), (_, _) -> postgres);
         into.add(CatalogQueries.STANDARD_SCHEMA, TEXT, List.of(TEXT), (catalog,
                 a) -> a.text(0).equals(Schema.PUBLIC.label()) ? catalog.standardName(Schema.PUBLIC) : a.text(0));
-        into.add("current_database", NAME, List.of(), (catalog, _) -> catalog.database());
-        into.add("current_schema", NAME, List.of(), (catalog, _) -> catalog.storedSchema().label());
+        unprivileged.add("current_database", NAME, List.of(), (catalog, _) -> catalog.database());
+        unprivileged.add("current_schema", NAME, List.of(), (catalog, _) -> catalog.storedSchema().label());
         // In PostgreSQL mode nokv counts as an implicit schema, so that tools do not take its tables for their own.
-        into.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN), (catalog, a) -> CatalogValues.convert(NAME_ARRAY,
+        unprivileged.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN), (catalog, a) -> CatalogValues.convert(NAME_ARRAY,
                 (a.isTrue(0)
                         ? Stream.of(Schema.PG_CATALOG, catalog.storedSchema(), Schema.NOKV)
                         : Stream.of(catalog.storedSchema())).distinct().map(Schema::label).toList()));
-        into.add("getdatabaseencoding", NAME, List.of(), (catalog, _) -> catalog.setting("server_encoding"));
+        unprivileged.add("getdatabaseencoding", NAME, List.of(), (catalog, _) -> catalog.setting("server_encoding"));
         into.add("pg_client_encoding", NAME, List.of(), (catalog, _) -> catalog.setting("client_encoding"));
         into.add("pg_is_in_recovery", BOOLEAN, List.of(),
                 (catalog, _) -> "on".equals(catalog.setting("in_hot_standby")));
-        into.add("current_setting", TEXT, List.of(TEXT), SessionFunctions::setting);
-        into.add("current_setting", TEXT, List.of(TEXT, BOOLEAN), SessionFunctions::setting);
-        into.addNullable("set_config", TEXT, List.of(TEXT, TEXT, BOOLEAN), SessionFunctions::assign);
-        into.addNullable("pg_sleep", TEXT, List.of(DOUBLE), SessionFunctions::sleep);
-        AdvisoryLockFunctions.register(into);
+        unprivileged.add("current_setting", TEXT, List.of(TEXT), SessionFunctions::setting);
+        unprivileged.add("current_setting", TEXT, List.of(TEXT, BOOLEAN), SessionFunctions::setting);
+        changing.addNullable("set_config", TEXT, List.of(TEXT, TEXT, BOOLEAN), SessionFunctions::assign);
+        into.declaring(Effect.VOLATILE, Effect.PRIVILEGED_READ).addNullable("pg_sleep", TEXT, List.of(DOUBLE), SessionFunctions::sleep);
+        AdvisoryLockFunctions.register(changing);
         connection(into);
-        signal(into, "pg_cancel_backend", Backend::cancel);
-        signal(into, "pg_terminate_backend", Backend::terminate);
+        signal(changing, "pg_cancel_backend", Backend::cancel);
+        signal(changing, "pg_terminate_backend", Backend::terminate);
     }
 
     private static void connection(CatalogFunctions into) {
+CatalogFunctions unprivileged = into.declaring();
         property(into, "pg_backend_pid", INTEGER, Backend::processId);
         property(into, "pg_postmaster_start_time", TIMESTAMP, Backend::serverStartMillis);
-        property(into, "inet_server_addr", TEXT, backend -> backend.serverAddress().getAddress().getHostAddress());
-        property(into, "inet_server_port", INTEGER, backend -> backend.serverAddress().getPort());
-        property(into, "inet_client_addr", TEXT, backend -> backend.activity().client().getAddress().getHostAddress());
-        property(into, "inet_client_port", INTEGER, backend -> backend.activity().client().getPort());
+        property(unprivileged, "inet_server_addr", TEXT, backend -> backend.serverAddress().getAddress().getHostAddress());
+        property(unprivileged, "inet_server_port", INTEGER, backend -> backend.serverAddress().getPort());
+        property(unprivileged, "inet_client_addr", TEXT, backend -> backend.activity().client().getAddress().getHostAddress());
+        property(unprivileged, "inet_client_port", INTEGER, backend -> backend.activity().client().getPort());
     }
 
     private static void property(CatalogFunctions into, String name, Column.Type type,

@@ -25,6 +25,7 @@ import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.CheckClauses;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ForeignDefault;
+import io.nokv.sql.parse.FunctionEffects;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.GivenRows;
 import io.nokv.sql.parse.IndexStatement;
@@ -51,6 +52,7 @@ import io.nokv.sql.plan.rewrite.SubPlans;
 import io.nokv.sql.plan.rewrite.VolatileExtraction;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.typing.Effect;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -352,7 +354,7 @@ public final class SqlPlanner {
                     grammars.computeIfAbsent(dialect, SqlGrammar::new)).plan.operator();
             parameters = ofStatement;
             grammar = SqlPlanner.this.grammar;
-            return foreign.call((_, frame) -> {
+            return foreign.call(relations, (_, frame) -> {
                 try (Cursor cursor = query.open((Execution) frame)) {
                     return cursor.next()[0];
                 }
@@ -491,7 +493,7 @@ public final class SqlPlanner {
                     && (own.function() == TableFunction.MERGE_DRAFT || own.function() == TableFunction.LABEL_COMMIT));
             Volatility.walk(converted.rel, _ -> true, node -> isVolatile |= node instanceof RexCall call
                     && (!call.getOperator().isDeterministic()
-                            || StatementRelations.hasSideEffects(call.getOperator().getName())));
+                            || FunctionEffects.has(call.getOperator().getName(), Effect.CHANGE)));
             if (converter.locksRows() || (rewritten.change() != null && rewritten.change().table() != null)) {
                 usesPaths |= PathUse.in(validated, rewritten.change());
             }

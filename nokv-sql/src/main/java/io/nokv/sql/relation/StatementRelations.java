@@ -14,7 +14,7 @@ import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parameter.ParameterUses;
 import io.nokv.sql.parse.ChangeInWith;
-import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.FunctionEffects;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.ParsedStatement;
@@ -29,8 +29,8 @@ import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.type.EnumType;
+import io.nokv.sql.typing.Effect;
 import io.nokv.sql.typing.ViewAlias;
-import io.nokv.sql.typing.VolatileCall;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -43,7 +43,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlCall;
@@ -70,14 +69,7 @@ public final class StatementRelations implements RelationResolver {
     private static final int MAX_NESTED_VIEWS = 32;
     private static final int MAX_EXPANDED_VIEWS = 1_000;
 
-    private static final Set<String> SCALARS_WITH_EFFECTS = Set.of("set_config", "setseed", "nextval", "setval",
-            "pg_cancel_backend", "pg_terminate_backend", "compare_source", "drop_source", "wait_for_source");
-
-    /** The functions that read the namespace or the catalogs. */
-    private static final Pattern PRIVILEGED_READS = Pattern
-            .compile("path_of|inode_of|version_of|snapshot_expiry|currval"
-                    + "|pg_(?!size_pretty$|size_bytes$|typeof$).*|has_.*_privilege|to_reg.*|.*_description"
-                    + "|nokv_(content|inode|mount|path|version).*");
+    
 
     private final TempDefinitions temporary;
     private final StoredRelations stored;
@@ -129,7 +121,7 @@ public final class StatementRelations implements RelationResolver {
                             + LockingClauses.of(call).getFirst().words() + " into the query that reads the view");
                 }
                 String name = Trees.name(call);
-                if (hasSideEffects(name)) {
+                if (FunctionEffects.has(name, Effect.CHANGE)) {
                     throw SqlState.NOT_SUPPORTED.failure("a view cannot call " + name + ", which has side effects");
                 }
                 return super.visit(call);
@@ -153,12 +145,7 @@ public final class StatementRelations implements RelationResolver {
         return !found.isEmpty();
     }
 
-    /** Returns whether a function changes the database or a session. The name may be in any case. */
-    public static boolean hasSideEffects(String function) {
-        FunctionOperator own = FunctionOperator.find(function);
-        return SCALARS_WITH_EFFECTS.contains(lower(function)) || VolatileCall.isAdvisoryLock(function)
-                || (own != null && own.function().hasEffect());
-    }
+    
 
     /**
      * Checks an expression of a table's definition. It runs with the privileges of the user who writes a row, so it must neither act for that user nor
@@ -174,7 +161,7 @@ public final class StatementRelations implements RelationResolver {
                     throw SqlState.NOT_SUPPORTED.failure("cannot use a subquery in " + place);
                 }
                 String name = lower(Trees.name(call));
-                if (hasSideEffects(name) || PRIVILEGED_READS.matcher(name).matches()) {
+                if (FunctionEffects.has(name, Effect.CHANGE) || FunctionEffects.has(name, Effect.PRIVILEGED_READ)) {
                     throw SqlState.NOT_SUPPORTED.failure("cannot call " + name + " in " + place
                             + ", because it would run with the privileges of the user who writes the row");
                 }
@@ -226,7 +213,7 @@ public final class StatementRelations implements RelationResolver {
         query.accept(new SqlBasicVisitor<@Nullable Void>() {
             @Override
             public @Nullable Void visit(SqlCall call) {
-                setsSequence |= call.getOperator().getName().equalsIgnoreCase("setval");
+                setsSequence |= FunctionEffects.has(call.getOperator().getName(), Effect.SEQUENCE_ASSIGNMENT);
                 if (call.getOperator().getName().equals(VersionFunctions.VERSION)
                         && call.operand(0) instanceof SqlDynamicParam parameter) {
                     versionParameters.set(parameter.getIndex());

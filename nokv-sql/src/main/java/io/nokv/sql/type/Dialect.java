@@ -3,7 +3,6 @@ package io.nokv.sql.type;
 import io.nokv.sql.error.SqlState;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +51,7 @@ public enum Dialect {
                 .withHint("use nokv or postgresql");
     }
 
-    /** Returns the dialect that a session's settings select, or the default of its protocol if they select none. */
-    public static Dialect of(Map<String, String> settings, boolean ofPostgres) {
-        String label = settings.get(SETTING);
-        return label != null ? parse(label) : ofPostgres ? NOKV_WITH_LIKE_ESCAPES : NOKV;
-    }
+    
 
     /** Returns the {@linkplain #base base} dialect of the planner that owns the factory. */
     public static Dialect of(RelDataTypeFactory types) {

@@ -2,6 +2,7 @@ package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.type.Dialect;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,16 +15,47 @@ import org.jspecify.annotations.Nullable;
 /** The scalar functions and operators of one dialect, by upper-case name or symbol. It is filled once and then only read. */
 public final class FunctionTable {
     private final Dialect dialect;
-    private final Map<String, Overloads> byName = new HashMap<>();
-    private final Map<String, List<String>> parameterNames = new HashMap<>();
+    private final Map<String, Overloads> byName;
+    private final Map<String, List<String>> parameterNames;
+    private final Map<String, Set<Effect>> effects;
+    /** The effects of the functions that are added through this object. */
+    private final Set<Effect> declared;
 
     /** Creates a table with the comparisons and the conditional expressions, which apply to all types. */
     public FunctionTable(Dialect dialect) {
         this.dialect = dialect;
+byName = new HashMap<>();
+parameterNames = new HashMap<>();
+effects = new HashMap<>();
+declared = Set.of();
+effects.put(VolatileCall.DEFAULT, EnumSet.of(Effect.VOLATILE));
         ComparisonRules.register(this);
         ConditionalRules.register(this);
         GroupsOffset.register(this);
         Assignments.register(this);
+    }
+
+    private FunctionTable(FunctionTable table, Set<Effect> declared) {
+        this.dialect = table.dialect;
+        this.byName = table.byName;
+        this.parameterNames = table.parameterNames;
+        this.effects = table.effects;
+        this.declared = declared;
+    }
+
+    /** Returns a view of this table that adds functions with exactly these effects. A name has the effects of all its overloads. */
+    public FunctionTable declaring(Effect... ofFunctions) {
+        return new FunctionTable(this, Set.of(ofFunctions));
+    }
+
+    /** Returns whether a function has an effect. The name may be in any case. */
+    public boolean has(String name, Effect effect) {
+        return effects.getOrDefault(name.toUpperCase(Locale.ROOT), Set.of()).contains(effect);
+    }
+
+    /** The columns of a set-returning function are added as "function column", and their effects are those of the function. */
+    private Set<Effect> effectsOf(String name) {
+        return effects.computeIfAbsent(name.split(" ", 2)[0].toUpperCase(Locale.ROOT), _ -> EnumSet.noneOf(Effect.class));
     }
 
     public Dialect dialect() {
@@ -53,6 +85,7 @@ public final class FunctionTable {
     public void alias(String name, String... others) {
         for (String other : others) {
             byName.put(other, overloads(name));
+effects.put(other, effectsOf(name));
         }
     }
 
@@ -66,6 +99,7 @@ public final class FunctionTable {
     }
 
     private Overloads overloads(String name) {
+effectsOf(name).addAll(declared);
         return byName.computeIfAbsent(name.toUpperCase(Locale.ROOT), key -> new Overloads(isSymbol(key)));
     }
 

@@ -122,7 +122,8 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
         for (int i = 0; i < values.size(); i++) {
             values.set(i, Coercions.coerce(rex, values.get(i), resolution.operands().get(i)));
         }
-        RexNode converted = ((TypedValidator) context.getValidator()).volatileCalls.identify(rex, call,
+        TypedValidator validator = (TypedValidator) context.getValidator();
+RexNode converted = validator.volatileCalls.identify(validator.functions(), rex, call,
                 resolution.builder().build(rex, resolution.result(), values));
         // Calcite requires the validated type, whose nullability can differ in a grouped query.
         RelDataType validated = context.getValidator().getValidatedNodeTypeIfKnown(call);

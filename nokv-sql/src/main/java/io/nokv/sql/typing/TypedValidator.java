@@ -71,9 +71,13 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         return super.validate(withTypedCalls(statement));
     }
 
-    private SqlNode withTypedCalls(SqlNode tree) {
+    FunctionTable functions() {
+return functions.apply(Dialect.of(typeFactory));
+}
+
+private SqlNode withTypedCalls(SqlNode tree) {
         return Objects
-                .requireNonNull(tree.accept(new CallRewriter(functions.apply(Dialect.of(typeFactory)), enums, view -> {
+                .requireNonNull(tree.accept(new CallRewriter(functions(), enums, view -> {
                     SqlSelect select = (SqlSelect) view;
                     select.setFrom(ViewAlias.inDialectOf(view, typeFactory,
                             () -> withTypedCalls(Objects.requireNonNull(select.getFrom()))));

@@ -5,8 +5,6 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.SelfCompiled;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
@@ -26,12 +24,7 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
     /** The name of the call of a default that was planned separately, and may be volatile. */
     public static final String DEFAULT = "NOKV_VOLATILE_DEFAULT";
 
-    private static final Set<String> FUNCTIONS = Set.of(DEFAULT, "RANDOM", "GEN_RANDOM_UUID", "SETSEED", "NEXTVAL",
-            "CURRVAL",
-            "SETVAL", "CLOCK_TIMESTAMP", "ARRAY_SAMPLE", "ARRAY_SHUFFLE",
-            "SET_CONFIG", "PG_SLEEP",
-            "PG_CANCEL_BACKEND",
-            "PG_TERMINATE_BACKEND");
+    
 
     private final Computed function;
 
@@ -41,17 +34,7 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
         this.function = function;
     }
 
-    /** Returns whether the text of an expression may contain a volatile call. */
-    public static boolean mayBeIn(String expression) {
-        String upper = expression.toUpperCase(Locale.ROOT);
-        return FUNCTIONS.stream().anyMatch(upper::contains) || upper.contains("_ADVISORY_");
-    }
-
-    /** Returns whether a function takes or releases advisory locks. The name may be in any case. */
-    public static boolean isAdvisoryLock(String name) {
-        String upper = name.toUpperCase(Locale.ROOT);
-        return upper.startsWith("PG_ADVISORY_") || upper.startsWith("PG_TRY_ADVISORY_");
-    }
+    
 
     /** The volatile calls of one statement. */
     static final class Registry {
@@ -59,9 +42,9 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
         private final IdentityHashMap<SqlParserPos, VolatileCall> calls = new IdentityHashMap<>();
 
         /** Returns the converted call with its own operator if the function is volatile, and otherwise unchanged. */
-        RexNode identify(RexBuilder rex, SqlCall written, RexNode converted) {
+        RexNode identify(FunctionTable functions, RexBuilder rex, SqlCall written, RexNode converted) {
             String name = written.getOperator().getName();
-            return (FUNCTIONS.contains(name) || isAdvisoryLock(name)) && converted instanceof RexCall call
+            return functions.has(name, Effect.VOLATILE) && converted instanceof RexCall call
                     && call.getOperator() instanceof Computed function
                             ? rex.makeCall(call.getType(), calls.computeIfAbsent(written.getParserPosition(),
                                     _ -> new VolatileCall(function, calls.size())), call.getOperands())

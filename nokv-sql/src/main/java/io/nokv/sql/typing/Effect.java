@@ -1,0 +1,13 @@
+package io.nokv.sql.typing;
+
+/** A property of a function that restricts where a statement may call it. It is declared with {@link FunctionTable#declaring}. */
+public enum Effect {
+    /** Two calls with equal arguments can differ, so the planner neither merges nor repeats them. */
+    VOLATILE,
+    /** It reads the namespace or the catalogs with the user's privileges, so a default or a check cannot call it. */
+    PRIVILEGED_READ,
+    /** It changes the database or a session, so a view, a default or a check cannot call it. */
+    CHANGE,
+    /** It sets a sequence, which the session stores when the query has ended. */
+    SEQUENCE_ASSIGNMENT
+}
