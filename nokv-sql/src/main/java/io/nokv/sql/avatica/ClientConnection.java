@@ -36,8 +36,8 @@ final class ClientConnection {
     /** The number of open sockets on which NoKV's driver has named this connection. */
     final AtomicInteger sockets = new AtomicInteger();
 
-    /** The isolation level that the client has received last. */
-    int reportedIsolation = Connection.TRANSACTION_REPEATABLE_READ;
+    /** The isolation level that the client has received last, or else the one that the session began with. */
+    int reportedIsolation;
     /** The timer for the idle timeout that the session has set, or null. */
     Scheduler.Timer idleTimer;
     private final MetaOptions limits;
@@ -68,6 +68,7 @@ final class ClientConnection {
         this.id = id;
         this.principal = principal;
         this.session = session;
+reportIsolation();
         this.options = options;
         this.limits = limits;
         this.clock = clock;
@@ -263,5 +264,11 @@ final class ClientConnection {
             replay.close();
             session.close();
         }
+    }
+
+    /** Returns the session's isolation level as a constant of JDBC, and records it in {@link #reportedIsolation}. */
+    int reportIsolation() {
+        reportedIsolation = session.readsOneVersion() ? Connection.TRANSACTION_REPEATABLE_READ : Connection.TRANSACTION_READ_COMMITTED;
+        return reportedIsolation;
     }
 }

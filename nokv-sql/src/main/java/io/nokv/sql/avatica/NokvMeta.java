@@ -280,7 +280,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             if (wanted.isAutoCommit() != null && wanted.isAutoCommit() != s.autoCommit()) {
                 s.setAutoCommit(wanted.isAutoCommit());
             }
-            return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), isolation(c),
+            return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), c.reportIsolation(),
                     "", s.builtInCatalog().schema());
         });
     }
@@ -309,12 +309,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         });
     }
 
-    private static int isolation(ClientConnection c) {
-        c.reportedIsolation = c.session.readsOneVersion()
-                ? Connection.TRANSACTION_REPEATABLE_READ
-                : Connection.TRANSACTION_READ_COMMITTED;
-        return c.reportedIsolation;
-    }
+    
 
     @Override
     public void commit(ConnectionHandle ch) {

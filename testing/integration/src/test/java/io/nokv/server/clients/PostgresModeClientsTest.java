@@ -82,6 +82,19 @@ class PostgresModeClientsTest {
     }
 
     @Test
+    void theApacheDriversFirstRequestOfALevelTakesEffect() throws SQLException {
+        try (LocalServer server = start();
+                Connection connection = DriverManager.getConnection("jdbc:avatica:remote:serialization=protobuf;url=http://" + server.jdbcAddress())) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            connection.setAutoCommit(false);
+            assertEquals(List.of("repeatable read"), rows(connection, "SHOW transaction_isolation"));
+            connection.commit();
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            assertEquals(List.of("read committed"), rows(connection, "SHOW transaction_isolation"));
+        }
+    }
+
+    @Test
     void allDriversAgreeAndKeepMicroseconds() throws SQLException {
         List<Object> times = List.of(OffsetDateTime.parse("1969-12-31T23:59:59.999001Z"),
                 LocalDateTime.parse("2026-01-01T01:02:03.000001"), LocalTime.parse("01:02:03.123456"));
