@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class Background implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Background.class.getName());
     private static final int TRANSFER_THREADS = 32;
-    /** Renewals, the release queue and an application's tasks must not delay each other. */
+    /** The release queue and an application's tasks must not delay each other. */
     private static final int PERIODIC_THREADS = 4;
     private static final long IDLE_SECONDS = 30;
 

@@ -1,5 +1,6 @@
 package io.nokv.content;
 
+import io.nokv.base.thread.RenewalLoop;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The upload leases of this process. It fetches blob ids in batches and renews the leases of the uploads in flight. Thread-safe. */
-final class Leases {
+final class Leases implements AutoCloseable {
     /** The interval of renewals, and the age up to which a prefetched id is used. Together they are a third of a lease. */
     private static final Duration RENEWAL = Duration.ofMillis(Uploads.DEFAULT_LEASE_MILLIS / 6);
     private static final Logger LOG = System.getLogger(Leases.class.getName());
@@ -23,7 +24,8 @@ final class Leases {
 
     private final Contents contents;
     private final String mount;
-    private final Background background;
+    private final RenewalLoop renewals = new RenewalLoop("nokv-upload-leases", RenewalLoop.Clock.SYSTEM, () -> RENEWAL,
+            this::renewAll);
     private final Set<BlobId> inFlight = ConcurrentHashMap.newKeySet();
     private final Queue<BlobId> prefetched = new ArrayDeque<>();
     /** Wall-clock time, because leases also run while this machine is suspended. */
@@ -31,10 +33,9 @@ final class Leases {
     /** The size of the last batch. It starts small, because each unused id passes through the release queue. */
     private int batch;
 
-    Leases(Contents contents, String mount, Background background) {
+    Leases(Contents contents, String mount) {
         this.contents = contents;
         this.mount = mount;
-        this.background = background;
     }
 
     /** @param near the inode that will use the blob, or 0 */
@@ -45,7 +46,7 @@ final class Leases {
             prefetched.clear();
             prefetched.addAll(contents.beginUploads(mount, near, count, Uploads.DEFAULT_LEASE_MILLIS).blobs());
             if (batch == 0) {
-                background.repeat("renew the upload leases", RENEWAL, this::renew);
+                renewals.start();
             }
             batch = count;
             fetchedAtMillis = now;
@@ -80,11 +81,12 @@ final class Leases {
         prefetched.clear();
     }
 
-    private void renew() {
+    private boolean renewAll() {
         List<BlobId> all = List.copyOf(inFlight);
         for (int i = 0; i < all.size(); i += Uploads.MAX_BLOBS) {
             renew(all.subList(i, Math.min(all.size(), i + Uploads.MAX_BLOBS)));
         }
+        return true;
     }
 
     private void renew(List<BlobId> blobs) {
@@ -99,5 +101,10 @@ final class Leases {
                 blobs.forEach(blob -> renew(List.of(blob)));
             }
         }
+    }
+
+    @Override
+    public void close() {
+        renewals.close();
     }
 }

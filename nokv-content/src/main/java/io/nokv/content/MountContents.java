@@ -65,7 +65,7 @@ public final class MountContents implements AutoCloseable {
         Stores stores = new Stores(namespace, mount, options);
         Background background = new Background();
         return new MountContents(namespace, mount,
-                new Shared(options, stores, background, new Leases(namespace.contents(), mount, background),
+                new Shared(options, stores, background, new Leases(namespace.contents(), mount),
                         new ReleaseConsumer(namespace.contents(), mount, stores, RELEASE_GRACE),
                         new CompactionQueue(background), new BlobTraffic(), new PieceArrays(SPARE_UPLOAD_ARRAYS)),
                 null);
@@ -296,6 +296,7 @@ public final class MountContents implements AutoCloseable {
     /** Stops the background work. Close all streams first. */
     @Override
     public void close() {
+        shared.leases.close();
         shared.background.close();
         shared.stores.close();
     }

@@ -134,7 +134,7 @@ public final class FuseMount implements AutoCloseable {
         KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + snapshot.mount() + "@" + snapshot.version(),
                 snapshot.root().inode(), true);
         kernel.serve(files, metrics);
-        lease.start(ServedSnapshot.CHECK_INTERVAL, () -> files.invalidate(kernel));
+        lease.start(() -> files.invalidate(kernel));
         return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);
     }
 

@@ -1,13 +1,13 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.base.thread.RenewalLoop;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.Function;
 
 /**
@@ -21,7 +21,8 @@ final class MountSession implements AutoCloseable {
     private final String mount;
     private final long root;
     private final Runnable onRestore;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final RenewalLoop renewals = new RenewalLoop("fuse-session", RenewalLoop.Clock.SYSTEM,
+            () -> Duration.ofMillis(current().ttlMillis() / 3), this::keepAlive);
     /** Its id is 0 on a read-only mount. */
     private volatile Session session;
 
@@ -33,7 +34,7 @@ final class MountSession implements AutoCloseable {
         this.onRestore = onRestore;
         this.session = beginIfPermitted(namespace, mount, root);
         if (!isReadOnly()) {
-            Thread.ofPlatform().daemon().name("fuse-session").start(this::keepAlive);
+            renewals.start();
         }
     }
 
@@ -80,7 +81,7 @@ final class MountSession implements AutoCloseable {
         try {
             return call.apply(first);
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.SESSION_NOT_FOUND || closed.getCount() == 0) {
+            if (e.reason() != Reason.SESSION_NOT_FOUND || renewals.isClosed()) {
                 throw e;
             }
             replace(first);
@@ -90,7 +91,7 @@ final class MountSession implements AutoCloseable {
 
     /** Begins a new session, unless another thread has already replaced the ended one. */
     private synchronized void replace(Session ended) {
-        if (!session.equals(ended) || closed.getCount() == 0) {
+        if (!session.equals(ended) || renewals.isClosed()) {
             return;
         }
         Session next = begin(namespace, mount, root);
@@ -109,23 +110,18 @@ final class MountSession implements AutoCloseable {
         }
     }
 
-    private void keepAlive() {
+    private boolean keepAlive() {
         try {
-            while (!closed.await(session.ttlMillis() / 3, TimeUnit.MILLISECONDS)) {
-                try {
-                    renew();
-                } catch (NamespaceException e) {
-                    LOG.log(Level.DEBUG, "cannot renew the session; will retry", e);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            renew();
+        } catch (NamespaceException e) {
+            LOG.log(Level.DEBUG, "cannot renew the session; will retry", e);
         }
+        return true;
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        renewals.close();
         try {
             if (!isReadOnly()) {
                 namespace.destroySession(mount, session.id());

@@ -1,14 +1,12 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.base.thread.RenewalLoop;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.gateway.ServedSnapshot;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** The permission to serve a snapshot from caches. A thread verifies the snapshot periodically, and requests fail while that fails. Thread-safe. */
 final class SnapshotLease implements AutoCloseable {
@@ -16,7 +14,9 @@ final class SnapshotLease implements AutoCloseable {
 
     private final Namespace namespace;
     private final ServedSnapshot snapshot;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final RenewalLoop renewals = new RenewalLoop("fuse-snapshot", RenewalLoop.Clock.SYSTEM,
+            () -> ServedSnapshot.CHECK_INTERVAL, this::renew);
+    private volatile Runnable onLoss = () -> {};
     /** The errno of the last verification, or 0. */
     private volatile int errno;
 
@@ -26,19 +26,12 @@ final class SnapshotLease implements AutoCloseable {
     }
 
     /** Starts the thread. {@code onLoss} runs on it when requests have begun to fail. */
-    void start(Duration interval, Runnable onLoss) {
-        Thread.ofPlatform().daemon().name("fuse-snapshot").start(() -> {
-            try {
-                while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
-                    renew(onLoss);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    void start(Runnable onLoss) {
+        this.onLoss = onLoss;
+        renewals.start();
     }
 
-    private void renew(Runnable onLoss) {
+    private boolean renew() {
         try {
             snapshot.verify(namespace);
             if (errno != 0) {
@@ -47,12 +40,13 @@ final class SnapshotLease implements AutoCloseable {
             errno = 0;
         } catch (RuntimeException e) {
             int next = errnoOf(e);
-            if (next != errno && closed.getCount() > 0) {
+            if (next != errno && !renewals.isClosed()) {
                 errno = next;
                 LOG.log(Level.WARNING, "all requests now fail: " + e.getMessage());
                 onLoss.run();
             }
         }
+        return true;
     }
 
     /** Returns the errno of a failed read. A snapshot loses no inode, so a missing one is hidden from the user. */
@@ -75,6 +69,6 @@ final class SnapshotLease implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        renewals.close();
     }
 }

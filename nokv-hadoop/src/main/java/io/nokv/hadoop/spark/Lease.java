@@ -1,10 +1,10 @@
 package io.nokv.hadoop.spark;
 
+import io.nokv.base.thread.RenewalLoop;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.spark.SparkContext;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** A lease on the server, which a thread of the Spark driver renews. */
 record Lease(CatalogOptions options, String mount, long id, long version, String stagingTable) {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
-    private static final long POLL_MILLIS = 250;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int RENEWALS_PER_TTL = 4;
     private static final int MAX_HOLDER_CHARACTERS = 80;
     private static final String NOT_FOUND = "NSENT";
@@ -42,21 +42,12 @@ record Lease(CatalogOptions options, String mount, long id, long version, String
 
     /** Renews the lease while it is needed, and then ends it. Returns false at once if it has ended on the server. */
     boolean keepWhile(BooleanSupplier isNeeded) {
-        long renewedAt = System.nanoTime();
-        while (isNeeded.getAsBoolean()) {
-            if (System.nanoTime() - renewedAt > TimeUnit.SECONDS.toNanos(options.leaseSeconds()) / RENEWALS_PER_TTL) {
-                try {
-                    if (!options.servers().call(mount, this::renew)) {
-                        LOG.warn("lease {} on version {} has expired or was ended; the job fails if it outlasts the"
-                                + " retention period, or if it writes", id, version);
-                        return false;
-                    }
-                } catch (SQLException e) {
-                    LOG.warn("cannot renew lease {}: {}", id, e.getMessage());
-                }
-                renewedAt = System.nanoTime();
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        Duration interval = Duration.ofSeconds(options.leaseSeconds()).dividedBy(RENEWALS_PER_TTL);
+        if (!new RenewalLoop("lease " + id, RenewalLoop.Clock.SYSTEM, () -> interval, this::tryRenew).runWhile(isNeeded,
+                POLL_INTERVAL)) {
+            LOG.warn("lease {} on version {} has expired or was ended; the job fails if it outlasts the"
+                    + " retention period, or if it writes", id, version);
+            return false;
         }
         try {
             options.servers().call(mount, connection -> run(connection, "END_LEASE"));
@@ -64,6 +55,15 @@ record Lease(CatalogOptions options, String mount, long id, long version, String
             LOG.warn("cannot end lease {}, which will expire by itself: {}", id, e.getMessage());
         }
         return true;
+    }
+
+    private boolean tryRenew() {
+        try {
+            return options.servers().call(mount, this::renew);
+        } catch (SQLException e) {
+            LOG.warn("cannot renew lease {}: {}", id, e.getMessage());
+            return true;
+        }
     }
 
     /** Returns false if the lease has ended. */

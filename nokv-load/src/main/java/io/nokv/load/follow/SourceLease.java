@@ -1,22 +1,23 @@
 package io.nokv.load.follow;
 
+import io.nokv.base.thread.RenewalLoop;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceScans;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Renews the lease of a source from its own thread, reports the follower's progress with it, and fetches the requests to catch up. Thread-safe. */
 final class SourceLease implements AutoCloseable {
-    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(200);
     /** A call to a file server that is down may never return, and one to a bucket is retried for minutes. The follower cannot report either. */
     private static final long STALL_SECONDS = 20;
     /** A character takes up to three bytes. */
@@ -33,13 +34,13 @@ final class SourceLease implements AutoCloseable {
     private final Function<SourceChange, Source> server;
     private final Hints hints;
     private final long stallNanos;
-    private final Thread thread;
+    private final RenewalLoop renewals = new RenewalLoop("nokv-follow-lease", RenewalLoop.Clock.SYSTEM,
+            () -> REPORT_INTERVAL, this::renew);
     private volatile Source source;
     private volatile Progress progress;
     private volatile long publishedAt;
     private long stalledSinceMillis;
     private volatile @Nullable NamespaceException end;
-    private volatile boolean closed;
     private long reportedComparison;
 
     SourceLease(Function<SourceChange, Source> server, Source claimed, Hints hints) {
@@ -55,7 +56,7 @@ final class SourceLease implements AutoCloseable {
         this.source = claimed;
         this.progress = new Progress(0, 0, claimed.requests().served(), claimed.health(), claimed.lease().memo(),
                 claimed.scans() == null ? SourceScans.Progress.NONE : claimed.scans().progress(), List.of());
-        this.thread = Thread.ofPlatform().daemon().name("nokv-follow-lease").start(this::renew);
+        renewals.start(() -> report(true));
     }
 
     /** Returns whether a failure of the server's call will not pass. */
@@ -85,18 +86,13 @@ final class SourceLease implements AutoCloseable {
         progress = next;
         publishedAt = hints.now();
         if (isAwaited) {
-            LockSupport.unpark(thread);
+            renewals.renewNow();
         }
     }
 
-    private void renew() {
-        while (!closed && end == null) {
-            LockSupport.parkNanos(REPORT_NANOS);
-            report(false);
-        }
-        if (end == null) {
-            report(true);
-        }
+    private boolean renew() {
+        report(false);
+        return end == null;
     }
 
     private void report(boolean releases) {
@@ -145,10 +141,8 @@ final class SourceLease implements AutoCloseable {
     /** Releases the lease, so that a standby takes over at once. */
     @Override
     public void close() {
-        closed = true;
-        LockSupport.unpark(thread);
         try {
-            thread.join();
+            renewals.closeAndWait();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -4,6 +4,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.SystemClock;
+import io.nokv.base.thread.RenewalLoop;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.bucket.S3Address;
@@ -14,9 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -35,8 +34,7 @@ final class S3Lease implements AutoCloseable {
     private final S3Address own;
     private final Duration length;
     private final Clock clock = new SystemClock();
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread renewer = Thread.ofPlatform().daemon().name("nokv-s3-lease").unstarted(this::renew);
+    private final RenewalLoop renewals;
     /** The time at which the last successful write was sent. */
     private volatile long writtenNanos;
 
@@ -45,6 +43,8 @@ final class S3Lease implements AutoCloseable {
         this.retries = retries;
         this.own = new S3Address(folder.bucket(), folder.key() + UUID.randomUUID());
         this.length = length;
+        this.renewals = new RenewalLoop("nokv-s3-lease", RenewalLoop.Clock.SYSTEM,
+                () -> length.dividedBy(RENEWALS_PER_LEASE), this::renew);
     }
 
     /**
@@ -65,7 +65,7 @@ final class S3Lease implements AutoCloseable {
                 }
             }
             if (acquired) {
-                lease.renewer.start();
+                lease.renewals.start();
                 return lease;
             }
             // The random pause separates two processes that started together.
@@ -110,22 +110,20 @@ final class S3Lease implements AutoCloseable {
         return client.deleteObject(delete -> delete.bucket(object.bucket()).key(object.key()));
     }
 
-    private void renew() {
-        try {
-            while (!closing.await(length.toNanos() / RENEWALS_PER_LEASE, TimeUnit.NANOSECONDS) && isValid()) {
-                try {
-                    long sentNanos = retries.once("write", own, this::write);
-                    // After a lapse, another process may have had the lease in between.
-                    if (isValid()) {
-                        writtenNanos = sentNanos;
-                    }
-                } catch (InputException | NamespaceException e) {
-                    LOG.log(System.Logger.Level.DEBUG, "cannot renew the lease " + own, e);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private boolean renew() {
+        if (!isValid()) {
+            return false;
         }
+        try {
+            long sentNanos = retries.once("write", own, this::write);
+            // After a lapse, another process may have had the lease in between.
+            if (isValid()) {
+                writtenNanos = sentNanos;
+            }
+        } catch (InputException | NamespaceException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot renew the lease " + own, e);
+        }
+        return true;
     }
 
     /** The last third of the lease is left for requests in flight. */
@@ -135,7 +133,7 @@ final class S3Lease implements AutoCloseable {
 
     /** Fails unless the lease is still held. A lease that has lapsed stays lost. */
     void require() {
-        if (!isValid() || closing.getCount() == 0) {
+        if (!isValid() || renewals.isClosed()) {
             throw new NamespaceException(Reason.TIMEOUT,
                     "the lock " + own + " could not be renewed in time; repeat the backup to resume it");
         }
@@ -144,9 +142,8 @@ final class S3Lease implements AutoCloseable {
     /** Ends the lease. If its object cannot be deleted, the next process waits until it expires. */
     @Override
     public void close() {
-        closing.countDown();
         try {
-            renewer.join();
+            renewals.closeAndWait();
             retries.once("delete", own, () -> delete(own));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

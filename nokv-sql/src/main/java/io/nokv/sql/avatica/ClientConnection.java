@@ -68,7 +68,7 @@ final class ClientConnection {
         this.id = id;
         this.principal = principal;
         this.session = session;
-reportIsolation();
+        reportIsolation();
         this.options = options;
         this.limits = limits;
         this.clock = clock;
@@ -268,7 +268,9 @@ reportIsolation();
 
     /** Returns the session's isolation level as a constant of JDBC, and records it in {@link #reportedIsolation}. */
     int reportIsolation() {
-        reportedIsolation = session.readsOneVersion() ? Connection.TRANSACTION_REPEATABLE_READ : Connection.TRANSACTION_READ_COMMITTED;
+        reportedIsolation = session.readsOneVersion()
+                ? Connection.TRANSACTION_REPEATABLE_READ
+                : Connection.TRANSACTION_READ_COMMITTED;
         return reportedIsolation;
     }
 }

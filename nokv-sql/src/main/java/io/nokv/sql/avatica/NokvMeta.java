@@ -309,8 +309,6 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         });
     }
 
-    
-
     @Override
     public void commit(ConnectionHandle ch) {
         if (connections.find(ch.id, RequestContext.current().principal()) == null) {

@@ -13,7 +13,7 @@ public enum SearchPath {
     BUILT_IN_FIRST;
 
     public static SearchPath of(boolean isPostgresMode, Map<String, String> settings) {
- if (!isPostgresMode) {
+        if (!isPostgresMode) {
             return SHARED;
         }
         return SettingRules.names(settings.getOrDefault("search_path", "")).stream().filter(Catalog::isStoredSchema)

@@ -193,7 +193,7 @@ final class ArrayFunctions {
         strict("trim_array", ARRAY, List.of(ARRAY, INTEGER),
                 (v, _, _) -> ArrayOperations.trim(array(v[0]), integer(v[1])));
         ArrayFunctions random = new ArrayFunctions(table.declaring(Effect.VOLATILE));
-random.strict("array_sample", ARRAY, List.of(ARRAY, INTEGER),
+        random.strict("array_sample", ARRAY, List.of(ARRAY, INTEGER),
                 (v, _, frame) -> sample(array(v[0]), integer(v[1]), 1, frame));
         random.strict("array_shuffle", ARRAY, List.of(ARRAY), (v, _, frame) -> array(v[0]).isEmpty()
                 ? v[0]

@@ -41,20 +41,22 @@ public final class DatasetFunctions {
         table.declaring(Effect.VOLATILE).add("RANDOM", Signature
                 .of(DOUBLE, List.of(), Computed.ofSession("RANDOM", (_, frame) -> random(frame).next())).asTotal());
         for (Column.Type type : List.of(Column.Type.INTEGER, BIGINT)) {
-            table.declaring(Effect.VOLATILE).add("RANDOM", Signature.of(type, List.of(type, type), Computed.ofSession("RANDOM", (v, frame) -> {
-                long value = between(Values.whole(v[0]), Values.whole(v[1]), random(frame));
-                return type == BIGINT ? (Object) value : (Object) (int) value;
-            })).asTotal());
+            table.declaring(Effect.VOLATILE).add("RANDOM",
+                    Signature.of(type, List.of(type, type), Computed.ofSession("RANDOM", (v, frame) -> {
+                        long value = between(Values.whole(v[0]), Values.whole(v[1]), random(frame));
+                        return type == BIGINT ? (Object) value : (Object) (int) value;
+                    })).asTotal());
         }
-        table.declaring(Effect.VOLATILE, Effect.CHANGE).add("SETSEED", Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
-            double seed = ((Number) v[0]).doubleValue();
-            if (Double.isNaN(seed) || Math.abs(seed) > 1) {
-                throw SqlState.INVALID_PARAMETER
-                        .failure("setseed parameter " + seed + " is out of allowed range [-1,1]");
-            }
-            random(frame).setSeed(seed);
-            return "";
-        })));
+        table.declaring(Effect.VOLATILE, Effect.CHANGE).add("SETSEED",
+                Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
+                    double seed = ((Number) v[0]).doubleValue();
+                    if (Double.isNaN(seed) || Math.abs(seed) > 1) {
+                        throw SqlState.INVALID_PARAMETER
+                                .failure("setseed parameter " + seed + " is out of allowed range [-1,1]");
+                    }
+                    random(frame).setSeed(seed);
+                    return "";
+                })));
         Resolution.Builder sampled = Resolution.Builder
                 .of(new Computed(SAMPLED, true, (_, operands) -> sampled(operands)));
         table.add(SAMPLED, Signature.of(Column.Type.BOOLEAN, List.of(TEXT, DOUBLE), sampled));

@@ -278,7 +278,7 @@ final class SessionExecutor implements SqlExecutor {
         }
         return OutageWait.appliesTo(context, run)
                 ? OutageWait.run(context, run, each -> chooseAttempt(prepared, each))
- : chooseAttempt(prepared, run);
+                : chooseAttempt(prepared, run);
     }
 
     /** Limits the work of a statement if the current thread must not wait or work for long. */
@@ -293,7 +293,7 @@ final class SessionExecutor implements SqlExecutor {
         }
         return prepared.startsShort(transaction.holdsRowLocks()) && !engine.ports().scheduler().mayWorkLong()
                 ? ShortAttempt.run(context, run, this::runPlan)
- : runPlan(run);
+                : runPlan(run);
     }
 
     private Object[] convert(List<Object> parameters, PlannedStatement plan) {

@@ -160,7 +160,8 @@ final class SessionPlans {
 
     /** Plans a query without parameters in a dialect, or in the session's if that is null. */
     Prepared prepareIn(@Nullable Dialect dialect, String sql) {
-        return plan(sql, List.of(), dialect == null ? context.rules().dialect() : dialect, temporary.current().definitions(),
+        return plan(sql, List.of(), dialect == null ? context.rules().dialect() : dialect,
+                temporary.current().definitions(),
                 unbound);
     }
 

@@ -43,7 +43,8 @@ public final class Execution implements Frame, AutoCloseable {
      * @param session null in a fragment of another node's statement, as are the locks
      * @param backend the client's connection; null unless it uses PostgreSQL's protocol
      */
-    public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode, long timeoutNanos,
+    public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode,
+            long timeoutNanos,
             MemoryPool memory,
             Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,

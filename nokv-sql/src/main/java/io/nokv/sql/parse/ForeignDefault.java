@@ -31,7 +31,8 @@ public record ForeignDefault(TableDefinition table, int position) {
         String name = "DEFAULT " + table.name() + "." + position;
         Computed function = new Computed(name, true, (Computed.OfCatalog) (_, _) -> value);
         // The position object identifies a volatile call.
-        return new TypedCall(FunctionEffects.isVolatile(relations.expression(text(), List.of())) ? VolatileCall.DEFAULT : name,
+        return new TypedCall(
+                FunctionEffects.isVolatile(relations.expression(text(), List.of())) ? VolatileCall.DEFAULT : name,
                 (resolver, _) -> new Resolution(List.of(),
                         resolver.nullable(
                                 column.enumType() == null ? resolver.type(column.id()) : column.type(resolver.types()),

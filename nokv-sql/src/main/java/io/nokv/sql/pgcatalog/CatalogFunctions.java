@@ -86,7 +86,7 @@ public final class CatalogFunctions {
     public static FunctionTable withBuiltins(Dialect dialect) {
         return TABLES.computeIfAbsent(dialect, _ -> {
             FunctionTable table = Builtins.of(dialect);
-CatalogFunctions functions = new CatalogFunctions(table.declaring(Effect.PRIVILEGED_READ));
+            CatalogFunctions functions = new CatalogFunctions(table.declaring(Effect.PRIVILEGED_READ));
             DescriptionFunctions.register(functions);
             PrivilegeFunctions.register(functions);
             SessionFunctions.register(functions);

@@ -61,8 +61,10 @@ final class FormatFunctions {
         table.add("PG_SIZE_PRETTY", Signature.of(VARCHAR, List.of(Column.Type.DOUBLE), Computed.strict("PG_SIZE_PRETTY",
                 v -> size(Casts.toDecimal(v[0])))).asTotal().asExtension());
         table.addTotal("PG_SIZE_BYTES", BIGINT, List.of(VARCHAR), v -> bytes((String) v[0]));
-        table.declaring(Effect.PRIVILEGED_READ).add("PG_INPUT_IS_VALID", Signature.of(BOOLEAN, List.of(VARCHAR, VARCHAR), Computed.ofSession(
-                "PG_INPUT_IS_VALID", (v, frame) -> isValidInput((String) v[0], (String) v[1], frame))).asTotal());
+        table.declaring(Effect.PRIVILEGED_READ).add("PG_INPUT_IS_VALID",
+                Signature.of(BOOLEAN, List.of(VARCHAR, VARCHAR), Computed.ofSession(
+                        "PG_INPUT_IS_VALID", (v, frame) -> isValidInput((String) v[0], (String) v[1], frame)))
+                        .asTotal());
         table.add("FORMAT", (Rule) FormatFunctions::resolveFormat);
         table.add("PG_TYPEOF", (Rule) FormatFunctions::resolveTypeOf);
     }

@@ -26,22 +26,24 @@ final class SessionFunctions {
     private SessionFunctions() {}
 
     static void register(CatalogFunctions into) {
-CatalogFunctions unprivileged = into.declaring();
-CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE);
+        CatalogFunctions unprivileged = into.declaring();
+        CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE);
         String product = "NoKV " + SettingRegistry.PRODUCT_VERSION;
         String postgres = "PostgreSQL " + SettingRegistry.POSTGRES_VERSION + " (" + product + ")";
         // Clients of PostgreSQL parse this text.
-        unprivileged.add("version", TEXT, List.of(), (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
+        unprivileged.add("version", TEXT, List.of(),
+                (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
         into.add("pg_version", TEXT, List.of(), (_, _) -> postgres);
         into.add(CatalogQueries.STANDARD_SCHEMA, TEXT, List.of(TEXT), (catalog,
                 a) -> a.text(0).equals(Schema.PUBLIC.label()) ? catalog.standardName(Schema.PUBLIC) : a.text(0));
         unprivileged.add("current_database", NAME, List.of(), (catalog, _) -> catalog.database());
         unprivileged.add("current_schema", NAME, List.of(), (catalog, _) -> catalog.storedSchema().label());
         // In PostgreSQL mode nokv counts as an implicit schema, so that tools do not take its tables for their own.
-        unprivileged.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN), (catalog, a) -> CatalogValues.convert(NAME_ARRAY,
-                (a.isTrue(0)
-                        ? Stream.of(Schema.PG_CATALOG, catalog.storedSchema(), Schema.NOKV)
-                        : Stream.of(catalog.storedSchema())).distinct().map(Schema::label).toList()));
+        unprivileged.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN),
+                (catalog, a) -> CatalogValues.convert(NAME_ARRAY,
+                        (a.isTrue(0)
+                                ? Stream.of(Schema.PG_CATALOG, catalog.storedSchema(), Schema.NOKV)
+                                : Stream.of(catalog.storedSchema())).distinct().map(Schema::label).toList()));
         unprivileged.add("getdatabaseencoding", NAME, List.of(), (catalog, _) -> catalog.setting("server_encoding"));
         into.add("pg_client_encoding", NAME, List.of(), (catalog, _) -> catalog.setting("client_encoding"));
         into.add("pg_is_in_recovery", BOOLEAN, List.of(),
@@ -49,7 +51,8 @@ CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE);
         unprivileged.add("current_setting", TEXT, List.of(TEXT), SessionFunctions::setting);
         unprivileged.add("current_setting", TEXT, List.of(TEXT, BOOLEAN), SessionFunctions::setting);
         changing.addNullable("set_config", TEXT, List.of(TEXT, TEXT, BOOLEAN), SessionFunctions::assign);
-        into.declaring(Effect.VOLATILE, Effect.PRIVILEGED_READ).addNullable("pg_sleep", TEXT, List.of(DOUBLE), SessionFunctions::sleep);
+        into.declaring(Effect.VOLATILE, Effect.PRIVILEGED_READ).addNullable("pg_sleep", TEXT, List.of(DOUBLE),
+                SessionFunctions::sleep);
         AdvisoryLockFunctions.register(changing);
         connection(into);
         signal(changing, "pg_cancel_backend", Backend::cancel);
@@ -57,12 +60,14 @@ CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE);
     }
 
     private static void connection(CatalogFunctions into) {
-CatalogFunctions unprivileged = into.declaring();
+        CatalogFunctions unprivileged = into.declaring();
         property(into, "pg_backend_pid", INTEGER, Backend::processId);
         property(into, "pg_postmaster_start_time", TIMESTAMP, Backend::serverStartMillis);
-        property(unprivileged, "inet_server_addr", TEXT, backend -> backend.serverAddress().getAddress().getHostAddress());
+        property(unprivileged, "inet_server_addr", TEXT,
+                backend -> backend.serverAddress().getAddress().getHostAddress());
         property(unprivileged, "inet_server_port", INTEGER, backend -> backend.serverAddress().getPort());
-        property(unprivileged, "inet_client_addr", TEXT, backend -> backend.activity().client().getAddress().getHostAddress());
+        property(unprivileged, "inet_client_addr", TEXT,
+                backend -> backend.activity().client().getAddress().getHostAddress());
         property(unprivileged, "inet_client_port", INTEGER, backend -> backend.activity().client().getPort());
     }
 

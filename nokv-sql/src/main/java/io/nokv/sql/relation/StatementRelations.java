@@ -69,8 +69,6 @@ public final class StatementRelations implements RelationResolver {
     private static final int MAX_NESTED_VIEWS = 32;
     private static final int MAX_EXPANDED_VIEWS = 1_000;
 
-    
-
     private final TempDefinitions temporary;
     private final StoredRelations stored;
     private final Map<TableUses.Reference, TableUses.Use> tables = new LinkedHashMap<>();
@@ -144,8 +142,6 @@ public final class StatementRelations implements RelationResolver {
         });
         return !found.isEmpty();
     }
-
-    
 
     /**
      * Checks an expression of a table's definition. It runs with the privileges of the user who writes a row, so it must neither act for that user nor

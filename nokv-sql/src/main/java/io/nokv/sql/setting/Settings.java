@@ -30,8 +30,8 @@ public final class Settings {
     private final Map<String, String> values;
     private final ZoneId zone;
     private final boolean readOnly;
- private final boolean requestsRepeatableRead;
- private final boolean grantsReadCommitted;
+    private final boolean requestsRepeatableRead;
+    private final boolean grantsReadCommitted;
     private final long timeoutMillis;
     private final long lockTimeoutMillis;
     private final long idleInTransactionMillis;
@@ -41,8 +41,9 @@ public final class Settings {
         this.values = Collections.unmodifiableMap(values);
         this.zone = zone;
         readOnly = get(READ_ONLY).equals("on");
-requestsRepeatableRead = REPEATABLE_READ.equals(values.get(ISOLATION));
-grantsReadCommitted = !get(ISOLATION).equals(REPEATABLE_READ) && get(SettingRegistry.READ_COMMITTED).equals("on");
+        requestsRepeatableRead = REPEATABLE_READ.equals(values.get(ISOLATION));
+        grantsReadCommitted = !get(ISOLATION).equals(REPEATABLE_READ)
+                && get(SettingRegistry.READ_COMMITTED).equals("on");
         timeoutMillis = SettingRules.millis("statement_timeout", get("statement_timeout"));
         lockTimeoutMillis = SettingRules.millis("lock_timeout", get("lock_timeout"));
         idleInTransactionMillis = SettingRules.millis("idle_in_transaction_session_timeout",

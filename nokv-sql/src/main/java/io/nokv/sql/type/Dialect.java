@@ -51,8 +51,6 @@ public enum Dialect {
                 .withHint("use nokv or postgresql");
     }
 
-    
-
     /** Returns the {@linkplain #base base} dialect of the planner that owns the factory. */
     public static Dialect of(RelDataTypeFactory types) {
         return exact(types).base();

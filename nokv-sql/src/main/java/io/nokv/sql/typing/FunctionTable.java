@@ -24,11 +24,11 @@ public final class FunctionTable {
     /** Creates a table with the comparisons and the conditional expressions, which apply to all types. */
     public FunctionTable(Dialect dialect) {
         this.dialect = dialect;
-byName = new HashMap<>();
-parameterNames = new HashMap<>();
-effects = new HashMap<>();
-declared = Set.of();
-effects.put(VolatileCall.DEFAULT, EnumSet.of(Effect.VOLATILE));
+        byName = new HashMap<>();
+        parameterNames = new HashMap<>();
+        effects = new HashMap<>();
+        declared = Set.of();
+        effects.put(VolatileCall.DEFAULT, EnumSet.of(Effect.VOLATILE));
         ComparisonRules.register(this);
         ConditionalRules.register(this);
         GroupsOffset.register(this);
@@ -55,7 +55,8 @@ effects.put(VolatileCall.DEFAULT, EnumSet.of(Effect.VOLATILE));
 
     /** The columns of a set-returning function are added as "function column", and their effects are those of the function. */
     private Set<Effect> effectsOf(String name) {
-        return effects.computeIfAbsent(name.split(" ", 2)[0].toUpperCase(Locale.ROOT), _ -> EnumSet.noneOf(Effect.class));
+        return effects.computeIfAbsent(name.split(" ", 2)[0].toUpperCase(Locale.ROOT),
+                _ -> EnumSet.noneOf(Effect.class));
     }
 
     public Dialect dialect() {
@@ -85,7 +86,7 @@ effects.put(VolatileCall.DEFAULT, EnumSet.of(Effect.VOLATILE));
     public void alias(String name, String... others) {
         for (String other : others) {
             byName.put(other, overloads(name));
-effects.put(other, effectsOf(name));
+            effects.put(other, effectsOf(name));
         }
     }
 
@@ -99,7 +100,7 @@ effects.put(other, effectsOf(name));
     }
 
     private Overloads overloads(String name) {
-effectsOf(name).addAll(declared);
+        effectsOf(name).addAll(declared);
         return byName.computeIfAbsent(name.toUpperCase(Locale.ROOT), key -> new Overloads(isSymbol(key)));
     }
 

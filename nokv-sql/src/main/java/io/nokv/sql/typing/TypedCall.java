@@ -123,7 +123,7 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
             values.set(i, Coercions.coerce(rex, values.get(i), resolution.operands().get(i)));
         }
         TypedValidator validator = (TypedValidator) context.getValidator();
-RexNode converted = validator.volatileCalls.identify(validator.functions(), rex, call,
+        RexNode converted = validator.volatileCalls.identify(validator.functions(), rex, call,
                 resolution.builder().build(rex, resolution.result(), values));
         // Calcite requires the validated type, whose nullability can differ in a grouped query.
         RelDataType validated = context.getValidator().getValidatedNodeTypeIfKnown(call);

@@ -72,10 +72,10 @@ public abstract class TypedValidator extends SqlValidatorImpl {
     }
 
     FunctionTable functions() {
-return functions.apply(Dialect.of(typeFactory));
-}
+        return functions.apply(Dialect.of(typeFactory));
+    }
 
-private SqlNode withTypedCalls(SqlNode tree) {
+    private SqlNode withTypedCalls(SqlNode tree) {
         return Objects
                 .requireNonNull(tree.accept(new CallRewriter(functions(), enums, view -> {
                     SqlSelect select = (SqlSelect) view;

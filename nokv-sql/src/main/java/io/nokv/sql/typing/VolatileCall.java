@@ -24,8 +24,6 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
     /** The name of the call of a default that was planned separately, and may be volatile. */
     public static final String DEFAULT = "NOKV_VOLATILE_DEFAULT";
 
-    
-
     private final Computed function;
 
     private VolatileCall(Computed function, int number) {
@@ -33,8 +31,6 @@ public final class VolatileCall extends SqlFunction implements SelfCompiled {
                 SqlFunctionCategory.SYSTEM);
         this.function = function;
     }
-
-    
 
     /** The volatile calls of one statement. */
     static final class Registry {

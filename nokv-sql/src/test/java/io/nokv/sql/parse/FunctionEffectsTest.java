@@ -26,7 +26,9 @@ class FunctionEffectsTest {
             """)
     void functionsHaveTheirEffects(String effects, String names) {
         for (String name : names.split(" ", -1)) {
-            assertEquals(effects, Stream.of(Effect.values()).filter(effect -> FunctionEffects.has(name, effect)).toList().toString(), name);
+            assertEquals(effects,
+                    Stream.of(Effect.values()).filter(effect -> FunctionEffects.has(name, effect)).toList().toString(),
+                    name);
         }
     }
 
@@ -34,8 +36,10 @@ class FunctionEffectsTest {
     void catalogFunctionsArePrivileged() {
         assertEquals(List.of("PG_SIZE_BYTES", "PG_SIZE_PRETTY", "PG_TYPEOF"),
                 CatalogFunctions.withBuiltins(Dialect.POSTGRESQL).names().stream().map(name -> name.split(" ", 2)[0])
-                        .filter(name -> name.matches("(PG_|HAS_|TO_REG|NOKV_(CONTENT|INODE|MOUNT|PATH|VERSION)).*|.*_DESCRIPTION"))
-                        .filter(name -> !FunctionEffects.has(name, Effect.PRIVILEGED_READ) && !FunctionEffects.has(name, Effect.CHANGE))
+                        .filter(name -> name
+                                .matches("(PG_|HAS_|TO_REG|NOKV_(CONTENT|INODE|MOUNT|PATH|VERSION)).*|.*_DESCRIPTION"))
+                        .filter(name -> !FunctionEffects.has(name, Effect.PRIVILEGED_READ)
+                                && !FunctionEffects.has(name, Effect.CHANGE))
                         .toList());
     }
 

@@ -134,7 +134,7 @@ public final class FragmentRunner implements RegionScans.Program {
             Consumer<BooleanSupplier> stopWhen) {
         Object[] session = ValueCodec.readRow(in);
         // Releases before 0.6.0 omit the last two values.
-boolean hasMode = session.length > 5;
+        boolean hasMode = session.length > 5;
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
                 ZoneId.of((String) session[2]), (Boolean) session[3], hasMode && (Boolean) session[6],
                 TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,

@@ -84,7 +84,8 @@ class PostgresModeClientsTest {
     @Test
     void theApacheDriversFirstRequestOfALevelTakesEffect() throws SQLException {
         try (LocalServer server = start();
-                Connection connection = DriverManager.getConnection("jdbc:avatica:remote:serialization=protobuf;url=http://" + server.jdbcAddress())) {
+                Connection connection = DriverManager.getConnection(
+                        "jdbc:avatica:remote:serialization=protobuf;url=http://" + server.jdbcAddress())) {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             connection.setAutoCommit(false);
             assertEquals(List.of("repeatable read"), rows(connection, "SHOW transaction_isolation"));
