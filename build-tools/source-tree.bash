@@ -26,6 +26,7 @@ Development commands:
                        container build file, the driver and the Maven modules. --check installs and runs each package
                        in a separate directory. --record first regenerates the list of classes to preload at startup.
   format               Formats all Java sources.
+  docs-reference       Regenerates the lists in docs/reference, and the recorded help, from the code.
   outdated             Lists the pinned libraries and Maven plugins that have a newer release.
   benchmark [ARGS]     Builds the benchmarks and runs one; --help lists them. For example, `namespace` compares NoKV
                        with PostgreSQL, HDFS and JuiceFS, `engine` compares the storage engine with RocksDB, and `raft`
@@ -226,6 +227,10 @@ own_command() {
       . "$root/build-tools/test.bash"
       lint_command
       exit $?
+      ;;
+    docs-reference)
+      [ $# -eq 1 ] || die 2 "docs-reference takes no arguments."
+      own_command test GeneratedListsTest RecordedHelpTest -Dnokv.rewrite=true
       ;;
     docs-images)
       [ $# -eq 1 ] || die 2 "docs-images takes no arguments."

@@ -1501,7 +1501,7 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Pipeline(self, request_iterator, context):
-        """Carries any number of the calls above on one stream. Replies are matched to calls by id, and are sent in order of completion.
+        """Carries any number of unary calls on one stream. Replies are matched to calls by id, and are sent in order of completion.
         Calls in flight run concurrently, so a call that must see the effect of another must be sent after that call's reply. The
         server stops reading while 1,024 calls are unanswered. If it ends the stream with CLOSED or TOO_LARGE, the calls without a
         reply were not started.

@@ -36,8 +36,9 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code nokv init}. Each step can be repeated, and the project is marked last, so an interrupted run is completed by the next one. */
 @Command(name = "init", description = {"Creates a project: a configuration, a database and a blob store.",
-        "Commands find the project from any directory below it. Its database is in PostgreSQL mode, and stores small files inline. Running the command again is harmless."}, footer = {
-                "", "Example: nokv init", "         nokv init --url nokv://db.example/default"})
+        "Commands find the project from any directory below it. Its database is in PostgreSQL mode, and stores small files "
+                + "inline. Running the command again only adds what is missing."}, footer = {
+                        "", "Example: nokv init", "         nokv init --url nokv://db.example/default"})
 final class InitCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -56,7 +57,8 @@ final class InitCommand implements Callable<Integer> {
     @Option(names = "--region", paramLabel = "REGION", description = "With --bucket: the S3 region.")
     private @Nullable String region;
 
-    @Option(names = "--convert", description = "Gives an existing database the settings of a project. Without it, the command only lists what would change.")
+    @Option(names = "--convert", description = "Gives the stopped database that the directory already has the settings of a project. Without this option, the "
+            + "command lists what would change, and creates no project.")
     private boolean convert;
 
     @Option(names = "--accept", description = "Accepts the hosts that the files of a cloned project name, so that commands may send them your credentials.")

@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
@@ -99,9 +100,9 @@ public final class FuseMount implements AutoCloseable {
                 startWriteBack = () -> writeBack.start(inodes.open(), files::writeBack);
                 contents.repeat("write back the open files", WRITE_BACK, startWriteBack::run);
                 GatewayMetrics metrics = options.metrics;
-                metrics.gauge("inodes", "Inodes that the kernel has cached.", inodes::count);
-                metrics.gauge("dirty_files", "Files with writes that are not committed yet.", data::dirtyFiles);
-                metrics.counter("dropped_writes", "Times that the uncommitted writes of a file were dropped.",
+                metrics.observe(GatewayMetric.INODES, inodes::count);
+                metrics.observe(GatewayMetric.DIRTY_FILES, data::dirtyFiles);
+                metrics.observe(GatewayMetric.DROPPED_WRITES,
                         data::droppedBatches);
                 kernel.serve(new NamespaceFiles(durable, mount, contents, inodes,
                         new FileRequests(inodes, files, data, locks, kernel, cache), data, options.nameCache), metrics);

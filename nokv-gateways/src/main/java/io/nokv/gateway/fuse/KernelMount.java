@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.content.MissingBytesException;
 import io.nokv.gateway.GatewayMetrics;
 import java.io.IOException;
@@ -142,8 +143,8 @@ final class KernelMount implements AutoCloseable {
     }
 
     void serve(FileSystem files, GatewayMetrics metrics) {
-        metrics.gauge("requests_in_flight", "Requests of the kernel that are being served.", replies::count);
-        metrics.gauge("stalled_requests", "Requests that have been in flight for more than a second.",
+        metrics.observe(GatewayMetric.REQUESTS_IN_FLIGHT, replies::count);
+        metrics.observe(GatewayMetric.STALLED_REQUESTS,
                 replies::stalledCount);
         addThread(files, metrics);
         repeat(() -> replies.abandonSignalled(

@@ -1,5 +1,6 @@
 package io.nokv.gateway.s3;
 
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.net.Watchdog;
 import io.nokv.content.BudgetExhaustedException;
@@ -50,11 +51,11 @@ public final class S3Server implements AutoCloseable {
         this.gateway = gateway;
         this.options = options;
         signatures = options.keys() == null ? null : new SignatureV4(options.keys(), Clock.systemUTC());
-        options.metrics().gauge("s3_requests_in_flight", "S3 requests in flight, including streams of events.",
+        options.metrics().observe(GatewayMetric.S3_REQUESTS_IN_FLIGHT,
                 inFlight::sum);
-        options.metrics().counter("s3_received_bytes", "Bytes in the bodies of successful S3 requests.",
+        options.metrics().observe(GatewayMetric.S3_RECEIVED_BYTES,
                 receivedBytes::sum);
-        options.metrics().counter("s3_sent_bytes", "Bytes of objects sent to S3 clients.", sentBytes::sum);
+        options.metrics().observe(GatewayMetric.S3_SENT_BYTES, sentBytes::sum);
         server = new HttpListener(options.address(), options.tls(), Duration.ofMillis(Watchdog.timeoutMillis() / 2));
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.server.backup;
 
+import io.nokv.server.metrics.Metric;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.BackupHold;
@@ -286,24 +287,21 @@ public final class BackupSchedule implements AutoCloseable {
         long last = lastGoodMillis;
         ScheduledVerification checked = verified;
         return new Exposition()
-                .metric("nokv_backup_unheld", "gauge", "1 if the last backup, taken by this server, holds no blobs.")
+                .metric(Metric.BACKUP_UNHELD)
                 .sample(last != NONE && last == lastUnheldMillis ? 1.0 : 0.0)
-                .metric("nokv_backup_damaged_files", "gauge",
-                        "Files that a verification found damaged and no backup has replaced.")
+                .metric(Metric.BACKUP_DAMAGED_FILES)
                 .sample(checked == null ? 0.0 : (double) (damagedParts + checked.damagedLists()))
-                .metric("nokv_backup_missing_blobs", "gauge", "Held blobs that the last verification did not find.")
+                .metric(Metric.BACKUP_MISSING_BLOBS)
                 .sample(checked == null ? 0.0 : (double) checked.missingBlobs())
-                .metric("nokv_backup_verification_overdue_seconds", "gauge",
-                        "Time for which the next verification has been due.")
+                .metric(Metric.BACKUP_VERIFICATION_OVERDUE_SECONDS)
                 .sample(checked == null
                         ? 0.0
                         : Math.max(0, clock.wallMillis() - checked.atMillis() - config.verifyIntervalMillis()) / 1e3)
-                .metric("nokv_backup_age_seconds", "gauge",
-                        "Time since the start of the last good backup. +Inf if there is none.")
+                .metric(Metric.BACKUP_AGE_SECONDS)
                 .sample(last == NONE ? Double.POSITIVE_INFINITY : Math.max(0, clock.wallMillis() - last) / 1e3)
-                .metric("nokv_backup_interval_seconds", "gauge", "Configured time between backups.")
+                .metric(Metric.BACKUP_INTERVAL_SECONDS)
                 .sample(config.intervalMillis() / 1e3)
-                .metric("nokv_backup_failures_total", "counter", "Scheduled backups that failed on this server.")
+                .metric(Metric.BACKUP_FAILURES_TOTAL)
                 .sample((double) failures.get()).toString();
     }
 

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of the listener that runs Apache's {@code avatica-server}, which an add-on provides.
  *
- * @param port null if the listener is off; 0 for any free port
- * @param authentication "basic" or "digest"
- * @param passwordFile the users and their passwords, in the format of Jetty's {@code HashLoginService}
+ * @param port The port of Apache's {@code avatica-server}. With {@code null}, the listener is off.
+ * @param authentication {@code basic} or {@code digest}.
+ * @param passwordFile Jetty's file of users and passwords.
  */
 public record AvaticaSection(@Nullable Integer port, String authentication, String passwordFile) {
     static final Bounds PORT = Bounds.port("avatica.port", 0);

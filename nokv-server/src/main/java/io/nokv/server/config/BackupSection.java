@@ -12,12 +12,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The schedule of backups. An empty text selects the default of the environment.
  *
- * @param destination a directory, or {@code s3://BUCKET/PREFIX}; empty for no schedule
- * @param keep the number of newest backups to keep
- * @param hourly the number of hours whose first backup is kept too; {@code daily} and {@code monthly} do the same for days and months
- * @param verifyIntervalMillis the time between two verifications of all backups
- * @param holdMillis the lifetime of a backup's hold; 0 for {@link #effectiveHoldMillis the default}
- * @param rateBytes the bytes to copy per second; 0 for no limit
+ * @param destination A directory, or {@code s3://BUCKET/PREFIX}. If several servers serve the database, all must reach the same one. If it
+ *     is empty, there is no schedule.
+ * @param intervalMillis The time between the starts of two backups.
+ * @param keep The number of newest scheduled backups to keep.
+ * @param holdMillis The lifetime of a backup's hold, which keeps its blobs from being deleted. With 0, the server chooses it.
+ * @param rateBytes The bytes to copy per second. 0 means no limit.
+ * @param endpoint The address of an S3 service other than AWS.
+ * @param region The S3 region.
+ * @param credentialsFile A file with S3 credentials, which is read again when it changes.
+ * @param profile The AWS profile.
+ * @param hourly The number of hours whose first backup is also kept.
+ * @param daily The number of days whose first backup is also kept.
+ * @param monthly The number of months whose first backup is also kept.
+ * @param verifyIntervalMillis The time between two verifications. Each reads all backups, and sends one request per blob.
+ * @param caBundle A PEM file with private certificate authorities of the S3 service.
+ * @param requesterPays Whether to accept the charges of a bucket with Requester Pays.
  */
 public record BackupSection(String destination, Long intervalMillis, Integer keep, Long holdMillis, Long rateBytes,
         String endpoint, String region, String credentialsFile, String profile, Integer hourly, Integer daily,

@@ -14,16 +14,15 @@ import java.util.regex.Pattern;
  * The cluster that a server is a node of; without members, address and nodes to join it works alone. It says where a node begins: a data
  * directory that took part knows its cluster itself.
  *
- * @param node which of the members this one is; 0 when its directory or the cluster says so
- * @param members where the nodes of a new cluster reach each other, HOST:PORT by number: the same on all of them
- * @param address where the other nodes reach this one, HOST:PORT; null: what {@code members} says, or the address of the server and port
- *     7300
- * @param join nodes of a cluster that an empty directory is to join, HOST:PORT
- * @param spare whether it joins as one that does not vote before it takes the place of a lost one
- * @param replaceAfterMillis a node that is silent for so long loses its place to a spare one, or to its own machine when that comes back
- *     with an empty directory; 0: a person has to say so
- * @param role what the node does: {@value #FULL}, {@value #GATEWAY} or {@value #STORE}
- * @param zone the node's failure domain; null if it has none
+ * @param node This node's ID in {@code cluster.members}. With 0, the data directory or the cluster supplies it.
+ * @param members The IDs and addresses of the initial nodes, the same on each.
+ * @param address The {@code HOST:PORT} for other nodes. By default, this node's entry in {@code cluster.members}, its previous address, or
+ *     the listen address and port 7300.
+ * @param join The addresses of some nodes of an existing cluster.
+ * @param spare Whether this node joins as a spare.
+ * @param replaceAfterMillis How long a node must be unreachable to be replaced; 0 means never. Use the same value on all nodes.
+ * @param role The role: {@code full}, {@code gateway} or {@code store}.
+ * @param zone The node's failure domain, such as a rack.
  */
 public record ClusterSection(Integer node, Map<Integer, String> members, String address, List<String> join,
         Boolean spare, Long replaceAfterMillis, String role, String zone) {

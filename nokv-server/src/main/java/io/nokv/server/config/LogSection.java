@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 /**
  * What the log of a server has.
  *
- * @param level the least that is written
- * @param levels the same by package or class, for example "io.nokv.raft"
- * @param format "text" or "json"
- * @param slowMillis statements and calls that took longer are in it; 0 for none
+ * @param level The lowest level that is logged: {@code trace}, {@code debug}, {@code info}, {@code warning}, {@code error} or {@code off}.
+ * @param levels Levels for individual packages or classes.
+ * @param format {@code text}, or {@code json} for one JSON object per line.
+ * @param slowMillis Slower statements and non-streaming calls are logged. 0 disables that.
  */
 public record LogSection(String level, Map<String, String> levels, String format, Long slowMillis) {
     static final Bounds SLOW_MILLIS = new Bounds("log.slowMillis", 1_000, 0, 3_600_000);

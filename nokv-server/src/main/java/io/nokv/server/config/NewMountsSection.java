@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The storage settings that a new database records for all its mounts.
  *
- * @param blobStores the place in which each mount gets its own blob store: {@value #LOCAL}, an absolute directory or {@code s3://bucket/prefix}
+ * @param inlineBytes The size up to which files are stored inline.
+ * @param blobStores The place in which each mount gets its own blob store: {@code s3://BUCKET/PREFIX}, an existing absolute directory, or
+ *     {@code local}. That means beside the data directory, and gives no store in a cluster or on a PostgreSQL store.
+ * @param endpoint The address of an S3 service other than AWS.
+ * @param region The S3 region.
  */
 public record NewMountsSection(Integer inlineBytes, String blobStores, String endpoint, String region) {
     /** The place beside the data directory. It moves with that directory. */

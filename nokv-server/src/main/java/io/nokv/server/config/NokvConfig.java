@@ -15,24 +15,25 @@ import java.util.Map;
 
 /**
  * Everything that can be configured. A field that is absent from the file has the default of the layer it configures;
- * {@link #bounds()} says what a number may be.
+ * {@link #bounds()} says what a number may be. The manual is generated from the descriptions of the fields, here and in each section.
  *
- * @param data the data directory; relative to the working directory
+ * @param data The data directory.
  * @param store the database of somebody else that has the namespace, when there is one
- * @param mount the mount that commands and the shell use unless told otherwise
- * @param memoryBytes what the process of a server may take; 0: a heap of a quarter of the machine's memory
- * @param retentionMillis how long old versions can be read
- * @param trashMillis how long removed trees can be restored
+ * @param mount The mount that clients use by default. A new database is created with it.
+ * @param memoryBytes The memory limit of the process. With 0, the heap can use a quarter of the machine's memory.
+ * @param retentionMillis How long old versions stay readable, and occupy disk space.
+ * @param trashMillis How long removed trees stay in the trash.
  * @param engine sizes of the store
- * @param listen the address that all servers listen at; loopback unless told otherwise
+ * @param listen The address of the client and HTTP ports.
  * @param jdbc the SQL server
  * @param postgres the same for clients of PostgreSQL
  * @param grpc the namespace server
  * @param http the operator's door
  * @param cluster the other nodes, when there are any
  * @param tls certificate and key, for encrypted connections
- * @param adminPasswordFile with the password of the user "admin", who is made when there is no user
- * @param insecure whether others than this machine may connect without TLS and without users
+ * @param adminPasswordFile A file with a password. If the database has no users yet, the server creates the superuser {@code admin} with
+ *     it.
+ * @param insecure Whether other machines may connect without TLS or users.
  * @param log what the log of a server has
  * @param users what each user may use of the server
  * @param backup the schedule of backups
@@ -214,10 +215,10 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     }
 
     /**
-     * @param memtableBytes how much a memtable holds before it becomes a table
-     * @param blockCacheBytes how much the cache of table blocks holds
-     * @param rowCacheBytes how much the cache of rows holds; 0 for none
-     * @param columnFileBytes the disk space of the column cache; 0 for none
+     * @param memtableBytes The size at which a memtable is flushed.
+     * @param blockCacheBytes The block cache size, at most half the heap.
+     * @param rowCacheBytes The size of the row cache for point reads. 0 disables it.
+     * @param columnFileBytes The disk space of the column cache. With 0, it uses only memory, and the server deletes its files on startup.
      */
     public record EngineSection(Long memtableBytes, Long blockCacheBytes, Long rowCacheBytes, Long columnFileBytes) {
         private static final EngineOptions LAYER = EngineOptions.defaults();
@@ -241,15 +242,17 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     }
 
     /**
-     * @param port 0 lets the system choose
-     * @param maxRequestBytes the largest request body
-     * @param maxConnections how many sessions may be open
-     * @param statementTimeoutMillis limit of statements when neither they nor their connection name one; 0 for none
-     * @param idleTimeoutMillis sessions without a request for so long are closed
-     * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
-     * @param dialect of sessions that do not choose one, in both SQL protocols; null for the database's default
-     * @param tempFileBytes the disk space of all temporary tables and spilled rows, in both SQL protocols
-     * @param readCommitted the default of the setting {@code nokv.read_committed}, in both SQL protocols; null for the database's default
+     * @param port The JDBC port.
+     * @param maxRequestBytes The size of a request.
+     * @param maxConnections JDBC and PostgreSQL connections together. The JDBC port accepts at most 2,048. Replica ports count separately.
+     * @param statementTimeoutMillis The default time limit of a statement. 0 means none.
+     * @param idleTimeoutMillis The idle time after which a JDBC connection is closed.
+     * @param replicaPort The replica port of a cluster node for JDBC.
+     * @param dialect The default dialect of the JDBC port and the console. {@code null} means {@code postgresql} in PostgreSQL mode, and
+     *     otherwise {@code nokv}.
+     * @param tempFileBytes The total disk space for temporary tables, spilled rows and {@code COPY} input.
+     * @param readCommitted Whether a request for {@code READ COMMITTED} takes effect, in both protocols. {@code null} means that it does in
+     *     PostgreSQL mode.
      */
     public record JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
             Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
@@ -323,11 +326,11 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     }
 
     /**
-     * @param port 0 lets the system choose
-     * @param maxMessageBytes the largest message taken
-     * @param maxCallsPerConnection how many calls one connection may have open
-     * @param replicaPort as {@link JdbcSection}'s
-     * @param maxResponseBytes the response limit that is assumed for clients that do not declare one
+     * @param port The gRPC port.
+     * @param maxMessageBytes The size of a request.
+     * @param maxCallsPerConnection Concurrent calls on one connection.
+     * @param replicaPort The replica port of a cluster node for gRPC.
+     * @param maxResponseBytes The default response limit.
      */
     public record GrpcSection(Integer port, Integer maxMessageBytes, Integer maxCallsPerConnection,
             Integer replicaPort, Integer maxResponseBytes) {
@@ -360,9 +363,9 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     }
 
     /**
-     * @param port 0 lets the system choose
-     * @param mountNames whether metrics call mounts by their names instead of their numbers
-     * @param dataPages who may use the console's data pages and actions: "off", "local" or "all"
+     * @param port The port for the console, health checks and metrics.
+     * @param mountNames Whether metrics show mount names.
+     * @param dataPages Who can use the console's data pages: {@code local}, {@code all} or {@code off}.
      */
     public record HttpSection(Integer port, Boolean mountNames, String dataPages) {
         static final Bounds PORT = Bounds.port("http.port", 9101);

@@ -8,11 +8,12 @@ import java.util.Map;
 /**
  * The SQL server for clients of PostgreSQL. Its limits are those of {@code jdbc}.
  *
- * @param port 0 lets the system choose; null for the usual one, or any free one when that is taken
- * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
- * @param dialect of sessions that do not choose one; null for that of {@code jdbc}
- * @param defaults whether {@link ConfigLayers} selects the dialect {@code postgresql} for this port, and {@code jdbc.readCommitted}, unless they are set
- * @param mode whether a new database is created in PostgreSQL mode
+ * @param port The PostgreSQL port. {@code null} means 8432, or a free port if that is in use.
+ * @param replicaPort The replica port of a cluster node for PostgreSQL clients.
+ * @param dialect The default dialect of the PostgreSQL port. {@code null} means {@code jdbc.dialect}.
+ * @param defaults Selects an earlier configuration: the dialect {@code postgresql} for this port, and {@code jdbc.readCommitted}, unless
+ *     they are set.
+ * @param mode Whether a new database is created in PostgreSQL mode. Set it for every new installation.
  */
 public record PostgresSection(Integer port, Integer replicaPort, String dialect, Boolean defaults, Boolean mode) {
     static final Bounds PORT = Bounds.port("postgres.port", PostgresOptions.DEFAULT_PORT);

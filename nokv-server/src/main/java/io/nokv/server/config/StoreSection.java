@@ -7,10 +7,11 @@ import java.net.InetSocketAddress;
 /**
  * A PostgreSQL database that has the namespace, in place of the data directory.
  *
- * @param url postgresql://USER@HOST:PORT/DATABASE, without a password; empty: the data directory has it
- * @param passwordFile with the password of that user in its first line
- * @param active whether this server serves beside the other active servers of the database, instead of alone
- * @param peerAddress HOST:PORT at which the other active servers reach this one; empty: the listen address and any free port
+ * @param url The database, as {@code postgresql://USER@HOST:PORT/DATABASE}. Not for a cluster node. If it is empty, the data directory has
+ *     the namespace.
+ * @param passwordFile A file whose first line is the password.
+ * @param active Whether several servers serve at once, instead of waiting as standbys.
+ * @param peerAddress The {@code HOST:PORT} for the other active servers. By default, the listen address and a free port.
  */
 public record StoreSection(String url, String passwordFile, Boolean active, String peerAddress) {
     public StoreSection {

@@ -4,10 +4,10 @@ package io.nokv.server.config;
  * Encrypted connections; without a certificate all is plain text. Files are in PEM form; relative ones are in the working
  * directory.
  *
- * @param certificate what the server shows, followed by those of the authorities between it and a known one
- * @param key of the certificate
- * @param authority whose certificates clients and nodes of the cluster may show
- * @param requireClientCertificate whether clients must show one
+ * @param certificate A PEM file with the server's certificate chain. It makes TLS mandatory.
+ * @param key The certificate's required private key, as unencrypted PKCS #8 ({@code BEGIN PRIVATE KEY}).
+ * @param authority The CA certificates that verify clients and other servers. With TLS, clusters and several active servers require it.
+ * @param requireClientCertificate Whether clients need a certificate of {@code tls.authority}, except for health checks and metrics.
  */
 public record TlsSection(String certificate, String key, String authority, Boolean requireClientCertificate) {
     public TlsSection {

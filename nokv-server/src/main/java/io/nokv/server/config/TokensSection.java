@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings for logins with JSON Web Tokens.
  *
- * @param issuers the trusted issuers, by the value of their claim {@code iss}
+ * @param issuers The issuers whose JSON Web Tokens log in. Each key is a value of the claim {@code iss}. With an issuer, a database without
+ *     users gets the superuser {@code admin}, who has no password unless {@code adminPasswordFile} is set.
  */
 public record TokensSection(Map<String, Issuer> issuers) {
     static final String ISSUERS = "tokens.issuers";
@@ -47,12 +48,14 @@ public record TokensSection(Map<String, Issuer> issuers) {
     /**
      * A trusted issuer. Without {@code keysFile} and {@code keysUrl}, its keys are found by OpenID Connect discovery. Absent texts are empty.
      *
-     * @param audience the value that the claim {@code aud} must contain
-     * @param keysFile a file with a JSON Web Key Set
-     * @param keysUrl the URL of a JSON Web Key Set
-     * @param authorityFile the CA certificates that verify the issuer's server, in place of those of the JVM
-     * @param bearerTokenFile a file with the token that requests for the keys carry
-     * @param createUsers whether a login creates its user if that user does not exist
+     * @param audience Required. The value that the claim {@code aud} must contain.
+     * @param keysFile A file with the issuer's JSON Web Key Set.
+     * @param keysUrl The {@code https} URL of the key set.
+     * @param authorityFile The CA certificates that verify the issuer's server. By default, those of the JVM.
+     * @param bearerTokenFile A file with a token for requesting the keys. It is read for each request.
+     * @param createUsers Whether a login creates a missing user, without a password or privileges. The default is {@code false}.
+     * @param rules Required. A list of rules. The first matching rule with a {@code user} selects the user, and every matching rule with a
+     *     {@code role} adds a role.
      */
     public record Issuer(String audience, String keysFile, String keysUrl, String authorityFile, String bearerTokenFile,
             boolean createUsers, List<Rule> rules) {
@@ -91,8 +94,12 @@ public record TokensSection(Map<String, Issuer> issuers) {
     /**
      * A mapping from a claim to either a user or a role. The other one is empty. Both can refer to the groups of the expression as {@code $1} to {@code $9}.
      *
-     * @param claim the name of a claim, or a JSON Pointer to a nested one
-     * @param matches a regular expression for the whole value, or for any element of an array
+     * @param claim The claim to test, by default {@code sub}. For a nested claim, write a JSON Pointer such as
+     *     {@code /kubernetes.io/namespace}. {@code email} does not match if {@code email_verified} is false.
+     * @param matches A regular expression that must match the whole value, or an element of an array.
+     * @param user The user's name, in which {@code $1} to {@code $9} stand for the groups of the expression. A rule can select a superuser
+     *     only by a name without {@code $}.
+     * @param role The name of a role, in the same form. A rule has either {@code user} or {@code role}.
      */
     public record Rule(String claim, String matches, String user, String role) {
         private static final Pattern REFERENCE = Pattern.compile("\\$([1-9])");

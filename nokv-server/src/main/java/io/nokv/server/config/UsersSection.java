@@ -6,11 +6,12 @@ import java.util.TreeMap;
 /**
  * What each user who is no administrator may use of one server; 0 is no limit.
  *
- * @param maxConnections open SQL sessions
- * @param maxRequestsPerSecond SQL statements and gRPC calls together
- * @param maxWatches open watches
- * @param maxStatementMillis the time limit of a statement, also when the client asks for a longer one
- * @param byName other quotas for single users
+ * @param maxConnections SQL connections ({@code 53300}). The connection of a crashed JDBC client counts until the server ends it.
+ * @param maxRequestsPerSecond SQL statements and gRPC calls ({@code OVERLOADED}).
+ * @param maxWatches Open gRPC watches ({@code OVERLOADED}).
+ * @param maxStatementMillis A time limit that clients cannot raise ({@code 57014}). It applies to each statement, and in {@code COPY FROM}
+ *     to each batch of up to 500 rows.
+ * @param byName Overrides for individual users.
  */
 public record UsersSection(Integer maxConnections, Integer maxRequestsPerSecond, Integer maxWatches,
         Integer maxStatementMillis, Map<String, Quota> byName) {

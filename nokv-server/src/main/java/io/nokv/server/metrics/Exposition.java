@@ -15,12 +15,14 @@ public final class Exposition {
         return this;
     }
 
-    Exposition gauge(String metric, String help, double value) {
-        return metric(metric, "gauge", help).sample(value);
+    /** Starts the samples of a declared metric. */
+    public Exposition metric(Metric metric) {
+        return metric(metric.exportedName(), metric.type(), metric.help());
     }
 
-    Exposition counter(String metric, String help, double value) {
-        return metric(metric, "counter", help).sample(value);
+    /** Adds a metric that has one sample and no labels. */
+    Exposition value(Metric metric, double value) {
+        return metric(metric).sample(value);
     }
 
     /** @param labels names and values in turn */

@@ -63,19 +63,18 @@ public final class MountMetrics {
             }
         }
         Exposition out = new Exposition();
-        add(out, "nokv_mount_used_bytes", "Total size of the files in a mount.", all, Quota::usedBytes);
-        add(out, "nokv_mount_used_inodes", "Number of inodes in a mount.", all, Quota::usedInodes);
-        add(out, "nokv_mount_limit_bytes", "Byte quota of a mount. Absent if it has none.",
+        add(out, Metric.MOUNT_USED_BYTES, all, Quota::usedBytes);
+        add(out, Metric.MOUNT_USED_INODES, all, Quota::usedInodes);
+        add(out, Metric.MOUNT_LIMIT_BYTES,
                 all.stream().filter(used -> used.quota.limitBytes() > 0).toList(), Quota::limitBytes);
-        add(out, "nokv_mount_limit_inodes", "Inode quota of a mount. Absent if it has none.",
+        add(out, Metric.MOUNT_LIMIT_INODES,
                 all.stream().filter(used -> used.quota.limitInodes() > 0).toList(), Quota::limitInodes);
         sources.write(out, System.currentTimeMillis());
-        out.metric("nokv_snapshot_schedule_paused", "gauge", "1 if a snapshot schedule takes no snapshots.");
+        out.metric(Metric.SNAPSHOT_SCHEDULE_PAUSED);
         schedules.forEach(
                 (mount, ofMount) -> ofMount.forEach(schedule -> out.sample(schedule.problem().isEmpty() ? 0 : 1,
                         "mount", mount, "directory", String.valueOf(schedule.rootInode()))));
-        out.metric("nokv_replaced_directories", "gauge",
-                "Directories that lack an object which a removed directory of the same path had.");
+        out.metric(Metric.REPLACED_DIRECTORIES);
         detached.forEach((mount, objects) -> {
             for (OwnedKind kind : DetachedObject.KINDS) {
                 out.sample(
@@ -84,27 +83,26 @@ public final class MountMetrics {
                         "mount", mount, "kind", kind.name().toLowerCase(Locale.ROOT));
             }
         });
-        out.metric("nokv_journal_used_bytes", "gauge", "Size of a mount's journal. Absent if it has none.");
+        out.metric(Metric.JOURNAL_USED_BYTES);
         journals.forEach((mount, journal) -> out.sample(journal.bytes(), "mount", mount));
-        addConsumers(out, "nokv_consumer_lag_seconds", "Age of a consumer's oldest unfinished change.", consumers,
+        addConsumers(out, Metric.CONSUMER_LAG_SECONDS, consumers,
                 names,
                 consumer -> consumer.lagMillis() / 1e3);
-        addConsumers(out, "nokv_consumer_expired",
-                "1 if the journal has lost a change that a consumer has not finished.",
+        addConsumers(out, Metric.CONSUMER_EXPIRED,
                 consumers, names, consumer -> consumer.expired() ? 1 : 0);
-        addConsumers(out, "nokv_consumer_set_aside", "Number of changes that a consumer has set aside.", consumers,
+        addConsumers(out, Metric.CONSUMER_SET_ASIDE, consumers,
                 names, JournalConsumer::setAside);
-        addConsumers(out, "nokv_consumer_directory_gone", "1 if the directory that a consumer follows is gone.",
+        addConsumers(out, Metric.CONSUMER_DIRECTORY_GONE,
                 consumers, names, consumer -> consumer.directoryGone() ? 1 : 0);
-        addConsumers(out, "nokv_consumer_failing", "1 if the last attempt of a consumer's oldest change has failed.",
+        addConsumers(out, Metric.CONSUMER_FAILING,
                 consumers, names, consumer -> consumer.failures().error().isEmpty() ? 0 : 1);
         return out.toString();
     }
 
-    private static void addConsumers(Exposition out, String name, String help,
+    private static void addConsumers(Exposition out, Metric metric,
             Map<String, List<JournalConsumer>> byMount,
             boolean names, ToDoubleFunction<JournalConsumer> value) {
-        out.metric(name, "gauge", help);
+        out.metric(metric);
         byMount.forEach((mount, consumers) -> {
             for (int i = 0; i < consumers.size(); i++) {
                 out.sample(value.applyAsDouble(consumers.get(i)), "mount", mount, "consumer",
@@ -113,8 +111,8 @@ public final class MountMetrics {
         });
     }
 
-    private static void add(Exposition out, String name, String help, List<Used> all, Amount amount) {
-        out.metric(name, "gauge", help);
+    private static void add(Exposition out, Metric metric, List<Used> all, Amount amount) {
+        out.metric(metric);
         all.forEach(used -> out.sample(amount.of(used.quota), "mount", used.mount));
     }
 }

@@ -13,14 +13,14 @@ public final class ProcessMetrics {
     /** Returns the metrics of a standby, which is not ready by design. */
     public static String standbyText() {
         return text(false)
-                + new Exposition().gauge("nokv_standby", "1 while this server is a standby for a PostgreSQL store.", 1);
+                + new Exposition().value(Metric.STANDBY, 1);
     }
 
     /** Returns the metrics of one of several active servers on a PostgreSQL store. */
     public static String activeText(int servers, boolean leads) {
         return new Exposition()
-                .gauge("nokv_active_servers", "Number of active servers of the PostgreSQL store.", servers)
-                .gauge("nokv_active_leader", "1 if this server is the leader of the active servers.",
+                .value(Metric.ACTIVE_SERVERS, servers)
+                .value(Metric.ACTIVE_LEADER,
                         leads ? 1 : 0)
                 .toString();
     }
@@ -28,8 +28,8 @@ public final class ProcessMetrics {
     /** @param isReady what {@code /readyz} says */
     public static String text(boolean isReady) {
         return new Exposition()
-                .metric("nokv_build_info", "gauge", "Always 1. The labels give the NoKV and Java versions.")
+                .metric(Metric.BUILD_INFO)
                 .sample(1, "version", version(), "java", Runtime.version().toString())
-                .gauge("nokv_ready", "1 if this server is ready to serve requests.", isReady ? 1 : 0).toString();
+                .value(Metric.READY, isReady ? 1 : 0).toString();
     }
 }

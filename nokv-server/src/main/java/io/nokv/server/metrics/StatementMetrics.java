@@ -47,12 +47,10 @@ public final class StatementMetrics {
 
     /** @param connections open now */
     public String text(int connections) {
-        Exposition out = new Exposition().gauge("nokv_sql_connections", "Open SQL connections.", connections)
-                .metric("nokv_sql_statements_total", "counter",
-                        "SQL statements by outcome: OK or the error reason.");
+        Exposition out = new Exposition().value(Metric.SQL_CONNECTIONS, connections)
+                .metric(Metric.SQL_STATEMENTS_TOTAL);
         outcomes.forEach((outcome, count) -> out.sample(count.sum(), "outcome", outcome));
-        out.metric("nokv_sql_statement_duration_seconds", "histogram",
-                "Execution time of SQL statements, excluding the time that clients take to read rows.");
+        out.metric(Metric.SQL_STATEMENT_DURATION_SECONDS);
         long below = 0;
         for (int i = 0; i < MICROS.length; i++) {
             below += buckets[i].sum();

@@ -15,30 +15,28 @@ public final class StoreMetrics {
     public static String text(EngineStats stats, Path directory) {
         long tables = stats.levels().stream().mapToLong(EngineStats.Level::bytes).sum();
         Exposition out = new Exposition()
-                .metric("nokv_store_bytes", "gauge", "Disk space used by the database, by kind of file.")
+                .metric(Metric.STORE_BYTES)
                 .sample(tables, "kind", "tables").sample(stats.log().kept().bytes(), "kind", "log")
                 .sample(stats.values().bytes(), "kind", "values")
-                .gauge("nokv_store_read_only", "1 if the store rejects writes because the disk is full or has failed.",
+                .value(Metric.STORE_READ_ONLY,
                         stats.failure() == null ? 0 : 1)
-                .counter("nokv_store_written_bytes_total", "Bytes written to the log, tables and value files.",
+                .value(Metric.STORE_WRITTEN_BYTES_TOTAL,
                         stats.log().bytes() + stats.flushes().bytes() + stats.compactions().bytesWritten()
                                 + stats.values().bytesWritten())
-                .counter("nokv_store_stopped_writes_total", "Writes that stalled while waiting for compaction.",
+                .value(Metric.STORE_STOPPED_WRITES_TOTAL,
                         stats.stalls().stopped())
-                .metric("nokv_store_cache_reads_total", "counter",
-                        "Table block reads, by whether the block was cached.")
+                .metric(Metric.STORE_CACHE_READS_TOTAL)
                 .sample(stats.reads().cacheHits(), "cached", "true")
                 .sample(stats.reads().cacheMisses(), "cached", "false");
-        summary(out, "nokv_store_sync_duration_seconds",
-                "Duration of log syncs. Quantiles cover the whole uptime.",
+        summary(out, Metric.STORE_SYNC_DURATION_SECONDS,
                 stats.log().syncTimes());
-        summary(out, "nokv_store_commit_duration_seconds", "Time until a write was durable.",
+        summary(out, Metric.STORE_COMMIT_DURATION_SECONDS,
                 stats.log().commitTimes());
         try {
             FileStore disk = Files.getFileStore(directory);
-            out.gauge("nokv_disk_free_bytes", "Space available to the server on the data directory's disk.",
+            out.value(Metric.DISK_FREE_BYTES,
                     disk.getUsableSpace())
-                    .gauge("nokv_disk_size_bytes", "Total size of the data directory's disk.", disk.getTotalSpace());
+                    .value(Metric.DISK_SIZE_BYTES, disk.getTotalSpace());
         } catch (IOException e) {
             // The database will say more; these two are missing.
             return out.toString();
@@ -46,8 +44,8 @@ public final class StoreMetrics {
         return out.toString();
     }
 
-    private static void summary(Exposition out, String name, String help, Timing.Totals times) {
-        out.metric(name, "summary", help).sample(times.p50Nanos() / 1e9, "quantile", "0.5")
+    private static void summary(Exposition out, Metric metric, Timing.Totals times) {
+        out.metric(metric).sample(times.p50Nanos() / 1e9, "quantile", "0.5")
                 .sample(times.p90Nanos() / 1e9, "quantile", "0.9").sample(times.p99Nanos() / 1e9, "quantile", "0.99")
                 .part("_sum", times.nanos() / 1e9).part("_count", times.count());
     }

@@ -7,10 +7,9 @@ public final class UserQuotaMetrics {
     public static String text(long delayedRequests, long refusedRequests, long refusedConnections,
             long refusedWatches) {
         return new Exposition()
-                .metric("nokv_user_quota_delays_total", "counter", "Requests delayed by a user's rate limit.")
+                .metric(Metric.USER_QUOTA_DELAYS_TOTAL)
                 .sample(delayedRequests)
-                .metric("nokv_user_quota_refusals_total", "counter",
-                        "Requests, connections and watches rejected by a user's quota.")
+                .metric(Metric.USER_QUOTA_REFUSALS_TOTAL)
                 .sample(refusedRequests, "quota", "requests").sample(refusedConnections, "quota", "connections")
                 .sample(refusedWatches, "quota", "watches").toString();
     }

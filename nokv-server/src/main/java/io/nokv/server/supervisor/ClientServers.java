@@ -1,5 +1,6 @@
 package io.nokv.server.supervisor;
 
+import io.nokv.server.metrics.Metric;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerBuilder;
 import io.nokv.base.error.Closer;
@@ -301,10 +302,10 @@ public final class ClientServers {
         }
         isPostgresMode = mode;
         return new Exposition()
-                .metric("nokv_sql_defaults_info", "gauge", "Always 1. The labels give the defaults of SQL sessions.")
+                .metric(Metric.SQL_DEFAULTS_INFO)
                 .sample(1, "postgres_dialect", postgresConfig.effectiveDialect(jdbcConfig, mode), "read_committed",
                         Boolean.toString(jdbcConfig.grantsReadCommitted(mode)))
-                .metric("nokv_sql_postgres_mode", "gauge", "1 if the database is in PostgreSQL mode.")
+                .metric(Metric.SQL_POSTGRES_MODE)
                 .sample(mode ? 1 : 0).toString();
     }
 

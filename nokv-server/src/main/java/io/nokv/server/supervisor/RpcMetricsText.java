@@ -1,5 +1,6 @@
 package io.nokv.server.supervisor;
 
+import io.nokv.server.metrics.Metric;
 import io.nokv.fsmeta.grpc.RpcMetrics;
 import io.nokv.fsmeta.grpc.RpcStats;
 import io.nokv.server.metrics.Durations;
@@ -24,15 +25,14 @@ final class RpcMetricsText {
         if (called.isEmpty()) {
             return "";
         }
-        Exposition out = new Exposition().metric("nokv_rpc_requests_total", "counter",
-                "gRPC calls by outcome: OK or the error reason.");
+        Exposition out = new Exposition().metric(Metric.RPC_REQUESTS_TOTAL);
         for (RpcStats rpc : called) {
             out.sample(rpc.succeeded(), "rpc", rpc.rpc(), "outcome", "OK");
             rpc.failures().forEach((reason, count) -> out.sample(count, "rpc", rpc.rpc(), "outcome", reason.name()));
         }
-        out.metric("nokv_rpc_in_flight", "gauge", "gRPC calls in flight.");
+        out.metric(Metric.RPC_IN_FLIGHT);
         called.forEach(rpc -> out.sample(rpc.inFlight(), "rpc", rpc.rpc()));
-        out.metric("nokv_rpc_duration_seconds", "histogram", "Duration of gRPC calls.");
+        out.metric(Metric.RPC_DURATION_SECONDS);
         called.forEach(rpc -> histogram(out, rpc));
         return out.toString();
     }

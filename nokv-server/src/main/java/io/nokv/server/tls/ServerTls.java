@@ -1,5 +1,6 @@
 package io.nokv.server.tls;
 
+import io.nokv.server.metrics.Metric;
 import io.grpc.ChannelCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsChannelCredentials;
@@ -187,12 +188,11 @@ public final class ServerTls implements AutoCloseable {
 
     /** Returns the metrics of the certificates in use. */
     public synchronized String metrics() {
-        Exposition text = new Exposition().metric("nokv_tls_expiry_timestamp_seconds", "gauge",
-                "Unix time at which the certificate chain in use, or the last trusted authority, expires.")
+        Exposition text = new Exposition().metric(Metric.TLS_EXPIRY_TIMESTAMP_SECONDS)
                 .sample((double) identity.validUntil().getEpochSecond(), "file", "certificate");
         Arrays.stream(authorities).mapToLong(one -> one.getNotAfter().toInstant().getEpochSecond()).max()
                 .ifPresent(last -> text.sample((double) last, "file", "authority"));
-        return text.metric("nokv_tls_reload_failed", "gauge", "1 while the changed TLS files are rejected.")
+        return text.metric(Metric.TLS_RELOAD_FAILED)
                 .sample(reloadFailure == null ? 0 : 1).toString();
     }
 

@@ -48,7 +48,7 @@ final class ClusterViews {
     static List<TableColumn> events() {
         return List.of(
                 bigint("revision", "Sequence number, starting at 1 and without gaps", (_, s) -> ((Event) s).revision()),
-                timestamp("recorded_at", "Time of the event, according to the leader's clock",
+                timestamp("recorded_at", "Time of the event, according to the clock of the root region's leader",
                         (_, s) -> ((Event) s).recordedAtMillis()),
                 text("kind", 16, "Type of the affected object, such as NODE or REGION", (_, s) -> ((Event) s).kind()),
                 text("action", 8, "CREATED, CHANGED or REMOVED", (_, s) -> ((Event) s).action()),

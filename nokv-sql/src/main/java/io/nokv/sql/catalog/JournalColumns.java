@@ -59,7 +59,8 @@ final class JournalColumns {
                 text("path", EntryColumns.PATH_LENGTH, "Path at the time of the change",
                         ofChange(e -> escaped(e.path()))),
                 text("old_path", EntryColumns.PATH_LENGTH, "Path before a rename", ofChange(e -> escaped(e.oldPath()))),
-                text("user_name", NAME_LENGTH, "User who made the change; NULL without authentication",
+                text("user_name", NAME_LENGTH,
+                        "User who made the change; NULL without authentication, and for background work",
                         ofChange(e -> unlessEmpty(e.user()))),
                 bigint("inode", "Inode number", ofChange(e -> e.inode() == 0 ? null : e.inode())),
                 text("type", EntryColumns.TYPE_LENGTH, "Type of the inode",
@@ -69,14 +70,17 @@ final class JournalColumns {
                 .map(TableColumn::asNullable).forEach(columns::add);
         columns.addAll(state("", " after the transaction", JournalEntry::after));
         columns.addAll(state("old_", " before the transaction", JournalEntry::before));
-        columns.add(json("details", "Further facts, such as the grantee of a grant",
+        columns.add(json("details", "Further information, such as the grantee of a grant",
                 (_, row) -> ((ChangeRow) row).details()));
         Stream.of(TableColumn.of("changed_fields", Column.Type.TEXT_ARRAY, 0, 0, true)
                 .described("Fields that differ between the two states", (_, row) -> ((ChangeRow) row).changedFields()),
-                bigint("size_delta", "Growth of the mount's total size in bytes", ofChange(JournalEntry::sizeDelta)),
-                bigint("tree_bytes", "Size of a renamed or deleted entry with everything below it",
+                bigint("size_delta", "The change's share of the mount's growth, in bytes",
+                        ofChange(JournalEntry::sizeDelta)),
+                bigint("tree_bytes",
+                        "Size of a renamed or deleted entry with everything below it, before the transaction",
                         ofChange(JournalEntry::treeBytes)),
-                text("principal", CallContext.MAX_ON_BEHALF_OF_LENGTH, "Who made the change in the source",
+                text("principal", CallContext.MAX_ON_BEHALF_OF_LENGTH,
+                        "Who made the change in the source, such as a followed bucket",
                         ofChange(e -> unlessEmpty(e.principal()))))
                 .map(column -> column.asNullable().asSystem()).forEach(columns::add);
         return columns;
@@ -151,9 +155,11 @@ final class JournalColumns {
                         (_, row) -> ((JournalInfo) row).retentionMillis()),
                 bigint("max_bytes", "Size above which the oldest changes are deleted; the default is 1 GiB",
                         (_, row) -> ((JournalInfo) row).maxBytes()),
-                bigint("used_bytes", "Size of the stored changes with their indexes",
+                bigint("used_bytes",
+                        "Size of the stored changes with their indexes; 0 unless the user sees the whole mount",
                         (_, row) -> ((JournalInfo) row).bytes()),
-                bigint("stored_changes", "Number of stored changes", (_, row) -> ((JournalInfo) row).changes()),
+                bigint("stored_changes", "Number of stored changes; 0 unless the user sees the whole mount",
+                        (_, row) -> ((JournalInfo) row).changes()),
                 bigint("complete_after", "Version above which the journal has every change",
                         (_, row) -> ((JournalInfo) row).completeAfter()));
     }
@@ -167,7 +173,9 @@ final class JournalColumns {
                 text("name", NAME_LENGTH, "Consumer name", ofConsumer(JournalConsumer::name)),
                 bigint("directory", "Inode number of the directory whose tree it follows; the default is the root",
                         ofConsumer(JournalConsumer::directory)),
-                bigint("after_version", "Version after which it starts; the default is the latest",
+                bigint("after_version",
+                        "The consumer receives the changes after this version, by default the latest. To receive all changes that the "
+                                + "journal still has, pass 1, which starts at journals.complete_after.",
                         ofConsumer(JournalConsumer::afterVersion)),
                 TableColumn.of("audit", Column.Type.BOOLEAN, 0, 0, false).described(
                         "Whether it also receives the changes of users, grants, quotas and snapshots",
@@ -178,13 +186,16 @@ final class JournalColumns {
                         ofConsumer(JournalConsumer::lagMillis)),
                 text("state", 16, "ACTIVE, DIRECTORY_GONE, or EXPIRED if the journal has lost an unfinished change",
                         ofConsumer(c -> c.expired() ? "EXPIRED" : c.directoryGone() ? "DIRECTORY_GONE" : "ACTIVE")),
-                text("follow_path", EntryColumns.PATH_LENGTH, "Followed path, relative to the directory",
+                text("follow_path", EntryColumns.PATH_LENGTH,
+                        "Followed path, relative to the directory; at most 4,096 bytes",
                         ofConsumer(JournalColumns::followPath)).asNullable().asSystem(),
-                integer("max_attempts", "Failed attempts after which a change is set aside; 0 for no limit",
+                integer("max_attempts",
+                        "Failed attempts after which a change is set aside, up to 1,000,000; 0, the default, for no limit",
                         ofConsumer(c -> c.options().maxAttempts())).asSystem(),
-                bigint("retry_delay_ms", "Pause after the first failed attempt",
+                bigint("retry_delay_ms", "Pause after the first failed attempt, up to 30 days; 0 by default",
                         ofConsumer(c -> c.options().retryDelayMillis())).asSystem(),
-                bigint("quiet_ms", "Time for which a file must be unchanged before its changes can be claimed",
+                bigint("quiet_ms",
+                        "Time for which a file must be unchanged before its changes can be claimed, up to 30 days; 0 by default",
                         ofConsumer(c -> c.options().quietMillis())).asSystem(),
                 bigint("set_aside", "Number of changes that are set aside and not requeued",
                         ofConsumer(JournalConsumer::setAside)).asSystem(),

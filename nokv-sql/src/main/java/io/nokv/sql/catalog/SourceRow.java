@@ -26,31 +26,41 @@ public record SourceRow(Source source, String path, long nowMillis, Datum proble
                 text("follower", Source.MAX_NAME_BYTES,
                         "Host and process of the active follower; NULL if there is none",
                         (_, s) -> of(s).isActive() ? of(s).follower() : null).asNullable(),
-                bigint("lag_ms", "Milliseconds since the follower was last known to have applied every reported change",
+                bigint("lag_ms",
+                        "Time since the follower was last up to date, with every known change applied or set aside. The follower reports "
+                                + "once a second.",
                         (_, s) -> ((SourceRow) s).lagMillis()).asNullable(),
                 timestamp("compared_at", "Time when the last complete comparison started; NULL before the first",
                         (_, s) -> of(s).comparedAtMillis() == 0 ? null : of(s).comparedAtMillis()).asNullable(),
                 text("problem", Source.MAX_TEXT_BYTES,
-                        "Messages of the follower's open problems; NULL if there is none",
+                        "Messages of the follower's open problems, as far as they fit; NULL if there is none",
                         (_, s) -> of(s).problem().isEmpty() ? null : of(s).problem()).asNullable(),
-                timestamp("last_event_at", "Time when the last event arrived; NULL before the first",
+                timestamp("last_event_at",
+                        "Time when the last event arrived, by the follower's clock; NULL before the first",
                         (_, s) -> health(s).lastEventAtMillis() == 0 ? null : health(s).lastEventAtMillis())
                         .asNullable().asSystem(),
-                bigint("rejected_events", "Number of events that were rejected",
+                bigint("rejected_events", "Number of events that were rejected since the source was created",
                         (_, s) -> known(health(s).rejectedEvents())).asNullable().asSystem(),
                 bigint("repaired_entries", "Number of entries that the last comparison created, updated or deleted",
                         (_, s) -> known(health(s).repairedEntries())).asNullable().asSystem(),
                 TableColumn.of("maintains_atime", Column.Type.BOOLEAN, 0, 0, true)
-                        .described("Whether the source updates access times", (_, s) -> maintainsAtime(health(s)))
+                        .described(
+                                "Whether the source updates access times; NULL for a bucket or an unknown type of file system",
+                                (_, s) -> maintainsAtime(health(s)))
                         .asSystem(),
                 TableColumn.of("problems", Column.Type.JSONB, 0, 0, false)
-                        .described("Array of the open problems", (_, s) -> ((SourceRow) s).problems()).asSystem(),
-                timestamp("scan_started_at", "Time when the oldest running comparison started; NULL if none is running",
+                        .described(
+                                "Array of up to 100 open problems, each with the fields path, message, since and fails_waits",
+                                (_, s) -> ((SourceRow) s).problems())
+                        .asSystem(),
+                timestamp("scan_started_at",
+                        "Time when the oldest running comparison of a file tree started; NULL if none is running",
                         (_, s) -> progress(s, SourceScans.Progress::startedAtMillis)).asNullable().asSystem(),
-                bigint("scanned_entries", "Number of entries that the running comparisons have read",
+                bigint("scanned_entries",
+                        "Number of entries that the running comparisons have read; NULL if none is running",
                         (_, s) -> progress(s, SourceScans.Progress::entries)).asNullable().asSystem(),
                 bigint("queued_directories",
-                        "Number of directories that the running comparisons have found and not read yet",
+                        "Number of directories that the running comparisons have found and not read yet; NULL if none is running",
                         (_, s) -> progress(s, SourceScans.Progress::queued)).asNullable().asSystem());
     }
 

@@ -351,15 +351,15 @@ public enum TableFunction {
                     text("role", 8,
                             "LEADER, FOLLOWER, LEARNER, SPARE, GATEWAY, LOST, or CHANGING while the node joins or leaves",
                             (_, s) -> ((Topology.Node) s).role()),
-                    text("drained", 3, "YES if the node does not accept leadership, otherwise NO",
+                    text("drained", 3, "YES if the node is drained, otherwise NO",
                             (_, s) -> ((Topology.Node) s).drained() ? "YES" : "NO"),
                     bigint("entries_behind",
-                            "Number of committed log entries that the node has not applied; NULL if it does not"
-                                    + " respond or has no replica of the root region",
+                            "Number of committed log entries of the root region that the node has not applied; 0 for a gateway node; NULL if it "
+                                    + "does not respond or has no replica of the root region",
                             (_, s) -> ((Topology.Node) s).entriesBehind()).asNullable(),
                     bigint("silent_ms",
-                            "Milliseconds since the leader last received a message from the node; NULL if it has"
-                                    + " received none",
+                            "Milliseconds since the root region's leader last received a message from the node; 0 if the node responds or is a "
+                                    + "gateway node; NULL if it has received none",
                             (_, s) -> ((Topology.Node) s).silentMillis()).asNullable(),
                     text("note", 1024, "Description of a problem or a pending change of the node",
                             (_, s) -> ((Topology.Node) s).note())
@@ -369,7 +369,8 @@ public enum TableFunction {
             "Regions of the cluster, with one row for each mount in a region (superusers only)",
             false, List.of(), List.of(List.of()), List.of(),
             List.of(bigint("region", "Region ID", (_, s) -> ((RegionRow) s).region().id()),
-                    text("mount", EntryColumns.MOUNT_LENGTH, "Name of a mount that has data in the region",
+                    text("mount", EntryColumns.MOUNT_LENGTH,
+                            "Name of a mount that has data in the region; NULL if the region overlaps no mount",
                             (_, s) -> ((RegionRow) s).mount())
                             .asNullable(),
                     bigint("leader", "Node ID of the region's leader; NULL while there is no leader",
@@ -387,7 +388,7 @@ public enum TableFunction {
                             (_, s) -> ((RegionRow) s).region().health()).asNullable(),
                     bigint("bytes", "Approximate stored size, including historical versions",
                             (_, s) -> ((RegionRow) s).region().bytes()).asNullable(),
-                    bigint("commits_per_second", "Lowest commit rate in the last 5 seconds",
+                    bigint("commits_per_second", "Lowest commit rate at the leader in the last 5 seconds",
                             (_, s) -> ((RegionRow) s).region().commitsPerSecond()).asNullable(),
                     bigint("reads_per_second", "Lowest rate of reads served by the leader in the last 5 seconds",
                             (_, s) -> ((RegionRow) s).region().readsPerSecond()).asNullable(),

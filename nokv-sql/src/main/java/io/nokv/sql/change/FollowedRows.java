@@ -45,7 +45,7 @@ final class FollowedRows {
                 hasNotified = true;
                 execution.terms().session().notice(NameEscapes.escape(view.pathOf(mount, at))
                         + " follows a source, which this statement does not change; the next comparison restores the"
-                        + " entries that the source still has, without their labels");
+                        + " entries that the source still has, without their custom attributes");
                 return;
             }
             List<Long> above = view.parentsOf(mount, at);

@@ -13,9 +13,9 @@ import picocli.CommandLine.Option;
 /** What one node has been asked to do to its regions. */
 @Command(name = "execution", description = {
         "Lists recent region operations of one cluster node.",
-        "Shows the splits, merges, membership changes and leader transfers that were requested of "
-                + "the node, with their outcomes. Exits with 1 if a replica was not recovered when the node "
-                + "started."}, footer = {"",
+        "Shows the last 256 splits, merges, membership changes and leader transfers that the node has run since its start, "
+                + "each with its outcome. Exits with 1 if an error has stopped one of the node's replicas."}, footer = {
+                        "",
                         "Example: nokv execution --addr 10.0.0.1:7300"})
 public final class ExecutionCommand extends MemberCommands.OnMembers {
     @Option(names = "--json", description = "Prints JSON instead of a table.")

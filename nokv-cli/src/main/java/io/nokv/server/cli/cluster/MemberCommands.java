@@ -71,9 +71,8 @@ final class MemberCommands {
 
         final Terminal terminal;
 
-        @Option(names = "--addr", paramLabel = "HOST:PORT", split = ",", description = "The cluster addresses of one or more nodes, separated by commas. The first node that "
-                + "responds is used. Default: the nodes in --dir, or else those known from nokv.json or the "
-                + "data directory.")
+        @Option(names = "--addr", paramLabel = "HOST:PORT", split = ",", description = "The cluster addresses (port 7300 by default) of one or more nodes, separated by commas. The first node that "
+                + "responds is used. Default: the nodes in --dir, or else those known from nokv.json or the data directory.")
         private List<String> addresses;
 
         @Option(names = "--url", paramLabel = "URL", description = "The nodes as nokv://HOST[:PORT][,...], with their gRPC ports. Default: NOKV_URL, or else the server of the project.")
@@ -303,8 +302,8 @@ final class MemberCommands {
 
     @Command(name = "drain", description = {
             "Moves all leaderships off a node, for example before maintenance.",
-            "Waits until the node leads no region. The node keeps its replicas and still votes, but "
-                    + "does not become a leader until you run the command with --end."}, footer = {
+            "Waits until the node leads no region. The node keeps its replicas and still votes, but hands over any leadership "
+                    + "that it wins, until you run the command with --end."}, footer = {
                             "", "Example: nokv cluster drain 2 --addr 10.0.0.1:7300"})
     static final class Drain extends OnMembers {
         @Parameters(paramLabel = "ID", description = "The node ID, as shown by nokv cluster nodes.")
@@ -313,8 +312,8 @@ final class MemberCommands {
         @Option(names = "--end", description = "Ends the drain, so that the node can lead regions and receive replicas again.")
         private boolean end;
 
-        @Option(names = "--replicas", description = "Also moves the node's replicas to other nodes. Requires a replication factor other than "
-                + "all.")
+        @Option(names = "--replicas", description = "Also moves the node's replicas to other nodes. Fails if there are too few nodes to take them: that is, if the "
+                + "replication factor is all, or exceeds the number of other active nodes.")
         private boolean replicas;
 
         @Option(names = "--json", description = "Prints JSON instead of text.")

@@ -54,7 +54,8 @@ import picocli.CommandLine.Parameters;
 final class RecoverCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = "--yes", description = "Performs the recovery.")
+    @Option(names = "--yes", description = "Confirms --plan or the recovery of a single node. Without it, the command exits with 1. It is not needed to finish "
+            + "a recovery that you have already confirmed.")
     private boolean confirmed;
 
     @Option(names = "--allow-partial-transactions", description = "Recovers a single node even if transactions that span several regions may be incomplete.")

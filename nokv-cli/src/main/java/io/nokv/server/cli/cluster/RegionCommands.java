@@ -135,7 +135,8 @@ final class RegionCommands {
                 + "restored.")
         private boolean pause;
 
-        @Option(names = "--cancel", paramLabel = "OPERATOR", description = "Cancels one automatic operator until --resume, such as balance-leader:REGION.")
+        @Option(names = "--cancel", paramLabel = "OPERATOR", description = "Cancels one automatic operator until --resume, such as balance-leader:REGION. It must be of a kind that can be "
+                + "paused.")
         private String cancel;
 
         @Option(names = "--resume", description = "Ends the pause and all cancellations.")
@@ -152,13 +153,12 @@ final class RegionCommands {
         @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "The replication factor: 3 to 7, or all.")
         private Integer replicas;
 
-        @Option(names = "--region-size", paramLabel = "SIZE", converter = ByteSize.class, description = "The size above which a region is split, 64K to 1T, or 0 to disable splits and merges by "
-                + "size. Adjacent regions are merged if together they have at most an eighth of this size. "
-                + "Default for a new cluster: 256M.")
+        @Option(names = "--region-size", paramLabel = "SIZE", converter = ByteSize.class, description = "The size above which a region is split, 64K to 1T, or 0 to disable splits and merges by size. On small disks, "
+                + "regions split earlier: at 1/32 of the smallest disk, or at 16 MiB if that is more. Adjacent regions are merged if "
+                + "together they have at most an eighth of this size. Default for a new cluster: 256M.")
         private Long regionBytes;
 
-        @Option(names = "--merge-after", paramLabel = "TIME", converter = Millis.class, description = "How long small adjacent regions must stay unchanged before they are merged. Default for "
-                + "a new cluster: 10min.")
+        @Option(names = "--merge-after", paramLabel = "TIME", converter = Millis.class, description = "How long small adjacent regions must have little load before they are merged. Default for a new cluster: 10min.")
         private Long mergeAfterMillis;
 
         @Option(names = "--max-moves", paramLabel = "N", description = "The number of replicas that a node sends, and the number that it receives, at one time: "

@@ -37,14 +37,15 @@ public final class FuseCommand extends GatewayCommand {
     @Option(names = "--path", paramLabel = "PATH", description = "The directory of the mount that becomes the root of the file system. Default: /.")
     private String path = "/";
 
-    @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "Mounts the directory read-only as it is in the snapshot with this label or version.")
+    @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "Mounts the directory read-only as it is in the snapshot with this label or version. The gateway then deletes no "
+            + "released blobs.")
     private @Nullable String snapshot;
 
     @Option(names = "--name-cache", paramLabel = "TIME", converter = Millis.class, description = "How long the kernel may use a name without looking it up again. "
             + "Use it only if no other client renames or removes files, because a call can then act on the file that had the name before. Default: 0s.")
     private long nameCacheMillis;
 
-    @Option(names = "--read-only", description = "Rejects all changes through this file system.")
+    @Option(names = "--read-only", description = "Rejects all changes through this file system. Locks are then local, and the gateway deletes no released blobs.")
     private boolean readOnly;
 
     @Mixin

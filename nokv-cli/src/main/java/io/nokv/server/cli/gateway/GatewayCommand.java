@@ -1,5 +1,6 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.base.net.Watchdog;
 import io.nokv.content.BlobTraffic;
 import io.nokv.content.ContentOptions;
@@ -57,7 +58,8 @@ public abstract class GatewayCommand implements Callable<Integer> {
     @Option(names = "--timeout", paramLabel = "TIME", converter = Millis.class, description = "How long a request waits while the database is unavailable. Default: 1min.")
     private long timeoutMillis = 60_000;
 
-    @Option(names = "--no-collect", description = "Leaves the deletion of released blobs to nokv blobs collect.")
+    @Option(names = "--no-collect", description = "Leaves the deletion of released blobs to nokv blobs collect. By default, the gateway deletes them if its user may "
+            + "collect them.")
     private boolean noCollect;
 
     @Option(names = "--metrics", paramLabel = "HOST:PORT", description = "Serves Prometheus metrics at /metrics on this address, without TLS or a password.")
@@ -157,12 +159,12 @@ public abstract class GatewayCommand implements Callable<Integer> {
 
     private static void measure(MountContents contents, GatewayMetrics metrics) {
         BlobTraffic traffic = contents.traffic();
-        metrics.counter("blob_reads", "Reads from the blob store.", traffic::reads);
-        metrics.counter("blob_read_bytes", "Bytes read from the blob store.", traffic::readBytes);
-        metrics.counter("blob_writes", "Blobs written.", traffic::writes);
-        metrics.counter("blob_written_bytes", "Bytes written to the blob store.", traffic::writtenBytes);
-        metrics.gauge("buffer_bytes", "Memory of uncommitted writes and read-ahead.", MemoryBudget::usedBytes);
-        metrics.gauge("buffer_limit_bytes", "The limit on the memory of buffers.", MemoryBudget::limitBytes);
+        metrics.observe(GatewayMetric.BLOB_READS, traffic::reads);
+        metrics.observe(GatewayMetric.BLOB_READ_BYTES, traffic::readBytes);
+        metrics.observe(GatewayMetric.BLOB_WRITES, traffic::writes);
+        metrics.observe(GatewayMetric.BLOB_WRITTEN_BYTES, traffic::writtenBytes);
+        metrics.observe(GatewayMetric.BUFFER_BYTES, MemoryBudget::usedBytes);
+        metrics.observe(GatewayMetric.BUFFER_LIMIT_BYTES, MemoryBudget::limitBytes);
     }
 
     /** Returns whether the user may process the release queue, which needs write access to the whole mount. */

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.gateway.GatewayMetric;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The metrics of a gateway, served by the same HTTP endpoint as those of a server. */
 final class MetricsEndpoint implements GatewayMetrics, AutoCloseable {
-    private static final String PREFIX = "nokv_gateway_";
     /** Powers of four from 100 microseconds to 26 seconds. */
     private static final Duration[] BUCKETS = IntStream.range(0, 10)
             .mapToObj(i -> Duration.ofNanos(100_000L << (2 * i))).toArray(Duration[]::new);
@@ -59,22 +59,26 @@ final class MetricsEndpoint implements GatewayMetrics, AutoCloseable {
     }
 
     private Meters register(Labels labels) {
+        GatewayMetric requests = GatewayMetric.REQUESTS;
+        GatewayMetric duration = GatewayMetric.REQUEST_DURATION;
         return new Meters(
-                Counter.builder(PREFIX + "requests").description("Requests by outcome: OK or the error.")
-                        .tags("operation", labels.operation, "outcome", labels.outcome).register(registry),
-                Timer.builder(PREFIX + "request_duration").description("Duration of requests.")
-                        .tag("operation", labels.operation).serviceLevelObjectives(BUCKETS).register(registry));
+                Counter.builder(requests.baseName()).description(requests.help())
+                        .tags(requests.labels().get(0), labels.operation, requests.labels().get(1), labels.outcome)
+                        .register(registry),
+                Timer.builder(duration.baseName()).description(duration.help())
+                        .tag(duration.labels().get(0), labels.operation).serviceLevelObjectives(BUCKETS)
+                        .register(registry));
     }
 
     @Override
-    public void gauge(String name, String help, LongSupplier value) {
-        Gauge.builder(PREFIX + name, value::getAsLong).description(help).register(registry);
-    }
-
-    @Override
-    public void counter(String name, String help, LongSupplier value) {
-        // Micrometer holds the observed object weakly, so the function must hold the supplier.
-        FunctionCounter.builder(PREFIX + name, this, _ -> value.getAsLong()).description(help).register(registry);
+    public void observe(GatewayMetric metric, LongSupplier value) {
+        if (metric.isCounter()) {
+            // Micrometer holds the observed object weakly, so the function must hold the supplier.
+            FunctionCounter.builder(metric.baseName(), this, _ -> value.getAsLong()).description(metric.help())
+                    .register(registry);
+        } else {
+            Gauge.builder(metric.baseName(), value::getAsLong).description(metric.help()).register(registry);
+        }
     }
 
     @Override

@@ -48,13 +48,14 @@ public final class RelayCommand implements Callable<Integer> {
     @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount of the consumer. Default: that of the URL or the project, or default.")
     private @Nullable String mount;
 
-    @Option(names = "--webhook", paramLabel = "URL", description = "Posts the changes to this URL.")
+    @Option(names = "--webhook", paramLabel = "URL", description = "Posts each batch to this URL as application/x-ndjson. Only a status of 2xx accepts it; redirects are not followed.")
     private @Nullable String webhook;
 
-    @Option(names = "--webhook-token-file", paramLabel = "FILE", description = "A file with the webhook's bearer token on its first line.")
+    @Option(names = "--webhook-token-file", paramLabel = "FILE", description = "A file with the webhook's bearer token on its first line. It is read for each request, and needs HTTPS or a "
+            + "loopback address.")
     private @Nullable Path tokenFile;
 
-    @Option(names = "--kafka", paramLabel = "HOST:PORT", description = "Writes the changes to these Kafka brokers, separated by commas.")
+    @Option(names = "--kafka", paramLabel = "HOST:PORT", description = "Writes the changes to these Kafka brokers, separated by commas. Each change is a record whose key is its id.")
     private @Nullable String brokers;
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "The Kafka topic.")
@@ -63,10 +64,10 @@ public final class RelayCommand implements Callable<Integer> {
     @Option(names = "--partition", paramLabel = "N", description = "The partition of the topic that receives all changes. Default: 0.")
     private @Nullable Integer partition;
 
-    @Option(names = "--kafka-config", paramLabel = "FILE", description = "A properties file with settings of the Kafka producer, such as TLS and SASL.")
+    @Option(names = "--kafka-config", paramLabel = "FILE", description = "A properties file with settings of the Kafka producer, such as TLS, SASL or max.request.size.")
     private @Nullable Path kafkaConfig;
 
-    @Option(names = "--batch", paramLabel = "N", description = "The most changes in one delivery. Default: 1000.")
+    @Option(names = "--batch", paramLabel = "N", description = "The most changes in one delivery, up to 10,000. A batch also ends at about 1 MiB. Default: 1000.")
     private int batch = 1_000;
 
     @Option(names = "--timeout", paramLabel = "TIME", converter = Millis.class, description = "How long a delivery may take. Another relay takes over after three times this long. Default: 10s.")
@@ -75,7 +76,7 @@ public final class RelayCommand implements Callable<Integer> {
     @Option(names = "--skip-after", paramLabel = "N", description = "Sets a change aside once the receiver has rejected it N times, and continues with the next. Default: never skip.")
     private @Nullable Integer skipAfter;
 
-    @Option(names = "--once", description = "Exits when no change is left.")
+    @Option(names = "--once", description = "Exits when no change is left. If another relay is active for the consumer, this one first waits to take over.")
     private boolean once;
 
     @Mixin

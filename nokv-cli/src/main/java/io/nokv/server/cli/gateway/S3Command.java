@@ -38,10 +38,11 @@ public final class S3Command extends GatewayCommand {
     /** A path may contain an @, so the snapshot follows the last one. */
     private static final Pattern SNAPSHOT_BUCKET = Pattern.compile("([^=]+)=(/.*)@([^@]+)", Pattern.DOTALL);
 
-    @Option(names = "--key-file", paramLabel = "FILE", description = "The file from which the secrets of the access keys derive.")
+    @Option(names = "--key-file", paramLabel = "FILE", description = "The file from which the secrets of the access keys derive. It has 32 to 4,096 random bytes, and must not be "
+            + "accessible to all users.")
     private @Nullable Path keyFile;
 
-    @Option(names = "--anonymous", description = "Accepts unsigned requests instead, with the privileges of the gateway's own user.")
+    @Option(names = "--anonymous", description = "Accepts unsigned requests instead of access keys, with the privileges of the gateway's own user.")
     private boolean anonymous;
 
     @Option(names = "--snapshot", paramLabel = "BUCKET=PATH@SNAPSHOT", description = "Also serves the directory PATH, as it is in the snapshot "
@@ -57,10 +58,11 @@ public final class S3Command extends GatewayCommand {
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "The certificate chain for HTTPS, in PEM format. It is reloaded when it changes.")
     private @Nullable Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "The private key of that certificate.")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "The private key of that certificate. It is in PEM format, and is reloaded too.")
     private @Nullable Path key;
 
-    @Option(names = "--insecure", description = "Allows connections from other machines without TLS or without access keys.")
+    @Option(names = "--insecure", description = "Allows connections from other machines without TLS or without access keys. With --anonymous, it also allows "
+            + "requests from web pages.")
     private boolean insecure;
 
     @Option(names = "--copy-source-plus-as-space", description = "Decodes + in the source of a copy as a space, which s5cmd needs. "

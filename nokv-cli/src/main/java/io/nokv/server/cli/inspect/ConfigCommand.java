@@ -36,8 +36,8 @@ public final class ConfigCommand implements Runnable {
     /** {@code nokv config check}. */
     @Command(name = "check", description = {
             "Validates the configuration.",
-            "Reports every problem with its line number, and exits with 2 if there is any. Accepts "
-                    + "the options of nokv server, and reads the same environment variables."}, footer = {"",
+            "Reports invalid or misspelled fields with their line numbers, and exits with 2 if there are any. Accepts the "
+                    + "options of nokv server, and reads the same environment variables."}, footer = {"",
                             "Example: nokv config check --config /etc/nokv/nokv.json"})
     static final class Check implements Callable<Integer> {
         private final Terminal terminal;

@@ -20,9 +20,8 @@ import picocli.CommandLine.Option;
 /** {@code nokv doctor}. */
 @Command(name = "doctor", description = {
         "Diagnoses problems with a server and its machine.",
-        "Checks the configuration, disk, clock, system limits, ports and certificates, and the "
-                + "server itself if it is running. Each finding has a severity, and each warning or problem "
-                + "suggests a remedy.",
+        "Checks the configuration, memory, disk, clock, system limits, ports and certificates, and the server itself if it "
+                + "is running. Each finding has a severity, and each warning or problem suggests a remedy.",
         "With --store, it also tests whether that PostgreSQL database can store a namespace. The test "
                 + "runs in a scratch schema, which it deletes, and does not touch the schema nokv.",
         "Exits with 1 if there is a problem; warnings do not affect the exit code. Run it as the "

@@ -82,7 +82,7 @@ public final class BlobsCommand implements Runnable {
         @Option(names = "--force", description = "Takes the store from another mount. Stop that mount's writers first.")
         private boolean force;
 
-        @Option(names = "--private", description = "Makes the store's directory accessible only to its owner.")
+        @Option(names = "--private", description = "Makes the store's directory accessible only to its owner, with the mode 0700. It fails for a bucket.")
         private boolean isPrivate;
 
         private final Terminal terminal;

@@ -96,10 +96,11 @@ public final class SnapshotCommand implements Runnable {
         @Option(names = "--ttl", paramLabel = "TIME", converter = Millis.class, description = "Retires the snapshot after this time, such as 12h or 30d. Default: never.")
         private long ttlMillis;
 
-        @Option(names = "--keep-existing", description = "If the directory has a snapshot with the label, prints it and creates none.")
+        @Option(names = "--keep-existing", description = "If the directory has a snapshot with the label, prints it and creates none, so a script can be repeated safely.")
         private boolean keepExisting;
 
-        @Option(names = "--fixed", description = "Creates a fixed snapshot: its label cannot be reused, and it holds only the blobs below PATH.")
+        @Option(names = "--fixed", description = "Creates a fixed snapshot: its label cannot be reused, and it holds only the blobs below PATH. It needs --label, and "
+                + "excludes --ttl.")
         private boolean fixed;
 
         @Option(names = "--message", paramLabel = "TEXT", description = "Describes a fixed snapshot.")

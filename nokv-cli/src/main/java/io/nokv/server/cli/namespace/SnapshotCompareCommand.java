@@ -15,8 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot compare}. */
-@Command(name = "compare", description = "Compares any two directory trees by path, each at any version.", footer = {"",
-        "Example: nokv snapshot compare /datasets/imagenet --from run-42"})
+@Command(name = "compare", description = {"Compares any two directory trees by path, each at any version.",
+        "A renamed entry appears as removed and created. Use nokv snapshot diff to see the renames between two versions of "
+                + "one directory."}, footer = {"",
+                        "Example: nokv snapshot compare /datasets/imagenet --from run-42"})
 final class SnapshotCompareCommand extends NamespaceCommand.InMount {
     @Parameters(index = "0", paramLabel = "PATH", description = "The first directory.")
     private String path = "";

@@ -19,8 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot diff}: what a directory's tree was and is, by path. */
-@Command(name = "diff", description = "Lists the differences in a directory tree between two versions.", footer = {"",
-        "Example: nokv snapshot diff /datasets/imagenet run-42"})
+@Command(name = "diff", description = {"Lists the differences in a directory tree between two versions.",
+        "It matches entries by inode number, so it shows renames. Use nokv snapshot compare for two different directories, "
+                + "or if the directory or its files were replaced by new ones."}, footer = {"",
+                        "Example: nokv snapshot diff /datasets/imagenet run-42"})
 final class SnapshotDiffCommand extends NamespaceCommand.InMount {
     @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
     private String path;

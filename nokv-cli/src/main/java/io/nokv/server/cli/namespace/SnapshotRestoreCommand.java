@@ -14,8 +14,10 @@ import picocli.CommandLine.Parameters;
 /** {@code nokv snapshot restore}: a tree as it was. */
 @Command(name = "restore", description = {
         "Reverts a directory tree to an earlier version.",
-        "Only the differences are written."}, footer = {
-                "", "Example: nokv snapshot restore /datasets/imagenet run-42"})
+        "Only the differences are written. Entries are matched by inode number, and a large restore commits in batches. Use "
+                + "nokv snapshot rollback for a single file, for a directory that was replaced by another, or if the change must be "
+                + "one transaction."}, footer = {
+                        "", "Example: nokv snapshot restore /datasets/imagenet run-42"})
 final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
     /** As people type it. */
     private enum MissingFiles {
@@ -29,8 +31,8 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
             + "2026-01-31T08:30:00Z.")
     private String version;
 
-    @Option(names = "--missing-files", paramLabel = "HOW", description = "How to handle files whose inodes have been deleted: refuse restores nothing, skip omits "
-            + "them, and recreate creates new inodes. Default: refuse.")
+    @Option(names = "--missing-files", paramLabel = "HOW", description = "How to handle files that were deleted permanently and had no content reference, so that their bytes are lost: "
+            + "refuse fails the restore, skip omits them, and recreate creates them with only their attributes. Default: refuse.")
     private MissingFiles missing = MissingFiles.refuse;
 
     SnapshotRestoreCommand(Terminal terminal) {

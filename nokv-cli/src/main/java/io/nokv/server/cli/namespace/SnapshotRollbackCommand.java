@@ -13,8 +13,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot rollback}. */
 @Command(name = "rollback", description = {"Makes a path hold what it held at an earlier version, in one transaction.",
-        "It also works after the directory was replaced. Replaced entries go to the trash."}, footer = {"",
-                "Example: nokv snapshot rollback /datasets/imagenet run-42"})
+        "It also works after the directory was replaced. Replaced entries go to the trash. Use nokv snapshot restore to take "
+                + "entries back from the trash with their inode numbers, or if the change is too large for one transaction."}, footer = {
+                        "",
+                        "Example: nokv snapshot rollback /datasets/imagenet run-42"})
 final class SnapshotRollbackCommand extends NamespaceCommand.InMount {
     @Parameters(index = "0", paramLabel = "PATH", description = "The directory or file.")
     private String path = "";

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 public final class McpCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(arity = "0..1", paramLabel = "URL", description = "The database, as for nokv sql.")
+    @Parameters(arity = "0..1", paramLabel = "URL", description = "The database, as for nokv sql, except that a missing data directory is not created.")
     private String url;
 
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "The time limit of a query, in seconds. Default: 30.")

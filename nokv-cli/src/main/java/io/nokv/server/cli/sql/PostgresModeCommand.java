@@ -32,7 +32,7 @@ public final class PostgresModeCommand extends UserCommand.InSql {
             - ALTER COLUMN ... TYPE needs USING for a conversion that PostgreSQL does not apply by itself.
             Explicit settings of servers, users and sessions still apply.""";
 
-    @Option(names = "--enable", description = "Enables the mode for all mounts. It cannot be turned off again.")
+    @Option(names = "--enable", description = "Enables the mode for all mounts. It needs a superuser, and cannot be undone.")
     private boolean enable;
 
     @Option(names = "--dialect", paramLabel = "NAME", description = "The dialect, nokv or postgresql, that the views, defaults and checks of earlier releases keep. Default: that of the JDBC port.")

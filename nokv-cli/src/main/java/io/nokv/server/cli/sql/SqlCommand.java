@@ -51,8 +51,8 @@ public final class SqlCommand implements Callable<Integer> {
                     + "with a byte-order mark.")
     private Path file;
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "The output format: table (default), vertical, csv, tsv, json or xmlattr. Use safe-csv or "
-            + "safe-tsv for spreadsheets, parquet for a script with a single result, and nul for a list of paths that xargs -0 reads.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "The output format: table (default), vertical, csv, tsv, json or xmlattr. Use safe-csv or safe-tsv for spreadsheets, "
+            + "parquet for a script with a single result, and nul if that result is a list of paths for xargs -0.")
     private String format;
 
     @Option(names = {"-o",
@@ -63,7 +63,8 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(names = {"-q", "--quiet"}, description = "Does not print the counts of affected rows.")
     private boolean quiet;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "The session's mount. If a JDBC URL names a mount too, it must be the same one. Default: the configured mount, or "
+            + "\"default\".")
     private String mount;
 
     @Mixin

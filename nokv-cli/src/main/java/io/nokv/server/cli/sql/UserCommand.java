@@ -204,7 +204,7 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "drop", description = "Deletes a user.", footer = {"", "Example: nokv user drop ada"})
+    @Command(name = "drop", description = "Deletes a user or role.", footer = {"", "Example: nokv user drop ada"})
     static final class Drop extends InSql {
         @Parameters(paramLabel = "NAME", description = "The name of the user.")
         private String name;

@@ -12,15 +12,16 @@ public class S3Options {
             + "AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL.")
     private @Nullable String endpoint;
 
-    @Option(names = "--region", paramLabel = "REGION", description = "The S3 region. Default: the environment variable AWS_REGION, or else the region of the "
+    @Option(names = "--region", paramLabel = "REGION", description = "The S3 region. Default: the environment variable AWS_REGION or AWS_DEFAULT_REGION, or else the region of the "
             + "profile, or else us-east-1.")
     private @Nullable String region;
 
-    @Option(names = "--credentials-file", paramLabel = "FILE", description = "A file with S3 credentials, in the format of ~/.aws/credentials. Default: the "
+    @Option(names = "--credentials-file", paramLabel = "FILE", description = "A file with S3 credentials, in the format of ~/.aws/credentials. It is read again when it changes. Default: the "
             + "credentials that the AWS SDK finds.")
     private @Nullable Path credentialsFile;
 
-    @Option(names = "--profile", paramLabel = "NAME", description = "The AWS profile to read the credentials and the region from.")
+    @Option(names = "--profile", paramLabel = "NAME", description = "The AWS profile to read the credentials and the region from. It can have keys, a role, a web identity, SSO or a "
+            + "credential_process.")
     private @Nullable String profile;
 
     @Option(names = "--no-sign-request", description = "Reads a public bucket without credentials.")

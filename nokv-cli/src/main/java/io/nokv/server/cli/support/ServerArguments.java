@@ -25,7 +25,7 @@ public final class ServerArguments {
             + "--sslrootcert is given or the configuration has a tls section, otherwise disable.")
     private ClientTls.Mode mode;
 
-    @Option(names = "--sslrootcert", paramLabel = "FILE", description = "The CA certificates that verify the server's certificate. Default: those in the "
+    @Option(names = "--sslrootcert", paramLabel = "FILE", description = "The CA certificates that verify the server's certificate. Default: tls.authority or else tls.certificate of the "
             + "configuration, or else Java's trust store.")
     private Path root;
 

@@ -20,7 +20,8 @@ public final class ServerOptions {
             + "database, run nokv postgres-mode.")
     private boolean postgresMode;
 
-    @Option(names = "--project-defaults", description = "Creates a new database as nokv init does: in PostgreSQL mode, and with inline files.")
+    @Option(names = "--project-defaults", description = "Creates a new database as nokv init does: in PostgreSQL mode, and with inline files. Blob stores follow "
+            + "newMounts.blobStores.")
     private boolean projectDefaults;
 
     @Option(names = "--postgres-defaults", description = "For a database without PostgreSQL mode: the PostgreSQL port "
@@ -37,7 +38,7 @@ public final class ServerOptions {
             + "of the machine's memory.")
     private String memory;
 
-    @Option(names = "--insecure", description = "Allows connections from other machines without TLS and without users.")
+    @Option(names = "--insecure", description = "Allows connections from other machines without TLS and without users. It disables neither.")
     private boolean insecure;
 
     @Option(names = "--store", paramLabel = "URL", description = "Stores the namespace in a PostgreSQL database instead of the data directory: "
@@ -56,8 +57,8 @@ public final class ServerOptions {
             + "Default: the listen address and any free port.")
     private String storePeerAddress;
 
-    @Option(names = "--join", paramLabel = "HOST:PORT", split = ",", description = "Joins the cluster of these nodes, separated by commas. The data directory must be empty "
-            + "at first; later starts do not need this option.")
+    @Option(names = "--join", paramLabel = "HOST:PORT", split = ",", description = "Joins the cluster of these nodes, separated by commas. A node that stores data needs it only at its first start, "
+            + "with an empty data directory. A gateway without a data directory needs it, or cluster.join, at every start.")
     private List<String> join;
 
     @Option(names = "--gateway", description = "With --join: runs a gateway, which serves clients and stores no data. Gateways can be "
@@ -67,8 +68,8 @@ public final class ServerOptions {
     @Option(names = "--spare", description = "With --join: runs a spare node, which does not vote until it replaces a lost node.")
     private boolean spare;
 
-    @Option(names = "--cluster-address", paramLabel = "HOST:PORT", description = "The address at which the other nodes reach this one. Without --join, it starts a "
-            + "one-node cluster from the existing database. Default: the listen address and port 7300.")
+    @Option(names = "--cluster-address", paramLabel = "HOST:PORT", description = "The address at which the other nodes reach this one. Without --join, it starts a one-node cluster from the existing "
+            + "database. Default: the node's entry in cluster.members, its previous address, or the listen address and port 7300.")
     private String clusterAddress;
 
     /** Lays these over what file and environment say. */

@@ -24,7 +24,7 @@ public final class BackupArguments {
             + "The location is a backup directory or file, or s3://BUCKET/PREFIX.")
     private @Nullable String location;
 
-    @Option(names = "--backup-name", paramLabel = "NAME", description = "The backup to open, as shown by nokv backup --list. Default: the newest.")
+    @Option(names = "--backup-name", paramLabel = "NAME", description = "The backup to open, as shown by nokv backup --list. Default: the newest, if all backups are of one database.")
     private @Nullable String name;
 
     @Option(names = "--as-of", paramLabel = "TIME", description = "Opens the state at this time or version, from the history in the backups.")

@@ -45,25 +45,28 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "DIR|FILE", description = "The backup directory, s3://BUCKET/PREFIX, or a single file whose name ends in .tar. A "
-            + "directory or file is created if necessary.")
+    @Parameters(paramLabel = "DIR|FILE", description = "The backup directory, s3://BUCKET/PREFIX, or a single file whose name ends in .tar. A directory or file is created "
+            + "if necessary, and a file is appended to.")
     private String directory;
 
-    @Option(names = "--keep", paramLabel = "N", description = "After the backup, deletes all but the newest N backups of this database. Not available for a .tar file.")
+    @Option(names = "--keep", paramLabel = "N", description = "After the backup, deletes all but the newest N backups of this database, except the hourly, daily and monthly "
+            + "backups that a schedule keeps. If the new backup has no hold, all held backups stay. Not available for a .tar file.")
     private Integer keep;
 
     @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "The maximum number of bytes to copy per second, such as 50M. Default: unlimited.")
     private Long rate;
 
-    @Option(names = "--hold-for", paramLabel = "TIME", converter = Millis.class, description = "How long the database keeps the blobs of the backup, unless --keep deletes the backup "
-            + "earlier; 0 for no hold. Default: 30d.")
+    @Option(names = "--hold-for", paramLabel = "TIME", converter = Millis.class, description = "On a running server: how long the database keeps the blobs of the backup, unless --keep deletes the backup earlier; "
+            + "0 for no hold. Default: 30d.")
     private long holdMillis = BackupJob.DEFAULT_HOLD_MILLIS;
 
-    @Option(names = "--list", description = "Lists the existing backups, their databases and the times that they cover, instead of creating one.")
+    @Option(names = "--list", description = "Lists the existing backups, their databases and the times that they cover, instead of creating one. Exits with 1 if "
+            + "a backup's NAME.json is unreadable.")
     private boolean list;
 
-    @Option(names = "--verify", description = "Verifies every byte of the existing backups, and that their held blobs exist, instead of creating one. "
-            + "The next backup replaces damaged files. Exits with 1 if a backup is damaged or none is complete.")
+    @Option(names = "--verify", description = "Verifies every byte of the existing backups, and that their held blobs exist, instead of creating one. It marks "
+            + "damaged files, which the next backup replaces. Exits with 1 if a backup is damaged, a held blob is missing, or no "
+            + "backup is complete.")
     private boolean verify;
 
     @Option(names = "--json", description = "Prints JSON instead of text.")

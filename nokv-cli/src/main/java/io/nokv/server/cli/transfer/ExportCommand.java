@@ -62,14 +62,14 @@ public final class ExportCommand implements Callable<Integer> {
             + "otherwise jsonl.")
     private Format format;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Exports only this mount. Default: all mounts.")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "Exports only this mount. Default: all visible mounts.")
     private String mount;
 
     @Option(names = "--path", paramLabel = "P", description = "Exports only this directory, which becomes / in the output.")
     private String path;
 
-    @Option(names = "--at", paramLabel = "VERSION", description = "Exports this version: a snapshot label, a version number, or a time. Use a snapshot if the "
-            + "export takes longer than the retention period. Default: the latest version.")
+    @Option(names = "--at", paramLabel = "VERSION", description = "Exports this version: the label of a snapshot that contains the directory, a version number, or a time. Use a "
+            + "snapshot if the export takes longer than the retention period. Default: the latest version.")
     private String at = "0";
 
     @Mixin

@@ -56,10 +56,11 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
     @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
 
-    @Option(names = "--threads", paramLabel = "N", description = "The number of files that are transferred at once. Default: 16.")
+    @Option(names = "--threads", paramLabel = "N", description = "The number of files that are transferred at once, 1 to 256. Default: 16.")
     private int threads = 16;
 
-    @Option(names = "--state", paramLabel = "DIR", description = "Records what was last pushed or pulled in this directory, and nothing in the folder.")
+    @Option(names = "--state", paramLabel = "DIR", description = "Records what was last pushed or pulled in this directory, and nothing in the folder, which may be read-only. Give "
+            + "each folder its own.")
     @Nullable
     Path state;
 

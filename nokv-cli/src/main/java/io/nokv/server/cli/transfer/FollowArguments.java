@@ -18,14 +18,16 @@ final class FollowArguments {
     private static final long MAX_SECRET_BYTES = 4_096;
     private static final long MAX_COMPARE_MILLIS = 365L * 24 * 3_600_000;
 
-    @Option(names = "--follow", description = "Keeps the directory equal to the source until the command is stopped. Requires --addr.")
+    @Option(names = "--follow", description = "Keeps the directory equal to the source until the command is stopped. Requires a running server, and excludes "
+            + "--dry-run, --json and --rejects.")
     boolean follow;
 
     @Option(names = "--events", paramLabel = "FROM", description = "Where --follow learns of changes: inotify, stdin, stdin0 (paths that end with NUL), none, the "
             + "URL of an SQS queue, or webhook://HOST:PORT. Default: inotify for a directory, none for a bucket.")
     private @Nullable String events;
 
-    @Option(names = "--webhook-secret-file", paramLabel = "FILE", description = "A file with the token that the sender of the webhook presents.")
+    @Option(names = "--webhook-secret-file", paramLabel = "FILE", description = "A file with the token that a bucket's notifications must carry with --events webhook://HOST:PORT. The token has at "
+            + "least 16 characters.")
     private @Nullable Path secretFile;
 
     @Option(names = "--compare-every", paramLabel = "TIME", converter = Millis.class, description = "The pause between two comparisons of the whole source. Default: "

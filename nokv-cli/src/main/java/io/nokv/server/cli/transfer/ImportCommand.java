@@ -53,29 +53,31 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--path", paramLabel = "P", description = "The target directory in the mount. Default: /.")
     private String path = "/";
 
-    @Option(names = {"-x", "--one-file-system"}, description = "Skips entries on other file systems.")
+    @Option(names = {"-x",
+            "--one-file-system"}, description = "Does not descend into directories on other file systems.")
     private boolean oneFileSystem;
 
     @Mixin
     private SubtreeArguments subtrees;
 
     @Option(names = {"-X",
-            "--xattrs"}, description = "Also imports extended attributes, including default ACLs, and deletes those that are not "
-                    + "in the source.")
+            "--xattrs"}, description = "Also imports extended attributes and default ACLs. Access ACLs are always imported. Without --follow, it deletes "
+                    + "every extended attribute that the source lacks.")
     private boolean xattrs;
 
     @Option(names = "--locations", description = "Stores the absolute path of each file as its file:// location. The objects of a bucket always "
             + "get their location.")
     private boolean locations;
 
-    @Option(names = "--metadata", description = "Also imports the content type and the user metadata of each object, with one request per object.")
+    @Option(names = "--metadata", description = "Also imports the content type and the user metadata of each object as s3.content-type and user.NAME, with one "
+            + "request per object.")
     private boolean metadata;
 
-    @Option(names = "--tags", description = "Also imports the tags of each object, with one request per object.")
+    @Option(names = "--tags", description = "Also imports the tags of each object as s3.tag.NAME, with one request per object.")
     private boolean tags;
 
-    @Option(names = "--scan-threads", paramLabel = "N", description = "The number of concurrent reads of the source, 1 to 256. Default: 64 for a directory, 16 for a "
-            + "bucket.")
+    @Option(names = "--scan-threads", paramLabel = "N", description = "The number of concurrent reads of the source, 1 to 256. Default: 64 for a directory, 16 for a bucket. Lower it to "
+            + "spare a busy file server.")
     private Integer scanThreads;
 
     @Mixin

@@ -20,7 +20,7 @@ final class ListArguments {
         values.put("format", value);
     }
 
-    @Option(names = "--columns", paramLabel = "NAMES", description = "Names the columns by position, such as path,size,-,label. A - skips a column.")
+    @Option(names = "--columns", paramLabel = "NAMES", description = "Names the columns by position, such as path,size,-,label. A - skips a column. Not for Parquet.")
     void columns(String value) {
         values.put("columns", value);
     }
@@ -51,7 +51,7 @@ final class ListArguments {
         values.put("quote", value);
     }
 
-    @Option(names = "--null", paramLabel = "TEXT", description = "The text that represents a missing value, such as n/a.")
+    @Option(names = "--null", paramLabel = "TEXT", description = "The unquoted text that represents a missing CSV or TSV value, such as n/a.")
     void nullText(String value) {
         values.put("null", value);
     }

@@ -59,12 +59,12 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--sync", description = "Allows a target that is not empty, and updates the entries that differ from the list.")
     private boolean sync;
 
-    @Option(names = "--partial", description = "Accepts an empty file, or an export that lacks its last line, such as a filtered export. With --delete, "
-            + "also deletes if the list looks incomplete.")
+    @Option(names = "--partial", description = "Accepts an empty file, or an export that lacks its last line, such as a filtered export. With --delete, also "
+            + "deletes if the list has signs of missing rows, or only old object versions and delete markers.")
     private boolean partial;
 
-    @Option(names = "--adopt-blobs", description = "Makes the mount the owner of the blobs that an export's extents refer to. Their former mount "
-            + "must no longer release them, and a failed load releases them.")
+    @Option(names = "--adopt-blobs", description = "Makes the mount the owner of the blobs that an export's extents refer to. Their former mount must no longer release "
+            + "them, and a failed load releases them. It needs a superuser.")
     private boolean adoptBlobs;
 
     @Mixin

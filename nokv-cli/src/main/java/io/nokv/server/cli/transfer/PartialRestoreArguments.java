@@ -24,11 +24,12 @@ final class PartialRestoreArguments {
     @Nullable
     String toMount;
 
-    @Option(names = "--to", paramLabel = "P", description = "The target directory, which must not exist yet. Default: the original path.")
+    @Option(names = "--to", paramLabel = "P", description = "The target directory, which must not exist yet, or the root of an empty or new mount. Default: the original path.")
     @Nullable
     String to;
 
-    @Option(names = "--with-grants", description = "Also restores the grants on the mount or directory, including any that were revoked after the backup.")
+    @Option(names = "--with-grants", description = "Also restores the grants on the mount or directory, including any that were revoked after the backup. It needs a "
+            + "superuser.")
     boolean withGrants;
 
     @Option(names = "--dialect", paramLabel = "NAME", description = "The SQL dialect, nokv or postgresql, for restored views, defaults and checks that have recorded none.")

@@ -38,8 +38,9 @@ public final class PullCommand extends FolderCommand {
         local, remote
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PATH[@VERSION]", description = "The directory in the mount, with a label, a version number or a time. Without a version, it is the latest. "
-            + "Inside a versioned folder, pass only @VERSION, or nothing for the recorded version.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PATH[@VERSION]", description = "The directory in the mount, with a label, a version number or a time. Without a version, it is the latest. End the "
+            + "path with / if its last name contains @. Inside a versioned folder, pass only @VERSION, or nothing for the recorded "
+            + "version.")
     private String source = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "DIR", description = "The local folder. It is created if necessary.")
@@ -48,13 +49,15 @@ public final class PullCommand extends FolderCommand {
     @Option(names = "--latest", description = "Pulls the latest version instead of the recorded one.")
     private boolean latest;
 
-    @Option(names = "--only", paramLabel = "PATH", description = "Fetches or restores only this path, which is relative to the dataset. It can be repeated.")
+    @Option(names = "--only", paramLabel = "PATH", description = "Fetches or restores only this path, which is relative to the dataset. With --force, it discards your changes there. "
+            + "It can be repeated.")
     private List<String> only = new ArrayList<>();
 
     @Option(names = "--winner", paramLabel = "SIDE", description = "The side whose state a path gets if both have changed it: local or remote.")
     private @Nullable Side winner;
 
-    @Option(names = "--force", description = "Makes the folder equal to the version. It discards all local changes, and deletes all other files.")
+    @Option(names = "--force", description = "Makes the folder equal to the version. It discards all local changes, and deletes all other files that are not "
+            + "ignored.")
     private boolean force;
 
     private String path = "";

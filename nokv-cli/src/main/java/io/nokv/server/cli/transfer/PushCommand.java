@@ -43,10 +43,11 @@ public final class PushCommand extends FolderCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "SRC", description = "The local folder, or s3://BUCKET/PREFIX. Default: the versioned folder around the working directory.")
     private @Nullable String source;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "PATH", description = "The directory in the mount. It is created if necessary. Default: the folder's dataset.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "PATH", description = "The directory in the mount. A missing one is first created empty. It cannot be the root of the mount. Default: the "
+            + "folder's dataset.")
     private @Nullable String path;
 
-    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the new version. Required, except in a dry run.")
+    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the new version, without / or @. Required, except in a dry run.")
     private @Nullable String label;
 
     @Option(names = {"-m", "--message"}, paramLabel = "TEXT", description = "A description of the new version.")
@@ -55,7 +56,7 @@ public final class PushCommand extends FolderCommand {
     @Option(names = "--force", description = "Also overwrites and deletes entries that the folder has not pulled.")
     private boolean force;
 
-    @Option(names = "--verify", description = "Reads the stored bytes, and uploads the missing or damaged files again.")
+    @Option(names = "--verify", description = "Reads the stored bytes, and uploads the missing or damaged files again. Earlier labels stay damaged.")
     private boolean verify;
 
     @Option(names = "--staging", paramLabel = "PATH", description = "Has no effect. A push needs no directory besides its dataset.")

@@ -46,13 +46,14 @@ public final class RecheckCommand implements Callable<Integer> {
             + "Use - for standard input.")
     private Path list = Path.of("");
 
-    @Option(names = "--cutoff", paramLabel = "TIME", required = true, description = "Keeps the files that were read or written at this time or later.")
+    @Option(names = "--cutoff", paramLabel = "TIME", required = true, description = "Keeps the files that were read or written at this time or later. The time needs a zone, as in 2026-01-31T00:00Z.")
     private String cutoff = "";
 
     @Option(names = "--uid", paramLabel = "UID", description = "Checks only the rows that have this value in the column uid.")
     private @Nullable Long uid;
 
-    @Option(names = "--allow-noatime", description = "Accepts file systems that may not record reads: those with noatime, FUSE and CephFS.")
+    @Option(names = "--allow-noatime", description = "Accepts file systems that may not record reads: those with noatime, FUSE and CephFS. Files in daily use can look "
+            + "unused there. Without this option, an unknown type causes a warning.")
     private boolean allowsNoatime;
 
     @Mixin

@@ -50,8 +50,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private PartialRestoreArguments part;
 
-    @Option(names = "--as-node", description = "Restores only the replicas of the node that cluster.node and cluster.members configure. "
-            + "Run the command on each node.")
+    @Option(names = "--as-node", description = "Restores only the replicas of the node that cluster.node and cluster.members configure. Run the command on each "
+            + "node. It needs a backup of a running cluster or a PostgreSQL store.")
     private boolean asNode;
 
     @Mixin

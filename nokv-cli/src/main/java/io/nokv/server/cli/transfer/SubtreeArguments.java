@@ -20,11 +20,12 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code nokv import} that name parts of a source directory. */
 final class SubtreeArguments {
-    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips this directory of the source. Can be repeated.")
+    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips whichever directory is at this path of the source, even if it is created later. Can be repeated.")
     private List<String> excluded = List.of();
 
-    @Option(names = "--exclude-pattern", paramLabel = "GLOB", description = "Skips the entries whose names match, such as .snapshot or '*.tmp'. A pattern with a slash "
-            + "matches the path below the source. Can be repeated.")
+    @Option(names = "--exclude-pattern", paramLabel = "GLOB", description = "Skips the entries whose names match, such as .snapshot or '*.tmp'. A pattern with a slash, such as '/*/cache', "
+            + "matches the path below the source, and ** crosses slashes. A final slash selects only directories. A pattern that "
+            + "looks like an absolute path causes a warning. Can be repeated.")
     private List<String> patterns = List.of();
 
     @Option(names = "--forget-mount", paramLabel = "DIR", description = "Confirms that the file system that was mounted on this directory is gone, so that its "

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code nokv load} and {@code nokv import} share. */
 final class WriteArguments {
-    @Option(names = "--delete", description = "Deletes every entry in the target directory that is not in the source, including entries "
-            + "that other clients created.")
+    @Option(names = "--delete", description = "Deletes every entry in the target directory that is not in the source, including entries that other clients "
+            + "created. nokv load also needs --sync.")
     boolean delete;
 
     @Option(names = {"-n", "--dry-run"}, description = "Prints what would change, without changing anything.")

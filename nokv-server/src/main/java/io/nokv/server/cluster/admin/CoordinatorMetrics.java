@@ -1,5 +1,6 @@
 package io.nokv.server.cluster.admin;
 
+import io.nokv.server.metrics.Metric;
 import io.nokv.control.node.ControlNode;
 import io.nokv.control.schedule.Operator;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
@@ -22,46 +23,46 @@ public final class CoordinatorMetrics {
     private CoordinatorMetrics() {}
 
     public static String of(ListRegionsResponse cluster) {
-        Exposition out = new Exposition().metric("nokv_cluster_regions", "gauge", "Number of regions, by health.");
+        Exposition out = new Exposition().metric(Metric.CLUSTER_REGIONS);
         for (RegionHealth health : List.of(RegionHealth.REGION_HEALTH_HEALTHY,
                 RegionHealth.REGION_HEALTH_UNDER_REPLICATED, RegionHealth.REGION_HEALTH_UNAVAILABLE)) {
             out.sample(
                     (double) cluster.getRegionsList().stream().filter(region -> region.getHealth() == health).count(),
                     "health", health.name().substring("REGION_HEALTH_".length()).toLowerCase(Locale.ROOT));
         }
-        out.metric("nokv_cluster_hottest_region_commits", "gauge", "Commits per second of the busiest region.");
+        out.metric(Metric.CLUSTER_HOTTEST_REGION_COMMITS);
         out.sample((double) cluster.getRegionsList().stream().mapToLong(Region::getCommitsPerSecond).max().orElse(0));
         List<Region> hot = cluster.getRegionsList().stream().filter(region -> ClusterSummary.load(region) > 0)
                 .sorted(Comparator.comparingLong(region -> -ClusterSummary.load(region))).limit(MAX_HOT_REGIONS)
                 .toList();
-        eachRegion(out, hot, "nokv_cluster_hot_region_commits", "Commits per second of the busiest regions.",
+        eachRegion(out, hot, Metric.CLUSTER_HOT_REGION_COMMITS,
                 Region::getCommitsPerSecond);
-        eachRegion(out, hot, "nokv_cluster_hot_region_reads", "Reads per second of the busiest regions.",
+        eachRegion(out, hot, Metric.CLUSTER_HOT_REGION_READS,
                 Region::getReadsPerSecond);
-        eachStore(out, cluster, "nokv_cluster_store_regions", "Number of replicas on a node.",
+        eachStore(out, cluster, Metric.CLUSTER_STORE_REGIONS,
                 StoreUsage::getRegions);
-        eachStore(out, cluster, "nokv_cluster_store_leaders", "Number of regions that a node leads.",
+        eachStore(out, cluster, Metric.CLUSTER_STORE_LEADERS,
                 StoreUsage::getLeaders);
-        eachStore(out, cluster, "nokv_cluster_store_used_bytes", "Total size of a node's replicas.",
+        eachStore(out, cluster, Metric.CLUSTER_STORE_USED_BYTES,
                 StoreUsage::getBytes);
-        eachStore(out, cluster, "nokv_cluster_store_capacity_bytes", "Total size of a node's disk.",
+        eachStore(out, cluster, Metric.CLUSTER_STORE_CAPACITY_BYTES,
                 StoreUsage::getDiskSizeBytes);
-        eachStore(out, cluster, "nokv_cluster_store_incoming_replicas", "Replicas that are being copied to a node.",
+        eachStore(out, cluster, Metric.CLUSTER_STORE_INCOMING_REPLICAS,
                 StoreUsage::getIncoming);
         return out.toString();
     }
 
     /** Directories are named by inode number, because the metrics need no login. */
-    private static void eachRegion(Exposition out, List<Region> regions, String name, String help,
+    private static void eachRegion(Exposition out, List<Region> regions, Metric metric,
             ToDoubleFunction<Region> value) {
-        out.metric(name, "gauge", help);
+        out.metric(metric);
         regions.forEach(region -> out.sample(value.applyAsDouble(region), "region", Long.toString(region.getId()),
                 "directory", region.getHotDirectory()));
     }
 
-    private static void eachStore(Exposition out, ListRegionsResponse cluster, String name, String help,
+    private static void eachStore(Exposition out, ListRegionsResponse cluster, Metric metric,
             ToDoubleFunction<StoreUsage> value) {
-        out.metric(name, "gauge", help);
+        out.metric(metric);
         cluster.getStoresList()
                 .forEach(store -> out.sample(value.applyAsDouble(store), "node", Long.toString(store.getId())));
     }

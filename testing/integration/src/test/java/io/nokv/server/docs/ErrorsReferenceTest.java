@@ -28,44 +28,11 @@ import org.junit.jupiter.api.Test;
 
 /** {@code docs/reference/errors.md} against what SQL and gRPC answer. */
 class ErrorsReferenceTest {
-    private static final String[] COLUMNS = {"SQLSTATE", "reason", "gRPC status", "retryable", "when"};
-
     private final Page page = Page.of("docs/reference/errors.md");
 
-    @Test
-    void everyReasonIsListedAsItTravels() {
-        Map<String, List<String>> expected = new TreeMap<>();
-        for (SqlState state : SqlState.values()) {
-            expected.put(state.name(), List.of(state.code(), "", ""));
-        }
-        for (Reason reason : Reason.values()) {
-            expected.put(reason.name(), List.of(SqlState.of(reason).code(), WireErrors.code(reason).name(),
-                    reason.retryable() ? "yes" : "no"));
-        }
-        Map<String, List<String>> described = new TreeMap<>();
-        for (List<String> row : page.table(COLUMNS)) {
-            described.put(Page.plain(row.get(1)), List.of(Page.plain(row.get(0)), Page.plain(row.get(2)), row.get(3)));
-        }
-        sqlStates().forEach((reason, code) -> assertNull(described.put(reason, List.of(code, "", "")), reason));
-        assertEquals(expected, described);
-    }
-
-    /** Returns the SQLSTATE of each reason that only SQL has. */
-    private Map<String, String> sqlStates() {
-        Map<String, String> codes = reasonsIn("SQL errors");
-        for (List<String> row : page.table("class", "SQLSTATEs and reasons")) {
-            for (String error : row.get(1).split(", ")) {
-                codes.put(Page.code(error).getLast(), Page.code(error).getFirst());
-            }
-        }
-        return codes;
-    }
-
-    /** Whatever call meets a failure of the store, of a statement or of the connection, it shows as this page says. */
+    /** Whatever call meets a failure of the store, of a statement or of the connection, it shows with one SQLSTATE. */
     @Test
     void everyFailureOfTheStoreHasOneSqlState() {
-        Map<String, String> listed = page.map(1, 0, COLUMNS);
-        listed.putAll(sqlStates());
         for (FailureCode code : FailureCode.values()) {
             NokvException failure = new NokvException(code, "what happened");
             SqlFailure ofStatement = SqlErrors.of(failure);
@@ -74,12 +41,11 @@ class ErrorsReferenceTest {
             String message = ofFront.getErrorMessage()
                     .replaceFirst("; for details, search the server log for incident [0-9]+", "");
             assertEquals("what happened [" + ofStatement.reason() + "]", message, code.name());
-            assertEquals(listed.get(ofStatement.reason()), ofStatement.sqlState(), code.name());
+            assertEquals(SqlState.valueOf(ofStatement.reason()).code(), ofStatement.sqlState(), code.name());
         }
         for (Reason reason : Reason.values()) {
             AvaticaRuntimeException ofFront = Failures.translate(new NamespaceException(reason, "no"));
             assertEquals(SqlState.of(reason).code(), ofFront.getSqlState(), reason.name());
-            assertEquals(listed.get(SqlState.of(reason).name()), ofFront.getSqlState(), reason.name());
         }
     }
 

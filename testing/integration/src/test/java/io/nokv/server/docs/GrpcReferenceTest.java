@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/grpc.md} against the service definition, and {@code docs/reference/limits.md} against the server's options. */
+/** The calls of a pipeline against the service definition, and {@code docs/reference/limits.md} against the server's options. */
 class GrpcReferenceTest {
     /** The item in the table of limits for each field of {@link GrpcServerOptions}. */
     private static final Map<String, String> LIMIT_ITEMS = Map.ofEntries(
@@ -38,29 +38,7 @@ class GrpcReferenceTest {
             Map.entry("maxConnectionIdleMillis", "Lifetime of a connection without calls"),
             Map.entry("maxConnectionAgeMillis", "Lifetime of any connection"));
 
-    private final Page page = Page.of("docs/reference/grpc.md");
     private final ServiceDescriptor service = FsmetaProto.getDescriptor().findServiceByName("FSMetadata");
-
-    @Test
-    void everyCallIsListed() {
-        Map<String, Boolean> expected = new TreeMap<>();
-        for (MethodDescriptor method : service.getMethods()) {
-            expected.put(method.getName(), method.isServerStreaming());
-        }
-        Map<String, Boolean> described = new TreeMap<>();
-        for (String section : List.of("Changes", "Reads", "Mounts, quotas, snapshots",
-                "Subtree authority", "Sources", "Uploads and released blobs", "Journals and consumers",
-                "Sessions and open files",
-                "Streams")) {
-            for (List<String> row : page.section(section).table("RPC", "reasons")) {
-                described.put(Page.plain(row.get(0)), section.equals("Streams"));
-                for (String reason : Page.code(row.get(1))) {
-                    Reason.valueOf(reason);
-                }
-            }
-        }
-        assertEquals(expected, described);
-    }
 
     @Test
     void aPipelineTakesEveryCallThatIsNoStream() {

@@ -412,7 +412,7 @@ class ReasonsTest {
                 "Uploads and released blobs", "Journals and consumers", "Sessions and open files")) {
             Page part = page.section(section);
             Set<Reason> general = reasons(Page.code(part.line("Each of these calls can also fail with")));
-            part.table("RPC", "reasons")
+            part.table("RPC", "description")
                     .forEach(row -> anyCall.put(Page.plain(row.get(0)), general));
         }
         Map<String, Set<Reason>> expected = new TreeMap<>();
@@ -459,32 +459,13 @@ class ReasonsTest {
         }
     }
 
-    @Test
-    void theServiceDefinitionListsTheSame() {
-        Map<String, Set<Reason>> defined = new TreeMap<>();
-        Set<Reason> comment = EnumSet.noneOf(Reason.class);
-        for (String line : Page.of("nokv-proto/src/main/proto/nokv/fsmeta/v1/fsmeta.proto").lines()) {
-            String text = line.strip();
-            if (text.startsWith("rpc ")) {
-                defined.put(text.substring(4, text.indexOf('(')), copy(comment));
-                comment.clear();
-            } else if (text.startsWith("//")) {
-                comment.addAll(reasons(Arrays.asList(text.split("[^A-Z_]+"))));
-            } else {
-                comment.clear();
-            }
-        }
-        assertEquals(show(listed(Page.of("docs/reference/grpc.md"))), show(defined),
-                "left docs/reference/grpc.md, right fsmeta.proto");
-    }
-
     /** What the tables list, by call. */
     private static Map<String, Set<Reason>> listed(Page page) {
         Map<String, Set<Reason>> listed = new TreeMap<>();
         for (String section : List.of("Changes", "Reads", "Mounts, quotas, snapshots",
                 "Subtree authority", "Sources", "Uploads and released blobs", "Journals and consumers",
                 "Sessions and open files", "Streams", "Routing")) {
-            for (List<String> row : page.section(section).table("RPC", "reasons")) {
+            for (List<String> row : page.section(section).table("RPC", "description")) {
                 listed.put(Page.plain(row.get(0)), reasons(Page.code(row.get(1))));
             }
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The launcher prints recorded help without a build; the texts are those of the commands. */
 class RecordedHelpTest {
-    private static final String CURE = "; -Dnokv.rewrite=true records what the commands say";
+    private static final String CURE = "; ./nokv docs-reference records what the commands say";
     private static final boolean REWRITE = Boolean.getBoolean("nokv.rewrite");
 
     private final Path directory = SourceTree.resolve("build-tools/help");

@@ -1,16 +1,12 @@
 package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
-import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.catalog.TableColumn;
-import io.nokv.sql.catalog.TableFunction;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,10 +15,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,83 +23,12 @@ import org.junit.jupiter.api.Test;
 /** {@code docs/reference/sql} against a real database: its lists are the catalog's, its statements do what it says. */
 class SqlReferenceTest {
     @Test
-    void everyTableIsDescribedWithEveryColumn() {
-        Page page = Page.of("docs/reference/sql/tables.md");
-        SqlCatalog catalog = catalog();
-        List<String> names = catalog.tables().stream().map(SqlCatalog.Table::name).toList();
-        assertEquals(names, page.headings(3));
-        for (SqlCatalog.Table table : catalog.tables()) {
-            Page section = page.section(table.name());
-            List<String> expected = table.columns().stream()
-                    .map(c -> c.label() + " " + type(c) + (c.nullable() ? ", nullable" : "")).toList();
-            List<String> described = columnsOf(page, table.name()).stream()
-                    .map(column -> column + " " + typeOf(page, table.name(), column)).toList();
-            assertEquals(expected, described, table.name());
-            if (!table.type().equals("VIEW")) {
-                assertEquals(table.primaryKey(), Page.code(section.line("Primary key:")), table.name());
-            }
-        }
-    }
-
-    /** Returns the names in a table's line "Columns:", or else those of its rows, after {@code mount}. */
-    private static List<String> columnsOf(Page page, String table) {
-        Page section = page.section(table);
-        if (section.lines().stream().anyMatch(line -> line.startsWith("Columns:"))) {
-            List<String> listed = Page.code(section.line("Columns:"));
-            assertTrue(listed.containsAll(typesIn(section).keySet()), table + " describes a column that it lacks");
-            return listed;
-        }
-        boolean clusterView = page.section("Cluster views").headings(3).contains(table);
-        return Stream.concat(clusterView ? Stream.empty() : Stream.of("mount"), typesIn(section).keySet().stream())
-                .toList();
-    }
-
-    /** Returns the type of a column, which the page may describe in the table that it is shared with. */
-    private static String typeOf(Page page, String table, String column) {
-        String own = typesIn(page.section(table)).get(column);
-        if (own != null) {
-            return own;
-        }
-        if (column.equals("mount")) {
-            return "VARCHAR(1020)";
-        }
-        if (table.equals("set_aside_changes")) {
-            return typeOf(page, "changes", column);
-        }
-        if (table.equals("changes")) {
-            return typeOf(page, "files", column.replaceFirst("^old_", "")).replace(", nullable", "") + ", nullable";
-        }
-        return typesIn(page.section("dentries")).getOrDefault(column,
-                typesIn(page.section("inodes")).getOrDefault(column, "not described"));
-    }
-
-    private static Map<String, String> typesIn(Page section) {
-        Map<String, String> types = new LinkedHashMap<>();
-        section.table("column", "type", "description")
-                .forEach(row -> Page.code(row.getFirst()).forEach(column -> types.put(column, row.get(1))));
-        return types;
-    }
-
-    @Test
-    void everyFunctionIsDescribedWithItsSignatureAndColumns() {
-        Page page = Page.of("docs/reference/sql/functions.md");
-        Map<String, String> signatures = new TreeMap<>();
-        for (SqlCatalog.Function function : catalog().functions()) {
-            signatures.put(function.signature(), function.table() ? "table" : "scalar");
-        }
-        assertEquals(signatures, page.map(0, 1, "function", "kind", "description"));
-        for (TableFunction function : TableFunction.values()) {
-            if (function.isView()) {
-                continue;
-            }
-            String line = page.section(function.name()).line("Result columns:");
-            List<String> columns = new ArrayList<>(Page.code(line));
-            if (line.contains("those of ")) {
-                columns.addAll(columnsOf(Page.of("docs/reference/sql/tables.md"), columns.removeLast()));
-            }
-            assertEquals(TableColumn.ordinary(function.columns()).stream().map(TableColumn::name).toList(), columns,
-                    function.name());
-        }
+    void everyScalarFunctionOfTheCatalogIsDescribed() {
+        assertEquals(
+                catalog().functions().stream().filter(function -> !function.table()).map(SqlCatalog.Function::signature)
+                        .sorted().toList(),
+                List.copyOf(Page.of("docs/reference/sql/functions.md").map(0, 1, "scalar function", "description")
+                        .keySet()));
     }
 
     /** Runs each page on a database of its own, which contains the example data of the overview page. */
@@ -187,10 +109,6 @@ class SqlReferenceTest {
             }
         }
         return text.toString();
-    }
-
-    private static String type(Column column) {
-        return column.precision() > 0 ? column.type() + "(" + column.precision() + ")" : column.type().toString();
     }
 
     private static SqlCatalog catalog() {

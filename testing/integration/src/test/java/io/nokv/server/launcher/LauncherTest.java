@@ -300,7 +300,7 @@ class LauncherTest {
     void aPackageRefusesWhatNeedsTheSources() throws Exception {
         Path script = aPackage().resolve("bin/nokv");
         for (String command : List.of("test", "lint", "build", "driver", "package", "format", "outdated", "benchmark",
-                "docs-images")) {
+                "docs-images", "docs-reference")) {
             assertEquals(new Ended(2, "",
                     "nokv: '" + command + "' works in the source tree only, and this is an installed package.\n"),
                     run(script, Map.of(), command));

@@ -1,5 +1,7 @@
 package io.nokv.server.metrics;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -55,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 class MonitoringTest {
     private static final Pattern METRIC = Pattern.compile("(?<![\\w:])nokv_[a-z0-9_]+");
+    private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=");
 
     @TempDir
     Path directory;
@@ -143,7 +146,8 @@ class MonitoringTest {
     @Test
     void theFormatIsThatOfPrometheus() throws Exception {
         String text = metrics("");
-        String manual = Files.readString(SourceTree.resolve("docs/reference/metrics.md"));
+        Map<String, List<String>> declared = Stream.of(Metric.values())
+                .collect(Collectors.toMap(Metric::exportedName, Metric::labels));
         List<String> begun = new ArrayList<>();
         String type = "";
         for (String line : text.split("\n")) {
@@ -154,13 +158,17 @@ class MonitoringTest {
                 type = words[3];
                 assertTrue(text.contains("# HELP " + words[2] + " "), words[2] + " has no help");
                 assertTrue(
-                        type.equals("untyped") || !words[2].startsWith("nokv_") || manual.contains("`" + words[2] + "`")
+                        type.equals("untyped") || !words[2].startsWith("nokv_") || declared.containsKey(words[2])
                                 || text.contains("# HELP " + words[2] + " Internal statistic from /debug/vars."),
-                        words[2] + " is not in the manual");
+                        words[2] + " is not declared in Metric");
                 assertTrue(!type.equals("counter") || words[2].endsWith("_total"), line);
             } else if (!line.startsWith("#")) {
                 String name = line.split("[{ ]")[0];
                 String last = begun.getLast();
+                if (declared.containsKey(last) && (name.equals(last) || type.equals("histogram"))) {
+                    assertEquals(declared.get(last), LABEL.matcher(line).results().map(label -> label.group(1))
+                            .filter(label -> !label.equals("le")).toList(), line);
+                }
                 assertTrue(
                         name.equals(last) || !type.equals("gauge") && !type.equals("untyped") && name.startsWith(last),
                         line + " stands below " + last);

@@ -67,7 +67,7 @@ class ReleaseRecorderTest {
         List<String> lines = new ArrayList<>();
         for (String page : release.files("docs/(commands|reference/commands/.*)\\.md")) {
             String shared = "";
-            for (String section : release.source(page).split("(?m)^#+ ", -1)) {
+            for (String section : release.source(page).split("(?m)^#+ (?!Server options)", -1)) {
                 if (section.startsWith("`nokv ")) {
                     String command = section.substring(1, section.indexOf('`', 1));
                     String arguments = section.lines()
