@@ -1,9 +1,7 @@
 package io.nokv.benchmark.files;
 
+import io.nokv.benchmark.process.JitCompilers;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -42,22 +40,7 @@ record Target<T>(Kind kind, T access, List<ProcessHandle> processes) {
 
     /** Returns the CPU time of the threads of Java's JIT compilers. */
     long compilerNanos() throws IOException {
-        long nanos = 0;
-        for (ProcessHandle process : processes) {
-            try (DirectoryStream<Path> threads = Files
-                    .newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {
-                for (Path thread : threads) {
-                    try {
-                        if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
-                            nanos += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
-                        }
-                    } catch (IOException _) {
-                        // The thread has ended.
-                    }
-                }
-            }
-        }
-        return nanos;
+        return JitCompilers.cpuNanos(processes);
     }
 
     /** Returns the number of small files for each client in a round. A slow store gets fewer, so that its rounds are short too. */

@@ -3,6 +3,7 @@ package io.nokv.benchmark.sql;
 import static io.nokv.benchmark.sql.TableCommands.copy;
 import static io.nokv.benchmark.sql.TableCommands.execute;
 
+import io.nokv.benchmark.process.JitCompilers;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.process.ServerProcess;
@@ -14,6 +15,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,8 +36,13 @@ import picocli.CommandLine.Option;
 @Command(name = "statements", mixinStandardHelpOptions = true, sortOptions = false, description = "Short statements with values in the text and with parameters, and two anti-joins, beside PostgreSQL.")
 public final class StatementsBenchmark implements Callable<Integer> {
     private static final String COLUMNS = " (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL, score double precision)";
-    /** The warm-up for the server's compiler, as a multiple of the duration of a measurement. */
-    private static final int WARM_UP_FACTOR = 3;
+    /** The warm-up of the anti-joins, as a multiple of the duration of a measurement. */
+    private static final int WARM_UP_FACTOR = 6;
+    /** A statement is warm when the JIT compilers have used less than this share of a core in one round. */
+    private static final double WARM_COMPILER_SHARE = 0.1;
+    private static final int MAX_WARM_UP_ROUNDS = 12;
+    /** The JVM optimizes a method after about this many calls. */
+    private static final int WARM_UP_STATEMENTS = 15_000;
     private static final int IMAGES = 5_000;
     private static final int ANNOTATIONS = 100_000;
 
@@ -84,11 +91,12 @@ public final class StatementsBenchmark implements Callable<Integer> {
                 ourJoins = antiJoins(connection, settle);
                 load(connection);
                 settle.run();
-                ours = measure(nokv::connect, WARM_UP_FACTOR * millis);
+                List<ProcessHandle> jvms = List.of(nokv.handle(), ProcessHandle.current());
+                ours = measure(nokv::connect, jvms);
                 settle.run();
                 ownDriver = measure(
                         () -> DriverManager.getConnection("jdbc:nokv://" + nokv.addresses().get("jdbc") + "/default"),
-                        WARM_UP_FACTOR * millis / 2);
+                        jvms);
             }
             try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
                     Connection setup = postgres.connect(Map.of())) {
@@ -102,7 +110,7 @@ public final class StatementsBenchmark implements Callable<Integer> {
                     theirJoins = antiJoins(connection, () -> {});
                     load(connection);
                 }
-                theirs = measure(database, millis / 2);
+                theirs = measure(database, List.of(ProcessHandle.current()));
             }
         }
         System.out.println(
@@ -161,14 +169,11 @@ public final class StatementsBenchmark implements Callable<Integer> {
         execute(connection, "VACUUM ANALYZE");
     }
 
-    private Map<Cell, Double> measure(Database database, int warmUpMillis)
-            throws InterruptedException, ExecutionException {
+    private Map<Cell, Double> measure(Database database, List<ProcessHandle> jvms)
+            throws IOException, InterruptedException, ExecutionException {
         Map<Cell, Double> rates = new LinkedHashMap<>();
         for (StatementWorkload workload : selected.isEmpty() ? List.of(StatementWorkload.values()) : selected) {
-            for (boolean withParameters : new boolean[]{false, true}) {
-                // A single client leaves a core to the compiler.
-                rate(database, new Cell(workload, withParameters, 1), warmUpMillis);
-            }
+            warmUp(database, workload, jvms);
             for (boolean withParameters : new boolean[]{false, true}) {
                 for (int count : clients) {
                     Cell cell = new Cell(workload, withParameters, count);
@@ -177,6 +182,30 @@ public final class StatementsBenchmark implements Callable<Integer> {
             }
         }
         return rates;
+    }
+
+    private void warmUp(Database database, StatementWorkload workload, List<ProcessHandle> jvms)
+            throws IOException, InterruptedException, ExecutionException {
+        double statements = 0;
+        for (int round = 0; round < MAX_WARM_UP_ROUNDS / 2 && statements < WARM_UP_STATEMENTS; round++) {
+            statements += warmUpRound(database, workload, Collections.max(clients));
+        }
+        double share = 1;
+        for (int round = 0; round < MAX_WARM_UP_ROUNDS && share >= WARM_COMPILER_SHARE; round++) {
+            long start = System.nanoTime();
+            long compiled = JitCompilers.cpuNanos(jvms);
+            // A single client leaves a core to the compilers.
+            warmUpRound(database, workload, 1);
+            share = (double) (JitCompilers.cpuNanos(jvms) - compiled) / (System.nanoTime() - start);
+        }
+    }
+
+    /** Returns the number of statements that the round has counted. */
+    private double warmUpRound(Database database, StatementWorkload workload, int clientCount)
+            throws InterruptedException, ExecutionException {
+        int half = Math.ceilDiv(millis, 2);
+        return (rate(database, new Cell(workload, false, clientCount), half)
+                + rate(database, new Cell(workload, true, clientCount), half)) * half / 1_000;
     }
 
     /** Returns statements per second. The new connections first run for a quarter of the duration, in which the drivers prepare their statements. */
