@@ -176,7 +176,7 @@ final class ClientConnection {
     /** Whether {@code s} reads a few rows outside a transaction, and may be executed again when it has met a wait. */
     boolean needsNoWait(OpenStatement s) {
         PreparedSql prepared = s.prepared;
-        return prepared != null && prepared.kind() == PreparedSql.Kind.QUERY && prepared.isBrief() && s.cursor == null
+        return prepared != null && prepared.isPointQuery() && s.cursor == null
                 && isOutsideTransaction();
     }
 

@@ -155,7 +155,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (request instanceof Service.PrepareAndExecuteRequest text) {
             return connections.find(text.connectionId, principal) instanceof ClientConnection c
                     && c.isOutsideTransaction()
-                    && c.texts.isPointQuery(text.sql) && c.texts.isBrief(text.sql);
+                    && c.texts.isPointQuery(text.sql);
         }
         if (!(request instanceof Service.ExecuteRequest r)) {
             return false;

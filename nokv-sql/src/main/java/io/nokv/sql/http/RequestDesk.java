@@ -30,7 +30,7 @@ final class RequestDesk {
     /** Larger requests take a while to decode. */
     private static final int SMALL_BYTES = 64 << 10;
     /** An event loop decodes no larger ones. */
-    private static final int POINT_QUERY_BYTES = 1 << 10;
+    private static final int POINT_QUERY_BYTES = 8 << 10;
     /** Our driver sends a request whose connection broke again at once. */
     private static final long COMES_AGAIN_NANOS = 50_000_000L;
 

@@ -229,4 +229,14 @@ final class JoinPlansTest {
                 .collect(Collectors.joining());
         assertEquals(2L, SQL.value("SELECT count(*) FROM few t0" + joins));
     }
+
+    @Test
+    void theKeysThatAnIndexOfFilesReturnsAreExamined() {
+        try (SqlUnderTest own = SqlUnderTest.open(TestStore.KV)) {
+            own.update("INSERT INTO files (path, size) SELECT '/' || n, n / 5 FROM generate_series(1, 500) n");
+            own.update("CREATE INDEX ON files (size)");
+            String plan = String.join("\n", own.lines("EXPLAIN ANALYZE SELECT name FROM entries WHERE size = 7"));
+            assertEquals(5 + 5, examined(plan), plan);
+        }
+    }
 }

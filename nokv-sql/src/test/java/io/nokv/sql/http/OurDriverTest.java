@@ -40,6 +40,7 @@ import java.util.Properties;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,24 @@ class OurDriverTest {
             int onLoop = fixture.engine.queriesOnLoop.get();
             c.setAutoCommit(false);
             assertEquals(List.of(1L), values(p, "warm"));
+            assertEquals(onLoop, fixture.engine.queriesOnLoop.get());
+        }
+    }
+
+    @Test
+    void theEventLoopWalksFewFilesAndGivesUpOnMany() throws SQLException {
+        try (Connection c = connect();
+                PreparedStatement p = c.prepareStatement("SELECT size FROM files WHERE path LIKE ?")) {
+            update(c,
+                    "INSERT INTO files (path, size) SELECT '/d' || n / 10 || '/' || n, n FROM generate_series(0, 999) n");
+            assertEquals(LongStream.range(70, 80).boxed().toList(), values(p, "/d7/%"));
+            assertEquals(1, fixture.engine.queriesOnLoop.get());
+            p.setFetchSize(3);
+            assertEquals(LongStream.range(80, 90).boxed().toList(), values(p, "/d8/%"));
+            p.setFetchSize(0);
+            int onLoop = fixture.engine.queriesOnLoop.get();
+            assertEquals(1_100, values(p, "/d%").size());
+            assertEquals(10, values(p, "/d7/%").size());
             assertEquals(onLoop, fixture.engine.queriesOnLoop.get());
         }
     }

@@ -258,8 +258,11 @@ public final class IndexSelector {
                     : affordable(size, wanted, stopsAfter);
             IndexProbe winner = null;
             for (IndexProbe probe : probes) {
-                if (probe.advanceTo(allowed, source.execution)
-                        && (winner == null || probe.keys.size() < winner.keys.size())) {
+                int known = probe.keys.size();
+                boolean isComplete = probe.advanceTo(allowed, source.execution);
+                // The progress of a probe depends on hidden entries.
+                source.execution.examine(source.isRestricted() ? 0 : probe.keys.size() - known);
+                if (isComplete && (winner == null || probe.keys.size() < winner.keys.size())) {
                     winner = probe;
                 }
             }
