@@ -112,6 +112,7 @@ public final class IndexSelector {
         this.filtered = filtered;
         this.rows = x -> {
             Selection selection = Objects.requireNonNull(x.memos().stateOf(this, State::new).selection);
+            x.examine(selection.keys.size());
             return output.cursor(selection.source, selection.keys);
         };
     }
@@ -258,11 +259,8 @@ public final class IndexSelector {
                     : affordable(size, wanted, stopsAfter);
             IndexProbe winner = null;
             for (IndexProbe probe : probes) {
-                int known = probe.keys.size();
-                boolean isComplete = probe.advanceTo(allowed, source.execution);
-                // The progress of a probe depends on hidden entries.
-                source.execution.examine(source.isRestricted() ? 0 : probe.keys.size() - known);
-                if (isComplete && (winner == null || probe.keys.size() < winner.keys.size())) {
+                if (probe.advanceTo(allowed, source.execution)
+                        && (winner == null || probe.keys.size() < winner.keys.size())) {
                     winner = probe;
                 }
             }
