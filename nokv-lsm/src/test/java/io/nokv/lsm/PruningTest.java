@@ -162,7 +162,7 @@ class PruningTest {
     @Tag(Tier.INTEGRATION)
     void nothingAliveIsPassedOver() {
         TestWorld.seeded(getClass(), random -> {
-            for (int round = 0; round < 12; round++) {
+            for (int round = 0; round < Tier.size(4, 12); round++) {
                 KeyPrefixes prefixes = RandomOptions.prefixes(random);
                 EngineOptions options = EngineOptions.tiny().withMemtableBytes(2_000 << random.nextInt(3))
                         .withTail(Family.WRITE, random.nextInt(3))

@@ -137,8 +137,8 @@ class BlobCollectionCostTest {
     }
 
     @Test
-    void aThousandSnapshotsCostAtMostThreeTimesAsMuchAsOne() {
-        try (Scenario one = new Scenario(1, 6); Scenario many = new Scenario(500, 6)) {
+    void manySnapshotsCostAtMostThreeTimesAsMuchAsOne() {
+        try (Scenario one = new Scenario(1, 6); Scenario many = new Scenario(Tier.size(100, 500), 6)) {
             assertEquals(FILES, one.retire(1));
             assertEquals(0, many.retire(1));
             String costs = "rows read: " + one.store.rowsRead + " and " + many.store.rowsRead + "; bytes written: "

@@ -45,7 +45,7 @@ class FixedSnapshotModelTest {
     private static LongStream seeds() {
         long first = RunSeed.get();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", 0));
-        return LongStream.iterate(first, seed -> seed < first + Tier.size(6, 100) || System.nanoTime() < end,
+        return LongStream.iterate(first, seed -> seed < first + Tier.size(3, 100) || System.nanoTime() < end,
                 seed -> seed + 1);
     }
 

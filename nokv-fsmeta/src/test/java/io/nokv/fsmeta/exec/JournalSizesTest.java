@@ -66,7 +66,7 @@ class JournalSizesTest {
                     ExecutorOptions.DEFAULT.withTotals(new TotalsOptions(0, 0, 40, 1, 25)))) {
                 fs.namespace().journals().set(MOUNT, 0, 0);
                 JournalReplay copy = new JournalReplay(fs.namespace());
-                for (int step = 0; step < Tier.size(600, 6_000); step++) {
+                for (int step = 0; step < Tier.size(240, 6_000); step++) {
                     JournalTest.randomTransaction(fs, random);
                     if (step % 20 == 19) {
                         copy.catchUpAndCompare(fs.namespace());

@@ -90,9 +90,7 @@ sealed interface MemNode {
         /** Keeps what the medium has of the sectors that {@code [from, to)} touches, and makes their pages dirty. */
         private void remember(long from, long to) {
             for (long sector = from / SECTOR_BYTES; sector * SECTOR_BYTES < to; sector++) {
-                if (!medium.containsKey(sector)) {
-                    medium.put(sector, sector(sector));
-                }
+                medium.computeIfAbsent(sector, this::sector);
             }
             if (!clean.isEmpty() && from < to) {
                 clean.subSet(from / PAGE_BYTES * PAGE_SECTORS, ((to - 1) / PAGE_BYTES + 1) * PAGE_SECTORS).clear();
@@ -100,11 +98,19 @@ sealed interface MemNode {
         }
 
         private byte[] sector(long sector) {
-            byte[] bytes = new byte[SECTOR_BYTES];
             long start = sector * SECTOR_BYTES;
-            int count = (int) Math.max(0, Math.min(SECTOR_BYTES, size - start));
-            copy(start, count, ByteBuffer.wrap(bytes));
-            return Arrays.equals(bytes, EMPTY_SECTOR) ? EMPTY_SECTOR : bytes;
+if (start >= size) {
+return EMPTY_SECTOR;
+}
+byte[] chunk = chunks.get((int) (start / CHUNK_BYTES));
+int within = (int) (start % CHUNK_BYTES);
+int count = (int) Math.min(SECTOR_BYTES, size - start);
+if (Arrays.equals(chunk, within, within + count, EMPTY_SECTOR, 0, count)) {
+return EMPTY_SECTOR;
+}
+byte[] bytes = new byte[SECTOR_BYTES];
+System.arraycopy(chunk, within, bytes, 0, count);
+return bytes;
         }
 
         private void grow(long newSize) {

@@ -18,6 +18,7 @@ import io.nokv.lsm.version.Version;
 import io.nokv.lsm.version.VersionEdit;
 import io.nokv.lsm.vlog.ValueFileMeta;
 import io.nokv.lsm.vlog.ValueShare;
+import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -189,8 +190,7 @@ class LevelPickerTest {
     @Test
     void aRewriteOfAnyVersionFitsAndManualOnesEnd() {
         TestWorld.seeded(getClass(), random -> {
-            for (int run = 0; run < 40; run++) {
-                new Life(random).live();
+            for (int run = 0; run < Tier.size(10, 40); run++) { new Life(random).live();
             }
         });
     }

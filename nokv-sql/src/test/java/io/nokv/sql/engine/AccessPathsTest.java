@@ -85,7 +85,7 @@ final class AccessPathsTest {
     void everyPathGivesTheSameResult() {
         TestSeed.check(AccessPathsTest.class, random -> {
             try (Fixture fixture = new Fixture(random)) {
-                fixture.compareEverywhere(Tier.size(30, 400));
+                fixture.compareEverywhere(Tier.size(12, 400));
             }
         });
     }

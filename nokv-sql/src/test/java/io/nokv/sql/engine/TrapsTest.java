@@ -265,7 +265,7 @@ final class TrapsTest {
     void sortsGroupsAndJoinsHaveABudget() {
         files(3);
         String many = IntStream.range(0, 70).mapToObj(i -> "(" + i + ")").collect(Collectors.joining(", "));
-        String huge = "(SELECT repeat('x', 1000) || c.i AS t FROM (VALUES " + many + ") a(i), (VALUES " + many
+        String huge = "(SELECT c.i || repeat('x', 1000) AS t FROM (VALUES " + many + ") a(i), (VALUES " + many
                 + ") b(i), (VALUES " + many + ") c(i))";
         try (NokvSqlEngine diskless = NokvSqlEngine.open(sql.fs.namespace(), sql.ports, Long.MAX_VALUE, 0, null);
                 SqlSession session = diskless.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, ""))) {

@@ -43,7 +43,6 @@ class TierRulesTest {
     private static final Map<String, String> PERMITS = Map.of(
             "ServerEndToEndTest", "tolerates a slow machine",
             "ClusterEndToEndTest", "tolerates a slow machine",
-            "SpecificationsTest", "runs the model checker as a process, without a deadline",
             "SecondJvm", "repeats a simulation in another process, without a deadline");
 
     private static final Path OMITTED = SourceTree.resolve("testing/omitted-tests.txt");

@@ -150,7 +150,7 @@ class StoreCodecTest {
     @Test
     void everythingComesBackFromItsBytes() {
         Set<String> kinds = new TreeSet<>();
-        TestSeed.check(StoreCodecTest.class, 10_000, random -> {
+        TestSeed.check(StoreCodecTest.class, Tier.size(2_000, 10_000), random -> {
             Sample sample = sample(random);
             kinds.add(sample.kind);
             assertArrayEquals(sample.bytes, sample.again.apply(sample.bytes), sample.kind);
@@ -162,7 +162,7 @@ class StoreCodecTest {
     @Test
     @Tag(Tier.INTEGRATION)
     void everyTruncationIsCorruption() {
-        TestSeed.check(StoreCodecTest.class, 2_000, random -> {
+        TestSeed.check(StoreCodecTest.class, Tier.size(300, 2_000), random -> {
             Sample sample = sample(random);
             for (int length = 0; length < sample.bytes.length; length++) {
                 byte[] cut = Arrays.copyOf(sample.bytes, length);
@@ -179,7 +179,7 @@ class StoreCodecTest {
 
     @Test
     void damagedBytesEndAsAValueOrAsAFailureWithACode() {
-        TestSeed.check(StoreCodecTest.class, 60_000, random -> {
+        TestSeed.check(StoreCodecTest.class, Tier.size(10_000, 60_000), random -> {
             Sample sample = sample(random);
             byte[] bytes = sample.bytes.clone();
             for (int left = random.nextInt(4); left >= 0 && bytes.length > 0; left--) {
@@ -202,7 +202,7 @@ class StoreCodecTest {
 
     @Test
     void randomBytesEndAsAValueOrAsAFailureWithACode() {
-        TestSeed.check(StoreCodecTest.class, 60_000, random -> {
+        TestSeed.check(StoreCodecTest.class, Tier.size(10_000, 60_000), random -> {
             byte[] bytes = data(random, 60);
             if (bytes.length > 1) {
                 bytes[0] = (byte) random.nextInt(1, 8);
@@ -224,7 +224,7 @@ class StoreCodecTest {
     /** The frame that carries Raft messages of many regions. */
     @Test
     void damagedFramesEndAsMessagesOrAsAFailureWithACode() {
-        TestSeed.check(StoreCodecTest.class, 20_000, random -> {
+        TestSeed.check(StoreCodecTest.class, Tier.size(4_000, 20_000), random -> {
             ByteWriter frame = new ByteWriter().u8(Frames.RAFT);
             for (int left = random.nextInt(3); left >= 0; left--) {
                 Frames.put(frame, number(random), epoch(random),

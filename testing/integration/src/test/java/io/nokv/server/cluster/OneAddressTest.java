@@ -11,12 +11,12 @@ import io.nokv.server.cli.UserShell;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.ServerFile;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.HeldPorts;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -44,7 +44,7 @@ class OneAddressTest {
     }
 
     private ChildProcess start(UserShell shell, String line) throws IOException {
-        return new ChildProcess(shell.prepare(Jvm.nokv().command(line.split(" ", -1))),
+        return new ChildProcess(shell.prepare(ClassArchive.nokv().command(line.split(" ", -1))),
                 Files.createTempFile(home.directory(), "log", ""));
     }
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +55,7 @@ final class FollowGuideTest {
     @EnumSource
     void theGuideRunsAsWritten(Edition edition) throws Exception {
         Files.writeString(directory.resolve("nokv"), "#!/bin/sh\necho $$ >> '" + directory + "/pids'\n"
-                + Jvm.nokv().shellLine("'-Djava.io.tmpdir=" + directory + "'"));
+                + ClassArchive.nokv().shellLine("'-Djava.io.tmpdir=" + directory + "'"));
         Files.setPosixFilePermissions(directory.resolve("nokv"), PosixFilePermissions.fromString("rwx------"));
         try (LocalServer server = edition.start(directory);
                 Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");

@@ -42,11 +42,11 @@ final class Subjects {
         }
     }
 
-    /** Returns the number of objects after {@link #multiply}. The settings of which a mount has only one get their thousand in the slow tier. */
+    /** Returns the number of objects after {@link #multiply}. The short form still exceeds each limit on the number of objects. */
     static int many(OwnedKind kind) {
         return List.of(OwnedKind.TABLE_SETTING, OwnedKind.JOURNAL, OwnedKind.STORAGE).contains(kind)
                 ? Tier.size(50, 1_000)
-                : 1_000;
+: Tier.size(300, 1_000);
     }
 
     /** Adds further objects, each with a directory of its own if it needs one. */

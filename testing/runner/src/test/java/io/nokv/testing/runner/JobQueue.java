@@ -13,17 +13,19 @@ import java.util.stream.Collectors;
 
 /**
  * The jobs that have not started, shared by the lanes. A lane stays with its module, because changing it starts a new JVM, and joins the module of
- * another lane only when nothing else is left. Only lane 0 takes cluster tests, and it takes them first. Thread-safe.
+ * another lane only when nothing else is left and a core is free. Only lane 0 takes cluster tests, and it takes them first. Thread-safe.
  */
 final class JobQueue {
     private static final double GOLDEN_RATIO = 1.618033988749895;
 
     private final List<Job> waiting;
+private final int cores;
     private final Map<Integer, TestModule> moduleOfLane = new HashMap<>();
     private final Optional<BooleanSupplier> hasTime;
 
     /** Orders the jobs so that the short ones come last, which lets the lanes finish together. */
-    JobQueue(List<Job> jobs) {
+    JobQueue(List<Job> jobs, int cores) {
+this.cores = cores;
         Map<TestModule, Integer> sizes = jobs.stream()
                 .collect(Collectors.groupingBy(Job::module, Collectors.summingInt(Job::tests)));
         hasTime = Optional.empty();
@@ -38,6 +40,7 @@ final class JobQueue {
     */
     JobQueue(List<Job> jobs, long day, BooleanSupplier hasTime) {
         this.hasTime = Optional.of(hasTime);
+cores = Integer.MAX_VALUE;
         Map<Boolean, List<Job>> byForm = jobs.stream().collect(Collectors.partitioningBy(Job::hasLongForm));
         waiting = new ArrayList<>(byForm.get(true));
         Collections.rotate(waiting, -(int) (((double) day * GOLDEN_RATIO) % 1 * waiting.size()));
@@ -70,7 +73,7 @@ final class JobQueue {
         TestModule current = moduleOfLane.remove(lane);
         Optional<Job> next = allowed.stream().filter(job -> job.module().equals(current)).findFirst()
                 .or(() -> allowed.stream().filter(job -> !moduleOfLane.containsValue(job.module())).findFirst())
-                .or(() -> allowed.stream().findFirst());
+                .or(() -> allowed.stream().findFirst().filter(_ -> takesClusters || moduleOfLane.size() < cores));
         next.ifPresent(job -> {
             waiting.remove(job);
             moduleOfLane.put(lane, job.module());

@@ -19,7 +19,7 @@ class JobQueueTest {
     }
 
     private static List<String> take(List<Job> jobs, int... lanes) {
-        JobQueue queue = new JobQueue(jobs);
+        JobQueue queue = new JobQueue(jobs, 2);
         return IntStream.of(lanes).mapToObj(lane -> queue.take(lane).map(Job::className).orElse("-")).toList();
     }
 
@@ -27,6 +27,11 @@ class JobQueueTest {
     void lanesShareAModuleOnlyAtTheEndAndLongTestsStartFirst() {
         assertEquals(List.of("long", "other", "a", "b", "-"), take(List.of(job("small", "other"), job("large", "a"),
                 job("large", "b"), job("large", "long", Tier.INTEGRATION)), 0, 1, 1, 0, 1));
+    }
+
+    @Test
+    void aLaneJoinsAModuleOnlyIfACoreIsFree() {
+        assertEquals(List.of("a", "x", "y", "-", "b"), take(List.of(job("large", "a"), job("large", "b"), job("m", "x"), job("n", "y")), 0, 1, 2, 1, 2));
     }
 
     @Test

@@ -105,10 +105,13 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
         });
     }
 
-    /** Returns the number of JVMs that run at a time. Tests in real time get few, because they start servers with several threads each. */
+    /**
+     * Returns the number of JVMs that run at a time. Deterministic tests get one more than the cores, which works while another waits for a disk or
+     * a thread. Tests in real time get few, because they start servers with several threads each.
+     */
     int lanes() {
         int cores = Runtime.getRuntime().availableProcessors();
-        return isDebugged() ? 1 : Math.min(cores, suite.isDeterministic() ? 4 : 2);
+        return isDebugged() ? 1 : suite.isDeterministic() ? Math.min(cores + 1, 4) : Math.min(cores, 2);
     }
 
     /** Returns the options of a worker's JVM. Those of the user come last, and therefore win. */

@@ -3,6 +3,7 @@ package io.nokv.testing.runner;
 import io.nokv.testing.SourceTree;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,12 +52,9 @@ public final class TestRunner {
 
     /** Returns the exit code: 0 if all tests passed, 1 if one failed, and 2 if the options select no test. */
     int run() throws IOException, InterruptedException, ExecutionException {
-        List<Job> jobs = new ArrayList<>();
-        for (TestModule module : TestModule.find(root)) {
-            if (options.modules().isEmpty() || options.modules().contains(module.name())) {
-                jobs.addAll(Discovery.jobs(module, options.named(), options.tags()));
-            }
-        }
+        List<Job> jobs = TestModule.find(root).parallelStream()
+.filter(module -> options.modules().isEmpty() || options.modules().contains(module.name()))
+.flatMap(module -> discover(module).stream()).toList();
         List<String> empty = options.named().keySet().stream()
                 .filter(name -> jobs.stream().noneMatch(job -> job.simpleName().equals(name))).toList();
         if (jobs.isEmpty() || !empty.isEmpty()) {
@@ -74,7 +72,15 @@ public final class TestRunner {
         return runJobs(chosen);
     }
 
-    private int runJobs(List<Job> jobs) throws IOException, InterruptedException, ExecutionException {
+    private List<Job> discover(TestModule module) {
+try {
+return Discovery.jobs(module, options.named(), options.tags());
+} catch (IOException e) {
+throw new UncheckedIOException(e);
+}
+}
+
+private int runJobs(List<Job> jobs) throws IOException, InterruptedException, ExecutionException {
         Report report = new Report(out, emptyLogDirectory(), jobs.size(), options.replayOptions());
         out.println("Running " + options.suite().label() + " tests: " + jobs.size()
                 + (jobs.size() == 1 ? " class" : " classes")
@@ -83,7 +89,7 @@ public final class TestRunner {
         JobQueue queue = options.timeLimit()
                 .map(limit -> new JobQueue(jobs, LocalDate.now(ZoneOffset.UTC).toEpochDay(),
                         () -> System.nanoTime() - start < limit.toNanos()))
-                .orElseGet(() -> new JobQueue(jobs));
+                .orElseGet(() -> new JobQueue(jobs, Runtime.getRuntime().availableProcessors()));
         List<Callable<Void>> lanes = new ArrayList<>();
         for (int i = 0; i < options.lanes(); i++) {
             int lane = i;

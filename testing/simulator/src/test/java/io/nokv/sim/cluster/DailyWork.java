@@ -84,15 +84,15 @@ final class DailyWork {
         return stored.size();
     }
 
-    /** Runs a day, and returns the median of the reads of its claims. */
-    long next(boolean takesSnapshot) {
+    /** Runs a day, and returns the median of the reads of its claims, or 0 if it is not measured. Measuring costs more than the claims. */
+    long next(boolean takesSnapshot, boolean isMeasured) {
         long endNanos = world.nowNanos() + AgingDatabase.DAY_MILLIS * SimulatedCluster.MILLI;
         day++;
         if (day % 5 == 0) {
             database.restart(day / 5);
         }
         database.elect(day);
-        long claimReads = database.call(this::processQueue);
+        long claimReads = database.call(namespace -> processQueue(namespace, isMeasured));
         database.call(this::changeDataset);
         database.call(this::useScratch);
         world.driver().scheduler().pause(Math.max(1, endNanos - world.nowNanos()));
@@ -138,15 +138,15 @@ final class DailyWork {
                         .toArray(Mutation[]::new));
     }
 
-    private long processQueue(Namespace namespace) {
+    private long processQueue(Namespace namespace, boolean isMeasured) {
         enqueue(namespace, ITEMS);
         long[] reads = new long[ITEMS];
         for (int i = 0; i < ITEMS; i++) {
-            long before = Footprint.reads(database);
+            long before = isMeasured ? Footprint.reads(database) : 0;
             FileName item = namespace.readDir(QUEUE, pending, null, 1, 0).items().getFirst().name();
             apply(namespace,
                     new Mutation.Rename(QUEUE, pending, item, QUEUE, running, item, Mutation.RenameMode.REPLACE));
-            reads[i] = Footprint.reads(database) - before;
+            reads[i] = isMeasured ? Footprint.reads(database) - before : 0;
             apply(namespace, new Mutation.Unlink(QUEUE, running, item));
         }
         Arrays.sort(reads);

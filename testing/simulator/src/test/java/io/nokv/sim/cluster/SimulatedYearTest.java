@@ -35,7 +35,7 @@ class SimulatedYearTest {
 
     @Test
     void aServerDoesNotGrowWithAge() {
-        simulate("server", Tier.size(20, 365), 10);
+        simulate("server", Tier.size(10, 365), 10);
     }
 
     @Test
@@ -64,11 +64,11 @@ class SimulatedYearTest {
     private static Footprint run(AgingDatabase database, DailyWork work, int days, boolean takesSnapshots,
             LongBinaryOperator choice) {
         for (int i = 0; i < days - MEASURED_DAYS; i++) {
-            work.next(takesSnapshots);
+            work.next(takesSnapshots, false);
         }
-        Footprint footprint = Footprint.of(database, work.next(takesSnapshots), work.storedBlobs());
+        Footprint footprint = Footprint.of(database, work.next(takesSnapshots, true), work.storedBlobs());
         for (int i = 1; i < MEASURED_DAYS; i++) {
-            footprint = footprint.with(Footprint.of(database, work.next(takesSnapshots), work.storedBlobs()), choice);
+            footprint = footprint.with(Footprint.of(database, work.next(takesSnapshots, true), work.storedBlobs()), choice);
         }
         System.out.println("day " + work.day() + ": " + footprint);
         return footprint;

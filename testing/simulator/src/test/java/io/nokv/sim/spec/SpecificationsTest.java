@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** TLC finds in each configuration of {@code spec/} what its first line says: nothing, or what a planted fault violates. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class SpecificationsTest {
     private static final Path SPEC = SourceTree.resolve("spec");
     private static final Pattern EXPECTED = Pattern.compile("\\\\\\* (?:Passes|Violates (\\w+))\\b.*");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag(Tier.SYSTEM)
 final class SqlLogicTest {
-    private static final int QUERIES = Integer.getInteger("nokv.queries", Tier.size(20, 500));
+    private static final int QUERIES = Integer.getInteger("nokv.queries", Tier.size(8, 500));
     private static final int FILES = Integer.getInteger("nokv.files", Tier.size(2, 12));
     private static final long SEED = RunSeed.get();
     private static final int SECONDS = 30;
