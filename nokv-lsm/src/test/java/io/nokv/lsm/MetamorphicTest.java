@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 class MetamorphicTest {
     @Test
-    void aFewHistories() { for (int i = 0; i < Tier.size(1, 3); i++) {
+    void aFewHistories() {
+        for (int i = 0; i < Tier.size(1, 3); i++) {
             TestWorld.seeded(getClass(), random -> sameUnderAllOptions(random, 1_500, 4));
         }
     }

@@ -84,8 +84,8 @@ class SubtreeScansTest {
     @Test
     void eachRangeHasWhatIsSeenOfIt() {
         long gone = 1L << 40;
-int stride = Tier.size(5, 1);
-for (Set<Long> granted : List.of(Set.of(directories.get(1)), Set.of(directories.get(3), gone),
+        int stride = Tier.size(5, 1);
+        for (Set<Long> granted : List.of(Set.of(directories.get(1)), Set.of(directories.get(3), gone),
                 Set.of(directories.get(2), directories.get(5), directories.get(13)), Set.of(gone), Set.<Long>of())) {
             try (NamespaceView view = t.namespace().view(0)) {
                 SubtreeView part = new SubtreeView(view, MOUNT, granted, null, _ -> false);
@@ -94,7 +94,7 @@ for (Set<Long> granted : List.of(Set.of(directories.get(1)), Set.of(directories.
                 for (long from : ends) {
                     // In the short form each start meets every fifth end, and the next start meets others.
                     for (int i = ends.indexOf(from) % stride; i < ends.size(); i += stride) {
-long to = ends.get(i);
+                        long to = ends.get(i);
                         for (FileName name : Arrays.asList(null, FileName.of("b"), FileName.of("g"))) {
                             EntryRange range = new EntryRange(from, name, to, to == 0 ? null : name);
                             assertEquals(

@@ -348,7 +348,7 @@ class RecordsTest {
         Replay.run(getClass(), "randomBytesAreNoKeys", entropy -> {
             for (RowKey key : everyKey()) {
                 byte[] good = encode(key);
-for (int i = 0; i < Tier.size(300, 2_000); i++) {
+                for (int i = 0; i < Tier.size(300, 2_000); i++) {
                     byte[] bent = Arrays.copyOf(good, 1 + entropy.nextInt(good.length));
                     bent[entropy.nextInt(bent.length)] = (byte) entropy.nextLong();
                     parseOrRefuse(bent, entropy);

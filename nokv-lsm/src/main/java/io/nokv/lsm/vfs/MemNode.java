@@ -99,18 +99,18 @@ sealed interface MemNode {
 
         private byte[] sector(long sector) {
             long start = sector * SECTOR_BYTES;
-if (start >= size) {
-return EMPTY_SECTOR;
-}
-byte[] chunk = chunks.get((int) (start / CHUNK_BYTES));
-int within = (int) (start % CHUNK_BYTES);
-int count = (int) Math.min(SECTOR_BYTES, size - start);
-if (Arrays.equals(chunk, within, within + count, EMPTY_SECTOR, 0, count)) {
-return EMPTY_SECTOR;
-}
-byte[] bytes = new byte[SECTOR_BYTES];
-System.arraycopy(chunk, within, bytes, 0, count);
-return bytes;
+            if (start >= size) {
+                return EMPTY_SECTOR;
+            }
+            byte[] chunk = chunks.get((int) (start / CHUNK_BYTES));
+            int within = (int) (start % CHUNK_BYTES);
+            int count = (int) Math.min(SECTOR_BYTES, size - start);
+            if (Arrays.equals(chunk, within, within + count, EMPTY_SECTOR, 0, count)) {
+                return EMPTY_SECTOR;
+            }
+            byte[] bytes = new byte[SECTOR_BYTES];
+            System.arraycopy(chunk, within, bytes, 0, count);
+            return bytes;
         }
 
         private void grow(long newSize) {

@@ -190,7 +190,8 @@ class LevelPickerTest {
     @Test
     void aRewriteOfAnyVersionFitsAndManualOnesEnd() {
         TestWorld.seeded(getClass(), random -> {
-            for (int run = 0; run < Tier.size(10, 40); run++) { new Life(random).live();
+            for (int run = 0; run < Tier.size(10, 40); run++) {
+                new Life(random).live();
             }
         });
     }

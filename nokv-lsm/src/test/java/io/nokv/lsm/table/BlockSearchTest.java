@@ -190,7 +190,8 @@ class BlockSearchTest {
     void aDamagedBlockDoesNoHarm() {
         TestWorld.seeded(getClass(), random -> {
             int refused = 0;
-            BlockCursor cursor = new BlockCursor(); for (int i = 0; i < Tier.size(4_000, 20_000); i++) {
+            BlockCursor cursor = new BlockCursor();
+            for (int i = 0; i < Tier.size(4_000, 20_000); i++) {
                 List<Entry> entries = entries(random);
                 byte[] bytes = raw(entries);
                 for (int flips = 1 + random.nextInt(8); flips > 0; flips--) {

@@ -94,7 +94,8 @@ class RegionArchiveTest {
 
     @Test
     @Tag(Tier.INTEGRATION)
-    void everyFlippedBitIsFound() { TestSeed.check(RegionArchiveTest.class, Tier.size(5, 20), random -> {
+    void everyFlippedBitIsFound() {
+        TestSeed.check(RegionArchiveTest.class, Tier.size(5, 20), random -> {
             byte[] bytes = archive(region(random), files(random), random.nextInt(1, 100));
             for (int bit = 0; bit < bytes.length * 8; bit++) {
                 byte[] damaged = bytes.clone();

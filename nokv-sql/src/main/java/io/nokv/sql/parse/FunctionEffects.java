@@ -16,8 +16,10 @@ public final class FunctionEffects {
     /** Returns whether a function has an effect. The name may be in any case. */
     public static boolean has(String function, Effect effect) {
         return CatalogFunctions.withBuiltins(Dialect.NOKV).has(function, effect) || switch (effect) {
-            case CHANGE ->
-                FunctionOperator.find(function) instanceof FunctionOperator own && own.function().hasEffect();
+            case CHANGE -> {
+                FunctionOperator own = FunctionOperator.find(function);
+                yield own != null && own.function().hasEffect();
+            }
             case PRIVILEGED_READ -> OperatorTable.named(function.toLowerCase(Locale.ROOT)).stream()
                     .anyMatch(FunctionOperator.Scalar.class::isInstance);
             case VOLATILE, SEQUENCE_ASSIGNMENT -> false;

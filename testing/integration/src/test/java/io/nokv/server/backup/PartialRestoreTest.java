@@ -88,7 +88,8 @@ final class PartialRestoreTest {
         server.close();
         DatabaseOptions defaults = DatabaseOptions.defaults();
         try (Database database = Database.open(directory.resolve("data"), new DatabaseOptions(defaults.engine(),
-                defaults.transactions().withRetentionMillis(200).withSafePointIntervalMillis(100), defaults.trashMillis(), "default"));
+                defaults.transactions().withRetentionMillis(200).withSafePointIntervalMillis(100),
+                defaults.trashMillis(), "default"));
                 BackupDirectory backups = BackupDirectory.openOrCreate(directory.resolve("backups"),
                         new SystemClock())) {
             long last = database.namespace().readVersion();

@@ -46,7 +46,7 @@ final class Subjects {
     static int many(OwnedKind kind) {
         return List.of(OwnedKind.TABLE_SETTING, OwnedKind.JOURNAL, OwnedKind.STORAGE).contains(kind)
                 ? Tier.size(50, 1_000)
-: Tier.size(300, 1_000);
+                : Tier.size(300, 1_000);
     }
 
     /** Adds further objects, each with a directory of its own if it needs one. */

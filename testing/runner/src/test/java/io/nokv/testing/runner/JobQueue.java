@@ -19,13 +19,13 @@ final class JobQueue {
     private static final double GOLDEN_RATIO = 1.618033988749895;
 
     private final List<Job> waiting;
-private final int cores;
+    private final int cores;
     private final Map<Integer, TestModule> moduleOfLane = new HashMap<>();
     private final Optional<BooleanSupplier> hasTime;
 
     /** Orders the jobs so that the short ones come last, which lets the lanes finish together. */
     JobQueue(List<Job> jobs, int cores) {
-this.cores = cores;
+        this.cores = cores;
         Map<TestModule, Integer> sizes = jobs.stream()
                 .collect(Collectors.groupingBy(Job::module, Collectors.summingInt(Job::tests)));
         hasTime = Optional.empty();
@@ -40,7 +40,7 @@ this.cores = cores;
     */
     JobQueue(List<Job> jobs, long day, BooleanSupplier hasTime) {
         this.hasTime = Optional.of(hasTime);
-cores = Integer.MAX_VALUE;
+        cores = Integer.MAX_VALUE;
         Map<Boolean, List<Job>> byForm = jobs.stream().collect(Collectors.partitioningBy(Job::hasLongForm));
         waiting = new ArrayList<>(byForm.get(true));
         Collections.rotate(waiting, -(int) (((double) day * GOLDEN_RATIO) % 1 * waiting.size()));

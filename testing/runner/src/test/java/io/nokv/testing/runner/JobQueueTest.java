@@ -31,7 +31,8 @@ class JobQueueTest {
 
     @Test
     void aLaneJoinsAModuleOnlyIfACoreIsFree() {
-        assertEquals(List.of("a", "x", "y", "-", "b"), take(List.of(job("large", "a"), job("large", "b"), job("m", "x"), job("n", "y")), 0, 1, 2, 1, 2));
+        assertEquals(List.of("a", "x", "y", "-", "b"),
+                take(List.of(job("large", "a"), job("large", "b"), job("m", "x"), job("n", "y")), 0, 1, 2, 1, 2));
     }
 
     @Test

@@ -53,8 +53,8 @@ public final class TestRunner {
     /** Returns the exit code: 0 if all tests passed, 1 if one failed, and 2 if the options select no test. */
     int run() throws IOException, InterruptedException, ExecutionException {
         List<Job> jobs = TestModule.find(root).parallelStream()
-.filter(module -> options.modules().isEmpty() || options.modules().contains(module.name()))
-.flatMap(module -> discover(module).stream()).toList();
+                .filter(module -> options.modules().isEmpty() || options.modules().contains(module.name()))
+                .flatMap(module -> discover(module).stream()).toList();
         List<String> empty = options.named().keySet().stream()
                 .filter(name -> jobs.stream().noneMatch(job -> job.simpleName().equals(name))).toList();
         if (jobs.isEmpty() || !empty.isEmpty()) {
@@ -73,14 +73,14 @@ public final class TestRunner {
     }
 
     private List<Job> discover(TestModule module) {
-try {
-return Discovery.jobs(module, options.named(), options.tags());
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+        try {
+            return Discovery.jobs(module, options.named(), options.tags());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-private int runJobs(List<Job> jobs) throws IOException, InterruptedException, ExecutionException {
+    private int runJobs(List<Job> jobs) throws IOException, InterruptedException, ExecutionException {
         Report report = new Report(out, emptyLogDirectory(), jobs.size(), options.replayOptions());
         out.println("Running " + options.suite().label() + " tests: " + jobs.size()
                 + (jobs.size() == 1 ? " class" : " classes")

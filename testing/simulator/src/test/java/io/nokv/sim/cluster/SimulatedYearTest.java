@@ -68,7 +68,8 @@ class SimulatedYearTest {
         }
         Footprint footprint = Footprint.of(database, work.next(takesSnapshots, true), work.storedBlobs());
         for (int i = 1; i < MEASURED_DAYS; i++) {
-            footprint = footprint.with(Footprint.of(database, work.next(takesSnapshots, true), work.storedBlobs()), choice);
+            footprint = footprint.with(Footprint.of(database, work.next(takesSnapshots, true), work.storedBlobs()),
+                    choice);
         }
         System.out.println("day " + work.day() + ": " + footprint);
         return footprint;
