@@ -252,7 +252,8 @@ final class MemberCommands {
     @Command(name = "add", description = {
             "Authorizes a new node to join from an address.",
             "With TLS, the cluster then accepts that host's certificate as a node certificate. This "
-                    + "step is not needed without TLS, or if the host already runs a node."}, footer = {"",
+                    + "step is not needed without TLS, or if the host already runs a node that stores data."}, footer = {
+                            "",
                             "Example: nokv cluster add 10.0.0.4:7300 --addr 10.0.0.1:7300"})
     static final class Add extends OnMembers {
         @Parameters(paramLabel = "ADDRESS", description = "The HOST:PORT at which the other nodes will reach the new node.")

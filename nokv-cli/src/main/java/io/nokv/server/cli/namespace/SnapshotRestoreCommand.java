@@ -31,7 +31,8 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
             + "2026-01-31T08:30:00Z.")
     private String version;
 
-    @Option(names = "--missing-files", paramLabel = "HOW", description = "How to handle files that were deleted permanently and had no content reference, so that their bytes are lost: "
+    @Option(names = "--missing-files", paramLabel = "HOW", description = "How to handle files without a content reference "
+            + "that were deleted permanently or moved out of the directory, so that their bytes cannot be restored: "
             + "refuse fails the restore, skip omits them, and recreate creates them with only their attributes. Default: refuse.")
     private MissingFiles missing = MissingFiles.refuse;
 

@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
 /** {@code nokv backup}. */
 @Command(name = "backup", description = {
         "Backs up the whole database.",
-        "Adds a consistent backup to a directory, bucket or file. With --addr, it backs up a running "
-                + "server or cluster without blocking writes. Otherwise it reads a data directory that is "
+        "Adds a consistent backup to a directory, bucket or file. It backs up a running "
+                + "server or cluster without blocking writes. It can also read a data directory that is "
                 + "not in use.",
         "Later backups to the same destination copy only new data, and an interrupted backup "
                 + "resumes when you repeat the command. nokv restore can restore any of the backups."}, footer = {"",
@@ -112,7 +112,7 @@ public final class BackupCommand implements Callable<Integer> {
             print(result);
             if (!isRunning && holdMillis != 0) {
                 terminal.err().println("warning: a backup of a stopped server holds no blobs, so the bytes of its "
-                        + "files can be deleted once the server runs again; back up the running server with --addr");
+                        + "files can be deleted once the server runs again; back up the running server instead");
             }
             result.warnings().forEach(this::warn);
         } catch (NamespaceException e) {

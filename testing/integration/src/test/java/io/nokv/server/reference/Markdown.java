@@ -13,13 +13,15 @@ import java.util.stream.Stream;
 final class Markdown {
     private static final String COMMANDS = CommandModel.commands().keySet().stream()
             .sorted(Comparator.comparingInt(String::length).reversed()).collect(Collectors.joining("|"));
+    private static final String UNIX_COMMAND = "(?:ls|find|xargs) -\\w+";
     /** A code span, a command with its flags, or a word without the punctuation around it. */
     private static final Pattern TOKEN = Pattern
-            .compile("(?<![^\\s(])(?:`[^`]*`|(?:" + COMMANDS + ")(?: --[a-z-]+)*|[^\\s(]\\S*?)(?=[.,;:)]*(?:\\s|$))");
+            .compile("(?<![^\\s(])(?:`[^`]*`|(?:" + COMMANDS + ")(?: --[a-z-]+)*|" + UNIX_COMMAND
+                    + "|[^\\s(]\\S*?)(?=[.,;:)]*(?:\\s|$))");
     /** An option, a path, an identifier, or a word with a character that Markdown would interpret. */
     private static final Pattern LITERAL = Pattern
-            .compile(
-                    "nokv.*|postgresql|[-.'+].*|[A-Z]{2,}(:[A-Z]+)?|:[A-Z]+|.*([_*\\\\|@=<\\[#]|(?<!\\d)/|[a-zA-Z\\d]\\.[a-zA-Z]).*");
+            .compile(UNIX_COMMAND + "|nokv.*|postgresql|[a-z:-]+:[A-Z]+|"
+                    + "[-.'+].*|[A-Z]{2,}(:[A-Z]+)?|:[A-Z]+|.*([_*\\\\|@=<\\[#]|(?<!\\d)/|[a-zA-Z\\d]\\.[a-zA-Z]).*");
     private static final Set<String> ACRONYMS = Set.of("ACL", "AI", "AWS", "CA", "CPU", "CSV", "FUSE", "GCS", "HTTP",
             "HTTPS", "ID", "JDBC",
             "JSON", "MCP", "NUL", "NULL", "PEM", "SASL", "SDK", "SIGINT", "SIGTERM", "SQL", "SQS", "SSO", "TLS", "TSV",
