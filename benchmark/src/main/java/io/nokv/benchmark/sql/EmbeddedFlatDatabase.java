@@ -18,11 +18,17 @@ final class EmbeddedFlatDatabase implements FlatDatabase {
     private final Path data;
     private final SharedDatabases.Lease lease;
 
-    /** Opens the database, and fills it if it is empty. */
-    EmbeddedFlatDatabase(Path data, int files) throws SQLException {
+    /**
+    * Opens the database, and fills it if it is empty.
+    *
+    * @param asProject false for a comparison of releases, because those before 0.7.0 have no method for a project's settings
+    */
+    EmbeddedFlatDatabase(Path data, int files, boolean asProject) throws SQLException {
         this.data = data.toAbsolutePath();
         this.lease = SharedDatabases.ofDirectory(this.data,
-                DatabaseOptions.of(NokvConfig.defaults().withProjectDefaults()));
+                asProject
+                        ? DatabaseOptions.of(NokvConfig.defaults().withProjectDefaults())
+                        : DatabaseOptions.defaults());
         try (Connection connection = connectEmbedded();
                 Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery("SELECT count(*) FROM dentries")) {

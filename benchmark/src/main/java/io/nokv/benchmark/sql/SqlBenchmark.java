@@ -67,7 +67,7 @@ public final class SqlBenchmark implements Callable<Integer> {
     @Option(names = "--dir", defaultValue = "benchmark/target/sql", description = "Holds the databases (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
-    @Option(names = "--before", paramLabel = "TREE", description = "A built checkout of another release, which runs the targets nokv and jdbc in turns with this one. Needs --shape flat.")
+    @Option(names = "--before", paramLabel = "TREE", description = "A built checkout of another release, which runs the targets nokv and jdbc in turns with this one. Both then run without a project's settings. Needs --shape flat.")
     private @Nullable Path before;
 
     /** The times of one query in one system. */
@@ -148,12 +148,12 @@ public final class SqlBenchmark implements Callable<Integer> {
     private void runFlat() throws IOException, SQLException {
         List<String> names = targets.isEmpty() ? List.of("nokv", "jdbc", "postgresql", "sqlite", "duckdb") : targets;
         int files = entries > 0 ? entries : 1_000_000;
-        try (FlatDatabase own = new EmbeddedFlatDatabase(directory.resolve("nokv"), files);
+        try (FlatDatabase own = new EmbeddedFlatDatabase(directory.resolve("nokv"), files, before == null);
                 FlatDatabase earlier = before == null
                         ? null
                         : new Release(before, FlatDatabase.class)
                                 .create(FlatDatabase.class, EmbeddedFlatDatabase.class,
-                                        directory.resolve("nokv" + BEFORE), files);
+                                        directory.resolve("nokv" + BEFORE), files, false);
                 Connection nokv = own.connectEmbedded()) {
             Map<String, SqlTarget> systems = new LinkedHashMap<>();
             try (PostgresFiles postgres = names.contains("postgresql")
