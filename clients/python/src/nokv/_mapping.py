@@ -34,9 +34,9 @@ class Mapper(FSMap):
             self.fs._remove(self._key_to_str(key), recursive=False)
 
     def clear(self) -> None:
+        """Removes all keys. The directory stays, with its mode, grants and quota."""
         if self.fs.exists(self.root):
-            self.fs._remove(self.root, recursive=True)
-            self.fs.mkdir(self.root)
+            self.fs._empty(self.root)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Mapper, (self.root, self.fs, False, False, self.missing_exceptions)

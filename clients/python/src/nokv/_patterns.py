@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import inspect
 import posixpath
 import re
+import warnings
 from glob import has_magic
 from typing import Any
 
 from fsspec.spec import AbstractFileSystem
+from fsspec.utils import other_paths
 
 from nokv.errors import NokvError
 
+# Older releases of fsspec keep the paths of listed sources below their common directory.
+_FLATTENS_LISTS = "flatten" in inspect.signature(other_paths).parameters
 # Brackets around one ordinary character, as in "a[1].txt", are of no use in a pattern.
 _WILDCARD = re.compile(r"[*?]|\[(\[|[^/\]]{2,})\]|\[!?\][^/]*\]")
 
@@ -55,32 +60,67 @@ class Subtree(AbstractFileSystem):
         return {name[len(self._top):] or "/": details for name, details in found.items()}
 
 
+def tree(filesystem: AbstractFileSystem, top: str, maxdepth: int | None) -> dict[str, Any]:
+    """Lists the entries of a recursive operation. Warns of a symlink to a directory, whose copy is empty."""
+    found: dict[str, Any] = filesystem.find(top, maxdepth=maxdepth, withdirs=True, detail=True)
+    for name, details in found.items():
+        if name != top and (details["type"] == "link" or details.get("islink")) and filesystem.isdir(name):
+            warnings.warn(f"skipping the files behind symlinks to directories, such as {name}; name such a symlink itself to include them",
+                          RuntimeWarning)
+            break
+    return found
+
+
+def _require_distinct_names(origin: AbstractFileSystem, sources: list[str]) -> None:
+    seen: dict[str, str] = {}
+    for path in (origin._strip_protocol(one) for one in sources if not one.endswith("/")):
+        other = seen.setdefault(posixpath.basename(path), path)
+        if other != path and not (origin.isdir(path) and origin.isdir(other)):
+            raise ValueError(f"cannot copy both {other} and {path} into one directory; pass a list of targets")
+
+
 def literal_copies(origin: AbstractFileSystem, source: Any, destination: AbstractFileSystem, target: Any, recursive: bool,
                    maxdepth: int | None) -> list[tuple[str, str]] | None:
     """Returns the source and target of each entry of a copy that fsspec would get wrong, or None for any other copy.
 
-    fsspec expands names that look like patterns. Its older releases also sort a list of sources, but not the list of targets.
+    fsspec expands names that look like patterns. It flattens or skips the trees of listed directories, and drops levels with `maxdepth`.
+    Its older releases also sort a list of sources, but not the list of targets.
     """
+    if maxdepth is not None and maxdepth < 1:
+        raise ValueError(f"maxdepth must be at least 1, not {maxdepth}")
     listed = isinstance(source, (list, tuple))
     sources = [str(one) for one in (source if listed else [source])]
+    has_pattern = any(is_pattern(origin, one) for one in sources)
     if isinstance(target, (list, tuple)):
-        if recursive or any(is_pattern(origin, one) for one in sources):
+        if has_pattern or (recursive and not listed):
             return None
         if len(sources) != len(target):
             raise ValueError(f"cannot copy {len(sources)} entries to {len(target)} names")
-        return [(origin._strip_protocol(one), destination._strip_protocol(other)) for one, other in zip(sources, target)]
-    if not any(has_magic(origin._strip_protocol(one)) for one in sources) or any(is_pattern(origin, one) for one in sources):
+        pairs = [(origin._strip_protocol(one), destination._strip_protocol(other)) for one, other in zip(sources, target)]
+        # The caller may have listed the entries of a directory too.
+        return _with_trees(origin, pairs, maxdepth, {posixpath.dirname(top) for top, _ in pairs}) if recursive else pairs
+    flattens = listed and _FLATTENS_LISTS
+    if flattens:
+        sources = [name for one in sources for name in (origin.glob(one) if has_pattern and is_pattern(origin, one) else [one])]
+        _require_distinct_names(origin, sources)
+    misplaces = recursive and (flattens if listed else maxdepth is not None and not has_pattern)
+    if not sources or not (misplaces or (not has_pattern and any(has_magic(origin._strip_protocol(one)) for one in sources))):
         return None
     into = listed or str(target).endswith("/") or destination.isdir(target)
-    copies = []
+    pairs = []
     for one in sources:
-        top = origin._strip_protocol(one)
-        copy = destination._strip_protocol(target)
-        if into and not one.endswith("/"):
-            copy = posixpath.join(copy, posixpath.basename(top))
-        if not origin.isdir(top):
-            copies.append((top, copy))
-        elif recursive:
-            names = sorted({top, *origin.find(top, maxdepth=maxdepth, withdirs=True)})
-            copies += [(name, copy + name[len(top):]) for name in names]
+        top, copy = origin._strip_protocol(one), destination._strip_protocol(target)
+        pairs.append((top, posixpath.join(copy, posixpath.basename(top)) if into and not one.endswith("/") else copy))
+    return _with_trees(origin, pairs, maxdepth, set()) if recursive else [pair for pair in pairs if not origin.isdir(pair[0])]
+
+
+def _with_trees(origin: AbstractFileSystem, pairs: list[tuple[str, str]], maxdepth: int | None,
+                expanded: set[str]) -> list[tuple[str, str]]:
+    """Adds the entries below each directory that is not `expanded`. As in fsspec, `maxdepth` copies only files."""
+    copies = []
+    for top, copy in pairs:
+        copies.append((top, copy))
+        if top not in expanded and origin.isdir(top):
+            copies += [(name, copy + name[len(top):]) for name, details in tree(origin, top, maxdepth).items()
+                       if name != top and (maxdepth is None or details["type"] != "directory")]
     return copies

@@ -188,6 +188,10 @@ class AppendedFile(WrittenFile):
         self.loc = 0 if existing is None else existing.size
         self._ended = False
 
+    def seekable(self) -> bool:
+        """Returns True, although `seek` fails. A text wrapper otherwise ignores `tell`, and writes another byte order mark."""
+        return True
+
     def existing(self) -> Entry | None:
         """Returns the file as it is now, or None if it is missing."""
         try:

@@ -7,8 +7,8 @@ import datetime
 import functools
 import os
 import re
-import shutil
 import threading
+import warnings
 from glob import has_magic
 from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
@@ -18,11 +18,14 @@ from fsspec.core import get_compression
 from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
-from nokv import _batches, _discovery, _patterns
+from nokv import _batches, _discovery, _local, _patterns, steps
+from nokv._calls import batches
+from nokv._connection import _parse_servers
 from nokv._listing import TreeListings
 from nokv._mapping import Mapper
 from nokv._snapshot_cache import DEFAULT_CACHE_BYTES, SnapshotCache
 from nokv._transactions import OpenTransactions, SharedTransaction
+from nokv._wire import is_loopback
 from nokv._writing import AppendedFile, CompressedFile, WrittenFile, already_exists
 from nokv.blobs import BlobStore, BlobStores, ContentReader, FsspecBlobStore
 from nokv.client import Client
@@ -107,6 +110,8 @@ class NokvFileSystem(AbstractFileSystem):
         self._stores = BlobStores(self._blobs, blob_options)
         self._locations = locations
         self._transactions = OpenTransactions()
+        # fsspec also calls this method on the class, which has no servers.
+        self.__dict__["_strip_protocol"] = functools.partial(_strip_servers, type(self), self._client._connection.servers)
 
     def _reader(self, client: Client) -> ContentReader:
         return ContentReader(client, self._blobs, self._locations, blob_options=self._blob_options)
@@ -326,7 +331,7 @@ class NokvFileSystem(AbstractFileSystem):
             matched = _patterns.is_pattern(self, one)
             depth = maxdepth - 1 if matched and maxdepth is not None else maxdepth
             for name in self.glob(self._strip_protocol(one), maxdepth) if matched else [self._strip_protocol(one)]:
-                found.update(self.find(name, depth, withdirs=True) if recursive and depth != 0 else (), [name])
+                found.update(_patterns.tree(self, name, depth) if recursive and depth != 0 else (), [name])
         if not found:
             raise NotFound("NOT_FOUND", f"nothing matches {path}")
         return sorted(found)
@@ -461,6 +466,20 @@ class NokvFileSystem(AbstractFileSystem):
     def _remove(self, path: str, recursive: bool) -> None:
         _remove(*self._writable(path), recursive)
 
+    def _empty(self, path: str) -> None:
+        """Moves the entries of a directory to the trash, or removes them if the user has a POSIX identity."""
+        client, inner = self._writable(path)
+        if inner == "/":
+            raise NokvError("INVALID_ARGUMENT", f"cannot clear {path}: it is the root of a mount; remove its entries with rm")
+        for batch in batches([f"{inner}/{entry.name}" for entry in client.listdir(inner)]):
+            try:
+                client.transact([steps.remove_tree(name) for name in batch])
+            except NokvError as error:
+                if error.reason != "UNSUPPORTED":
+                    raise
+                for name in batch:
+                    _remove(client, name, True)
+
     def mv(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None, **_: Any) -> None:
         """Renames each entry atomically, with everything below it. It never copies, so it fails between mounts."""
         if maxdepth is not None:
@@ -475,6 +494,10 @@ class NokvFileSystem(AbstractFileSystem):
             targets = [path2]
         if len(targets) != len(sources) or len(set(targets)) != len(sources):
             raise ValueError(f"cannot move {len(sources)} entries to {len(set(targets))} distinct names")
+        positions = {source: index for index, source in enumerate(sources)}
+        for index, target in enumerate(targets):
+            if positions.get(self._strip_protocol(target), index) > index:
+                raise ValueError(f"cannot move {sources[index]} to {target} before that entry has moved; reorder the lists")
         for source, target in zip(sources, targets):
             (client, old), (other, new) = self._writable(source), self._writable(target)
             if client.mount != other.mount:
@@ -524,6 +547,8 @@ class NokvFileSystem(AbstractFileSystem):
         callback = callback or NoOpCallback()
         copies = _patterns.literal_copies(LocalFileSystem(), lpath, self, rpath, recursive, options.get("maxdepth"))
         if copies is None:
+            for top in LocalFileSystem().expand_path(lpath if isinstance(lpath, (list, tuple)) else str(lpath)) if recursive else ():
+                _patterns.tree(LocalFileSystem(), top, options.get("maxdepth"))  # Warns of the symlinks that fsspec skips.
             super().put(lpath, rpath, recursive=recursive, callback=callback, **options)
             return
         options.pop("maxdepth", None)
@@ -570,18 +595,8 @@ class NokvFileSystem(AbstractFileSystem):
             with open(lpath, "wb") as device:
                 download(device)
             return
-        target = os.path.realpath(lpath)
-        os.makedirs(os.path.dirname(target), exist_ok=True)
-        partial = os.path.join(os.path.dirname(target), f".nokv-{os.urandom(8).hex()}.tmp")
-        try:
-            with open(partial, "xb") as file:
-                if os.path.exists(target):
-                    shutil.copymode(target, partial)
-                download(file)
-            os.replace(partial, target)
-        finally:
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(partial)
+        with _local.replacing(os.path.realpath(lpath)) as file:
+            download(file)
 
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
         """Copies the references of a file. Only between mounts are the bytes of blobs copied."""
@@ -602,6 +617,20 @@ class NokvFileSystem(AbstractFileSystem):
             with self.open(path2, "wb") as file:
                 for start in range(0, entry.size, file.blocksize):
                     file.write(reader.read(entry, start, start + file.blocksize))
+
+
+def _addresses(servers: list[str]) -> set[str]:
+    return {server.rpartition(":")[2] if is_loopback(server) else server.lower() for server in servers}
+
+
+def _strip_servers(kind: type[NokvFileSystem], own: list[str], path: Any) -> Any:
+    """Returns the path of a URL, and warns if it names other servers. That is no error, because they may serve the same database."""
+    for one in path if isinstance(path, list) else [path]:
+        named = kind._get_kwargs_from_urls(str(one)).get("servers")
+        if named and _addresses(own).isdisjoint(_addresses(_parse_servers(named))):
+            warnings.warn(f"this file system uses {','.join(own)}, and ignores the server {named} of a URL; "
+                          "for another database, create one with fsspec.core.url_to_fs", RuntimeWarning)
+    return kind._strip_protocol(path)
 
 
 def _require_local(paths: Any) -> None:

@@ -88,31 +88,34 @@ def _step(change: pb.TransactStep, path: PathLike, when: Iterable[Condition], to
           parents: bool = False) -> Step:
     return Step(pb.ApplyRequest(
         change=change, path=path_message(path), to_path=None if to_path is None else path_message(to_path),
-        parents=pb.NewInodeSpec(type=pb.INODE_TYPE_DIRECTORY, mode=0o755) if parents else None,
+        parents=pb.NewInodeSpec(type=pb.INODE_TYPE_DIRECTORY, mode=0o755, inherit_group=True) if parents else None,
         conditions=[message for condition in when for message in condition.messages()]))
 
 
-def create(path: PathLike, *, mode: int = 0o644, uid: int = 0, gid: int = 0, parents: bool = False,
+def create(path: PathLike, *, mode: int = 0o644, uid: int = 0, gid: int | None = None, parents: bool = False,
            when: Sequence[Condition] = ()) -> Step:
-    """Creates a file without content. With `parents`, the missing directories above it are created too."""
-    inode = pb.NewInodeSpec(type=pb.INODE_TYPE_FILE, mode=mode, uid=uid, gid=gid)
+    """Creates a file without content. With `parents`, the missing directories above it are created too.
+
+    Without a `gid`, an entry gets the group of a setgid directory, or else 0.
+    """
+    inode = pb.NewInodeSpec(type=pb.INODE_TYPE_FILE, mode=mode, uid=uid, gid=gid, inherit_group=gid is None)
     return _step(pb.TransactStep(create=pb.CreateRequest(inode=inode)), path, when, parents=parents)
 
 
-def mkdir(path: PathLike, *, mode: int = 0o755, uid: int = 0, gid: int = 0, parents: bool = False,
+def mkdir(path: PathLike, *, mode: int = 0o755, uid: int = 0, gid: int | None = None, parents: bool = False,
           when: Sequence[Condition] = ()) -> Step:
-    inode = pb.NewInodeSpec(type=pb.INODE_TYPE_DIRECTORY, mode=mode, uid=uid, gid=gid)
+    inode = pb.NewInodeSpec(type=pb.INODE_TYPE_DIRECTORY, mode=mode, uid=uid, gid=gid, inherit_group=gid is None)
     return _step(pb.TransactStep(create=pb.CreateRequest(inode=inode)), path, when, parents=parents)
 
 
 def mknod(path: PathLike, type: Literal["fifo", "socket", "char_device", "block_device"], *, rdev: int = 0, mode: int = 0o644,
-          uid: int = 0, gid: int = 0, parents: bool = False, when: Sequence[Condition] = ()) -> Step:
-    inode = pb.NewInodeSpec(type="INODE_TYPE_" + type.upper(), rdev=rdev, mode=mode, uid=uid, gid=gid)
+          uid: int = 0, gid: int | None = None, parents: bool = False, when: Sequence[Condition] = ()) -> Step:
+    inode = pb.NewInodeSpec(type="INODE_TYPE_" + type.upper(), rdev=rdev, mode=mode, uid=uid, gid=gid, inherit_group=gid is None)
     return _step(pb.TransactStep(create=pb.CreateRequest(inode=inode)), path, when, parents=parents)
 
 
 def symlink(target: str | bytes, path: PathLike, *, parents: bool = False, when: Sequence[Condition] = ()) -> Step:
-    return _step(pb.TransactStep(symlink=pb.SymlinkRequest(target=encode(target))), path, when, parents=parents)
+    return _step(pb.TransactStep(symlink=pb.SymlinkRequest(target=encode(target), inherit_group=True)), path, when, parents=parents)
 
 
 def link(existing: PathLike, path: PathLike, *, parents: bool = False, when: Sequence[Condition] = ()) -> Step:

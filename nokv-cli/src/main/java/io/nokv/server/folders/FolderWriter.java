@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import java.nio.file.FileSystemException;
 import io.nokv.content.MissingBytesException;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.load.posix.SharedSyncs;
@@ -130,8 +131,7 @@ final class FolderWriter {
             if (leftovers.contains(file)) {
                 Files.deleteIfExists(file);
             }
-            try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(file,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions(mode(path))))) {
+            try (OutputStream out = create(path, file)) {
                 if (equal == null) {
                     stored.copy(path, stored.open(stat), out, transfers.listener::advance);
                 } else {
@@ -141,6 +141,9 @@ final class FolderWriter {
                 throw StoredTree.damage(path + ": " + e.getMessage(), e);
             }
         }
+        if (folder.items.getOrDefault(path, Item.SPECIAL).isFile()) {
+            keepOwner(path, file);
+        }
         Files.setLastModifiedTime(file, FileTime.from(stored.item(path).mtimeNs(), TimeUnit.NANOSECONDS));
         long size = stored.item(path).size();
         if (!isSyncedLater) {
@@ -149,6 +152,59 @@ final class FolderWriter {
             syncs.sync();
         }
         return !isLeftOver && equal == null;
+    }
+
+    /** Creates a download with the group and the ACL that the kernel would give it at its final path. */
+    private OutputStream create(String path, Path download) throws IOException {
+        Path directory = folder.sourceOfRights(path);
+        if (directory == null) {
+            return createFile(download, mode(path));
+        }
+        requireDirectory(folder.top.relativize(directory).toString());
+        Path empty = directory.resolve(DOWNLOADS + "." + download.getFileName());
+        Files.deleteIfExists(empty);
+        OutputStream out = createFile(empty, mode(path));
+        try {
+            Files.move(empty, download, StandardCopyOption.ATOMIC_MOVE);
+            return out;
+        } catch (IOException e) {
+            out.close();
+            Files.deleteIfExists(empty);
+            throw e;
+        }
+    }
+
+    private static OutputStream createFile(Path file, int mode) throws IOException {
+        return Channels.newOutputStream(Files.newByteChannel(file,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions(mode)));
+    }
+
+    /** Gives a download the group and the owner of the file that it replaces, as far as the user may. Another group gets no rights of its own. */
+    private void keepOwner(String path, Path download) throws IOException {
+        Path old = folder.top.resolve(path);
+        if (!copyId("unix:gid", old, download)) {
+            int mode = LocalTree.Status.of(download).mode();
+            int narrowed = mode & (~0070 | ((mode & 0007) << 3));
+            if (narrowed != mode) {
+                Files.setPosixFilePermissions(download, permissions(narrowed).value());
+                transfers.listener
+                        .notice("warning: cannot keep the group of " + path + ", so that group loses its rights");
+            }
+        }
+        copyId("unix:uid", old, download);
+    }
+
+    /** Returns false if the file system rejects the change. */
+    private static boolean copyId(String attribute, Path from, Path to) throws IOException {
+        Object id = Files.getAttribute(from, attribute, LinkOption.NOFOLLOW_LINKS);
+        try {
+            if (!id.equals(Files.getAttribute(to, attribute))) {
+                Files.setAttribute(to, attribute, id, LinkOption.NOFOLLOW_LINKS);
+            }
+            return true;
+        } catch (FileSystemException _) {
+            return false;
+        }
     }
 
     /** Gives these paths their stored state, durably. */
@@ -213,11 +269,7 @@ final class FolderWriter {
     /** Returns the local path of an entry, after checking that it leads through no symlink, and that the entry is still as it was listed. */
     private Path checked(String path) throws IOException {
         transfers.listener.advance(0);
-        for (String directory : RelativePaths.ancestors(path)) {
-            if (!Files.isDirectory(folder.top.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
-                throw folder.mismatch(directory);
-            }
-        }
+        requireDirectory(RelativePaths.parent(path));
         Path target = folder.top.resolve(path);
         if (folder.items.containsKey(path)) {
             folder.requireAsListed(path);
@@ -226,5 +278,14 @@ final class FolderWriter {
                     + " was created during the pull, or the file system takes another name for it; move it away");
         }
         return target;
+    }
+
+    /** Fails unless a path leads to a directory through no symlink. */
+    private void requireDirectory(String path) throws IOException {
+        for (String directory : RelativePaths.withAncestors(path)) {
+            if (!Files.isDirectory(folder.top.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
+                throw folder.mismatch(directory);
+            }
+        }
     }
 }

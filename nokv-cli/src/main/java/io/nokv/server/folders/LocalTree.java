@@ -1,5 +1,9 @@
 package io.nokv.server.folders;
 
+import io.nokv.fsmeta.api.Xattr;
+import java.util.HexFormat;
+import java.util.HashMap;
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.content.store.BlobStore;
@@ -40,6 +44,7 @@ public final class LocalTree extends FileTree {
     private static final int DIRECTORY = 0040000;
     private static final int FILE = 0100000;
     private static final int SYMLINK = 0120000;
+    private static final int SETGID = 02000;
     private static final Pattern OWNER_MARK = Pattern.compile("\\S+-\\d{12,}\\s*");
 
     /**
@@ -90,6 +95,10 @@ public final class LocalTree extends FileTree {
     /** The files with rules that are above an ignored entry. */
     final Set<String> usedRules = new HashSet<>();
     private final IgnoreRules rules = new IgnoreRules();
+    /** The rules that a pull has written since the listing. They can only uncover paths, because the listed entries stay. */
+    private final List<IgnoreRules> pulledRules = new ArrayList<>();
+    /** A description of the group and the ACL that a directory gives to new entries, if it gives any. */
+    private final Map<String, String> inheritedRights = new HashMap<>();
     private final Set<Path> own = new HashSet<>();
     private final boolean skipsGit;
 
@@ -140,8 +149,46 @@ public final class LocalTree extends FileTree {
 
     @Override
     boolean ignores(String path, boolean isDirectory) {
-        return (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT)) || rules.matches(path, isDirectory)
+        return (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
+                || (rules.matches(path, isDirectory)
+                        && pulledRules.stream().allMatch(later -> later.matches(path, isDirectory)))
                 || (selectsDatabase(path) && Project.isMarked(top.resolve(RelativePaths.parent(path))));
+    }
+
+    private void readRules(String directory, IgnoreRules into) throws IOException {
+        Path file = top.resolve(directory).resolve(IgnoreRules.FILE);
+        if (Files.isRegularFile(file)) {
+            into.add(directory, new String(Files.readAllBytes(file), UTF_8));
+        }
+    }
+
+    /** Stops ignoring the paths that the rules on disk no longer match. The skipped local entries stay skipped. */
+    void rereadRules(Transfers.Listener listener) throws IOException {
+        IgnoreRules now = new IgnoreRules();
+        readRules("", now);
+        for (String directory : paths((_, item) -> Item.isDirectory(item))) {
+            readRules(directory, now);
+        }
+        pulledRules.add(now);
+        List<String> uncovered = skipped.stream().filter(path -> {
+            boolean isDirectory = Files.isDirectory(top.resolve(path), LinkOption.NOFOLLOW_LINKS);
+            return rules.matches(path, isDirectory) && !ignores(path, isDirectory)
+                    && !RelativePaths.isReserved(RelativePaths.name(path));
+        }).toList();
+        if (!uncovered.isEmpty()) {
+            listener.notice("warning: this version no longer ignores " + Report.sample(uncovered)
+                    + "; the pull has skipped them, but the next pull or push includes them");
+        }
+    }
+
+    /** Returns the existing directory from which a new entry inherits its group and ACL, or null if the top directory gives the same. */
+    @Nullable
+    Path sourceOfRights(String path) {
+        return inheritedRights.isEmpty()
+                ? null
+                : RelativePaths.ancestors(path).stream().filter(above -> Item.isDirectory(items.get(above))).findFirst()
+                        .filter(above -> !Objects.equals(inheritedRights.get(above), inheritedRights.get("")))
+                        .map(top::resolve).orElse(null);
     }
 
     /** Returns whether a file selects the database of the commands that run in its directory. */
@@ -164,9 +211,7 @@ public final class LocalTree extends FileTree {
         /** Only Linux, for which there is a {@code posix}, has bind mounts and POSIX ACLs. */
         void run(@Nullable Posix posix, Deque<String> subdirectories) throws IOException {
             Path local = top.resolve(directory);
-            if (Files.isRegularFile(local.resolve(IgnoreRules.FILE))) {
-                rules.add(directory, new String(Files.readAllBytes(local.resolve(IgnoreRules.FILE)), UTF_8));
-            }
+            readRules(directory, rules);
             try (DirectoryStream<Path> files = Files.newDirectoryStream(local);
                     Posix.Directory open = posix == null
                             ? null
@@ -180,11 +225,22 @@ public final class LocalTree extends FileTree {
                 if (directory.isEmpty() && hasAcl(open, ".")) {
                     topMode = restrictToOwner("", topMode, listener);
                 }
+                readInheritedRights(local, open);
                 for (Path file : files) {
                     visit(file, open, subdirectories);
                 }
             } catch (DirectoryIteratorException e) {
                 throw new IOException("cannot list " + local + ": " + e.getMessage(), e);
+            }
+        }
+
+        private void readInheritedRights(Path local, Posix.@Nullable Directory open) throws IOException {
+            Xattr acl = open == null ? null : open.findXattr(".".getBytes(UTF_8), PosixAcl.DEFAULT);
+            // On BSD and macOS, every directory passes on its group.
+            boolean givesGroup = open == null || ((int) Files.getAttribute(local, "unix:mode") & SETGID) != 0;
+            if (givesGroup || acl != null) {
+                inheritedRights.put(directory, (givesGroup ? Files.getAttribute(local, "unix:gid") : "") + " "
+                        + (acl == null ? "" : HexFormat.of().formatHex(acl.value())));
             }
         }
 

@@ -24,9 +24,13 @@ final class Moves {
         this.arrived = arrived;
     }
 
+    Moves byIdentity() {
+        return match((_, item) -> item.identity() == 0 ? null : List.of(item.type(), item.identity()), false);
+    }
+
     /** Matches by local identity, and then by content. Empty files and symlinks with different names are rarely related. */
     Moves byEvidence() {
-        return match((_, item) -> item.identity() == 0 ? null : List.of(item.type(), item.identity()), false)
+        return byIdentity()
                 .match((path, item) -> item.lacksDigest()
                         ? null
                         : Arrays.asList(item.digest(), item.target(), RelativePaths.name(path)), false)

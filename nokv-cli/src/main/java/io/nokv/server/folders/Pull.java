@@ -56,6 +56,7 @@ public final class Pull {
     private final LocalTree folder;
     private final FolderState state;
     private final Options options;
+    private final Set<String> selection;
     private final Transfers transfers;
     private final SortedSet<String> conflicts = new TreeSet<>();
 
@@ -63,6 +64,7 @@ public final class Pull {
         this.folder = folder;
         this.state = state;
         this.options = options;
+        this.selection = Set.copyOf(options.only);
         this.transfers = transfers;
     }
 
@@ -117,8 +119,35 @@ public final class Pull {
         Collection<String> downloaded = options.dryRun || !conflicts.isEmpty()
                 ? files.stream().filter(path -> !localByDigest.containsKey(stored.item(path).digest())).toList()
                 : write(stored, differences.navigableKeySet(), files, localByDigest);
-        return new Report(version, differences, conflicts, downloaded.size(),
+        Report report = new Report(version, differences, conflicts, downloaded.size(),
                 downloaded.stream().mapToLong(path -> stored.item(path).size()).sum(), differing - differences.size());
+        boolean hasNewRules = !options.dryRun && conflicts.isEmpty()
+                && differences.keySet().stream().anyMatch(path -> RelativePaths.hasName(path, IgnoreRules.FILE));
+        return hasNewRules ? pullUncovered(stored, report) : report;
+    }
+
+    /** Pulls the stored paths that only the replaced rules have ignored, and returns the report of the whole pull. */
+    private Report pullUncovered(StoredTree stored, Report first) throws IOException {
+        folder.rereadRules(transfers.listener);
+        List<String> uncovered = stored.skipped.stream().filter(path -> {
+            Item item = stored.skippedItems.getOrDefault(path, Item.SPECIAL);
+            return item.type() != Item.SPECIAL.type() && isSelected(path) && !folder.skipped.contains(path)
+                    && !folder.ignores(path, Item.isDirectory(item));
+        }).toList();
+        if (uncovered.isEmpty()) {
+            return first;
+        }
+        transfers.listener.notice("also pulling " + Report.sample(uncovered) + ", which this version does not ignore");
+        Report second = run(stored.directory, stored.version);
+        if (!second.conflicts().isEmpty()) {
+            throw new IOException(
+                    "the pull is incomplete, because paths that are no longer ignored conflict with local changes of "
+                            + Report.sample(second.conflicts()) + "; pull again with --winner");
+        }
+        NavigableMap<String, Report.Kind> differences = new TreeMap<>(first.differences());
+        differences.putAll(second.differences());
+        return new Report(first.version(), differences, conflicts, first.files() + second.files(),
+                first.bytes() + second.bytes(), second.keptChanges());
     }
 
     /** Skips each {@code .git} that is not the dataset's own. Git runs the programs that its hooks and its configuration name. */
@@ -172,7 +201,7 @@ public final class Pull {
     }
 
     private boolean isSelected(String path) {
-        return options.only.isEmpty() || RelativePaths.withAncestors(path).stream().anyMatch(options.only::contains);
+        return options.only.isEmpty() || RelativePaths.withAncestors(path).stream().anyMatch(selection::contains);
     }
 
     /** Returns the selected paths of a tree, with the directories above them. */

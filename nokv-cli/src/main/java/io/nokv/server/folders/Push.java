@@ -107,7 +107,8 @@ public final class Push {
                     + "' already names another version of " + dataset.path() + "; choose another label");
         }
         if (!options.dryRun) {
-            if (state.record.base.isEmpty()) {
+            // Files that equal an earlier label than the base are a local change, which a new label can publish.
+            if (state.record.base.isEmpty() || stored.version > state.record.baseVersion) {
                 state.setBase(folder.items, stored.version, folder);
             }
             finish(stored, stored.directory, stored.version);
@@ -236,8 +237,9 @@ public final class Push {
         // A mark needs the same format as a patch, so a server that cannot publish fails before the dataset exists.
         namespace.drafts().markHistory(dataset.mount());
         MutationResult created = namespace
-                .apply(Change.create(dataset.mount(), dataset.path(), NewInode.directory(folder.topMode))
-                        .creatingParents(NewInode.directory(0755)).when(Condition.absent()), null);
+                .apply(Change
+                        .create(dataset.mount(), dataset.path(), NewInode.directory(folder.topMode).inheritingGroup())
+                        .creatingParents(NewInode.directory(0755).inheritingGroup()).when(Condition.absent()), null);
         return new Patch(created.entry().inode(), state.record.patchId, attempt, created.version(), label);
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.PatchEdit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,9 @@ final class PushPlan {
         this.stored = stored;
         this.affected = RelativePaths.differing(stored.items, folder.items);
         findRenamedDirectories(base);
+        Map<String, String> renamedFiles = findRenamedFiles(base);
+        affected.addAll(renamedFiles.keySet());
+        affected.addAll(renamedFiles.values());
         stored.paths((_, item) -> item.needsRewrite()).forEach(affected::add);
         for (String path : affected) {
             Item is = folder.items.get(path);
@@ -56,6 +60,7 @@ final class PushPlan {
                 link(path, old);
             }
         }
+        followRenamedFiles(renamedFiles, listener);
         findMovedFiles(base);
         SuccessorModes modes = new SuccessorModes(this, listener);
         affected.stream().filter(folder.items::containsKey).forEach(path -> place(path, modes));
@@ -92,6 +97,56 @@ final class PushPlan {
                 }
             }
         });
+    }
+
+    /** Returns the paths to which local identities trace the files that may have been renamed, by their old paths. */
+    private Map<String, String> findRenamedFiles(NavigableMap<String, Item> base) {
+        Map<String, Item> gone = new TreeMap<>();
+        Map<String, Item> arrived = new TreeMap<>();
+        Map<String, String> renamed = new TreeMap<>();
+        RelativePaths.join(base, folder.items, (path, was, is) -> {
+            boolean stays = was != null && is != null && was.identity() == is.identity() && was.type() == is.type();
+            if (was != null && was.isFile() && was.identity() != 0 && (!stays || affected.contains(path))
+                    && stored.items.getOrDefault(path, Item.SPECIAL).isFile()) {
+                if (stays) {
+                    // Another directory may have taken the place of its parent.
+                    renamed.put(path, path);
+                } else {
+                    gone.put(path, was);
+                }
+            }
+            if (is != null && is.isFile() && !stays && !base.isEmpty()) {
+                arrived.put(path, is);
+            }
+        });
+        renamed.putAll(new Moves(gone, arrived).byIdentity().found);
+        return renamed;
+    }
+
+    /**
+     * Links renamed files to their own stored entries instead of those at their new paths, as after a renumbering. An entry stays at its path if a new file
+     * has taken that path, because editors save a file by renaming it to a backup.
+     */
+    private void followRenamedFiles(Map<String, String> renamed, Transfers.Listener listener) {
+        Set<String> newPaths = new HashSet<>(renamed.values());
+        Map<String, String> followed = new HashMap<>(renamed);
+        predecessors.forEach((path, old) -> {
+            if (!newPaths.contains(path)) {
+                followed.remove(old);
+            }
+        });
+        renamed.keySet().stream()
+                .filter(old -> !followed.containsKey(old) && !stored.stat(old, Stat.Part.XATTRS).xattrs().isEmpty())
+                .findFirst().ifPresent(old -> listener.notice("warning: " + old + " was renamed to " + renamed.get(old)
+                        + ", but the extended attributes of such files stay with the new files at their old paths; check them"));
+        renamed.forEach((old, path) -> {
+            String occupant = predecessors.get(path);
+            if (occupant != null && (followed.containsKey(old) || followed.containsKey(occupant))) {
+                predecessors.remove(path);
+                used.remove(occupant);
+            }
+        });
+        followed.forEach((old, path) -> link(path, old));
     }
 
     private void findMovedFiles(Map<String, Item> base) {

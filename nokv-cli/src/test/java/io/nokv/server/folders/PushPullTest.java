@@ -618,4 +618,36 @@ class PushPullTest {
         assertThrows(FileSystemException.class, () -> db.push(a, "v2"));
         Files.move(nested, b);
     }
+
+    @Test
+    void aLabelThatAnotherFolderHasPushedBecomesTheBase() throws IOException {
+        db.pull(b, null, Policy.FAIL);
+        for (Path folder : List.of(a, b)) {
+            write(folder, "z", "z");
+            db.push(folder, "v2");
+        }
+        Files.delete(a.resolve("z"));
+        db.push(a, "v3");
+        assertEquals(Set.of("z"), db.push(b, "v4").conflicts());
+        db.pull(b, null, Policy.FAIL);
+        assertEquals(read(a), read(b));
+    }
+
+    @Test
+    void aPullFetchesThePathsThatItsVersionNoLongerIgnores() throws IOException {
+        write(a, IgnoreRules.FILE, "*.csv");
+        db.push(a, "v2");
+        write(a, IgnoreRules.FILE, "*.tmp");
+        write(a, "d/labels.csv", "1");
+        db.push(a, "v3");
+        for (Policy policy : List.of(Policy.FAIL, Policy.MIRROR)) {
+            Path folder = top.resolve(policy.name());
+            db.pull(folder, "v2", policy);
+            write(folder, "own.csv", "2");
+            assertEquals(Set.of(IgnoreRules.FILE, "d/labels.csv"),
+                    db.pull(folder, "v3", policy).differences().keySet());
+            assertTrue(Files.deleteIfExists(folder.resolve("own.csv")));
+            assertEquals(read(a), read(folder));
+        }
+    }
 }

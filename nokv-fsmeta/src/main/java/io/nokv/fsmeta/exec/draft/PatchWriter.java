@@ -178,7 +178,7 @@ final class PatchWriter {
                 new NewInode(type, edit.mode(), Objects.requireNonNullElse(edit.uid(), top.uid()), top.gid(),
                         edit.content().size(), 0,
                         type == FileType.FILE ? new NewInode.Times(changes.nowNs, edit.mtimeNs(), changes.nowNs) : null,
-                        type == FileType.SYMLINK ? edit.target().getBytes(UTF_8) : null));
+                        type == FileType.SYMLINK ? edit.target().getBytes(UTF_8) : null).inheritingGroup());
     }
 
     /** Moves an entry to the trash. An identity cannot use the trash, and removes a tree entry by entry. */

@@ -141,6 +141,16 @@ class FolderCommandsTest {
     }
 
     @Test
+    void aPulledFileGetsTheDefaultAclOfItsOwnDirectory() throws Exception {
+        write(top, "a/d/f", "1");
+        assumeTrue(shell("mkdir -p b/d; " + setAcl("b/d", 0700).replace("access", "default")) == 0,
+                "cannot set an ACL");
+        run("push ~/a /ds --label v1").expect(0);
+        run("pull /ds ~/b").expect(0);
+        assertPrivate("b/d/f");
+    }
+
+    @Test
     void anUnmountedFileSystemIsNotTakenForAnEmptyDirectory() throws Exception {
         assumeTrue(shell("mkdir -p a/sub; mount -t tmpfs tmpfs a/sub") == 0, "this user may not mount");
         try {
