@@ -77,7 +77,8 @@ class RecheckCommandTest {
         assertEquals(tree.resolve(AWKWARD) + "\0" + tree.resolve("unused") + "\0", run.out());
         for (String report : List.of("read: it was accessed", "written: its size, mtime or ctime",
                 "replaced: it was replaced",
-                "removed: it no longer", "linked/f: the path has a symlink", "2 unchanged, 6 kept")) {
+                "removed: it no longer", "linked/f: the path has a symlink", "was created after the cutoff",
+                "2 unchanged, 6 kept")) {
             assertTrue(run.err().contains(report), run::err);
         }
         assertEquals("",
@@ -140,5 +141,15 @@ class RecheckCommandTest {
         } finally {
             assertEquals(0, new ProcessBuilder("umount", tree.toString()).start().waitFor());
         }
+    }
+
+    @Test
+    void aFileThatRecordsNoReadsIsRejected() throws InterruptedException, IOException {
+        assumeTrue(new ProcessBuilder("sh", "-c", "chattr +A read").directory(tree.toFile()).start().waitFor() == 0,
+                "needs chattr and a file system with flags");
+        CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+        Path list = list("csv", "name = 'read'");
+        assertEquals("", CapturedRun.of("recheck", list.toString(), "--cutoff", CUTOFF).expect(1).out());
+        assertEquals(tree.resolve("read") + "\0", recheck(list).expect(0).out());
     }
 }

@@ -2,7 +2,6 @@ package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.PosixException;
@@ -37,6 +36,9 @@ final class AttachedDirectories {
         void moved(List<DirectoryMover.Move> moves);
 
         void unknown(String path, PosixException cause);
+
+        /** Receives a path whose new directory must not inherit the grants of its entry. */
+        void blocked(String path, String cause);
     }
 
     private record Gone(long inode, long sourceInode, long birthNs) {
@@ -55,6 +57,8 @@ final class AttachedDirectories {
     private final MountTable mounts;
     private final NavigableMap<String, Entry> deferred = new TreeMap<>(BytePaths.DEPTH_FIRST);
     private final Set<Gone> gone = new HashSet<>();
+    /** The entries whose directories are gone, but which could not be reused. A retry needs no further search. */
+    private final Set<Gone> blocked = new HashSet<>();
     /** Returns the paths to which a mount point may have moved. */
     private final Supplier<Set<String>> newMounts;
     private @Nullable DirectorySearch search;
@@ -120,6 +124,13 @@ final class AttachedDirectories {
         // An event, or the identity map, may have moved an entry meanwhile.
         Map<String, Entry> stored = edits.find(deferred.keySet());
         deferred.entrySet().removeIf(each -> !isSame(each.getValue(), stored.get(each.getKey())));
+        for (String path : List.copyOf(deferred.keySet())) {
+            Entry entry = stored.get(path);
+            if (entry != null && blocked.contains(new Gone(entry))) {
+                deferred.remove(path);
+                releaseOrBlock(path, entry, outcomes);
+            }
+        }
         if (deferred.isEmpty()) {
             search = null;
             return false;
@@ -174,16 +185,31 @@ final class AttachedDirectories {
             if (failure != null) {
                 outcomes.unknown(path, failure);
             } else if (place == null || hasPreferredEntry(place.found(), path, entry)) {
-                if (!entry.attributes().facts().isMountPoint() && isDirectory(path)) {
-                    LOG.log(System.Logger.Level.WARNING, "the directory " + NameEscapes.escape(BytePaths.bytes(path))
-                            + " was replaced; its grants, quotas and snapshots now apply to the new directory, so check them");
-                }
-                release(entry);
+                releaseOrBlock(path, entry, outcomes);
             } else {
                 moves.add(new DirectoryMover.Move(entry, path, place.found().path()));
             }
         });
         outcomes.moved(moves);
+    }
+
+    /** Releases an entry that does not move, unless its grants would pass to the directory of another owner. A restore keeps the owner. */
+    private void releaseOrBlock(String path, Entry entry, Outcomes outcomes) {
+        FileStatus successor = entry.attributes().facts().isMountPoint() ? null : calls.status(path);
+        if (successor != null && successor.type() == FileType.DIRECTORY) {
+            if (successor.uid() != entry.attributes().uid() && edits.mayHaveGrants(entry)) {
+                blocked.add(new Gone(entry));
+                outcomes.blocked(path,
+                        "the directory " + BytePaths.shown(path) + " was replaced by one of uid "
+                                + Integer.toUnsignedString(successor.uid())
+                                + ", and its entry may have grants for the former owner's files;"
+                                + " remove the entry in NoKV, or set its uid to keep the grants");
+                return;
+            }
+            LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(path)
+                    + " was replaced; its grants, quotas and snapshots now apply to the new directory, so check them");
+        }
+        release(entry);
     }
 
     /**
@@ -192,10 +218,19 @@ final class AttachedDirectories {
      */
     private boolean hasPreferredEntry(PathReader.Found found, String path, Entry entry) {
         Entry other = edits.find(List.of(found.path())).get(found.path());
-        return other != null && other.inode() != entry.inode() && found.isProvenToBe(other.attributes(), _ -> true)
-                && (other.attributes().createdNs() <= entry.attributes().createdNs()
-                        || (!found.isMountPoint() && !isDirectory(path)))
-                && !edits.attached(Map.of(found.path(), other), false).isEmpty();
+        if (other == null || other.inode() == entry.inode() || !found.isProvenToBe(other.attributes(), _ -> true)
+                || edits.attached(Map.of(found.path(), other), false).isEmpty()) {
+            return false;
+        }
+        boolean isPreferred = other.attributes().createdNs() <= entry.attributes().createdNs()
+                || (!found.isMountPoint() && !isDirectory(path));
+        if (!found.isMountPoint()) {
+            LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(found.path())
+                    + " has a second entry at " + BytePaths.shown(path) + "; the grants, quotas and snapshots of "
+                    + BytePaths.shown(isPreferred ? path : found.path())
+                    + " are dropped by --delete or --follow, so check the remaining ones");
+        }
+        return isPreferred;
     }
 
     private boolean isDirectory(String path) {
@@ -211,5 +246,6 @@ final class AttachedDirectories {
     /** Drops the results of earlier searches. */
     synchronized void forgetGone() {
         gone.clear();
+        blocked.clear();
     }
 }

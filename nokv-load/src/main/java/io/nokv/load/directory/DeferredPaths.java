@@ -98,6 +98,12 @@ final class DeferredPaths implements AttachedDirectories.Outcomes {
         setAside(path);
     }
 
+    @Override
+    public void blocked(String path, String cause) {
+        context.problems().unread(path, true, cause);
+        setAside(path);
+    }
+
     /** Leaves a path to the retry of its problem. */
     private void setAside(String path) {
         for (Waiter waiter : List.copyOf(waiters.keySet())) {

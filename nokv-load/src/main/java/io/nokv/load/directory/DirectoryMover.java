@@ -2,6 +2,7 @@ package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renames stored directories to any paths, also in a cycle or into their own former subtrees. Entries that are in the way are <em>parked</em> in a
@@ -19,7 +22,7 @@ import java.util.function.Consumer;
  *
  * <p>After {@code mv a t; mkdir a; mv t a/old}, it parks {@code a}, creates a new {@code a}, and renames the parked entry to {@code a/old}.
  */
-record DirectoryMover(TreeEdits edits, LocalEntries entries) {
+record DirectoryMover(TreeEdits edits, LocalEntries entries, Function<String, @Nullable FileStatus> source) {
     private static final String PARKING = ".nokv-moving-";
 
     /** A move of a stored directory, which may be in the trash. */
@@ -41,6 +44,38 @@ record DirectoryMover(TreeEdits edits, LocalEntries entries) {
             }
             unplaced.remove(move.stored.inode());
         }
+        moves.forEach(this::removeNewlyExcluded);
+    }
+
+    /** Deletes the entries below a directory that are excluded only at its new path. No scan would update or delete them there. */
+    void removeNewlyExcluded(Move move) {
+        ImportOptions options = entries.options();
+        FileStatus top = move.stored.attributes().isDirectory()
+                && options.excluded().stream().anyMatch(Exclusion.Anchored.class::isInstance)
+                        ? source.apply(move.to)
+                        : null;
+        if (top == null) {
+            return;
+        }
+        Map<String, Entry> excluded = new HashMap<>();
+        edits.walk(move.stored.inode(), (below, entry) -> {
+            String path = move.to + "/" + below;
+            // An anchored rule tests only whether there is a status.
+            FileStatus directory = entry.attributes().isDirectory() ? top : null;
+            if (!options.excludes(BytePaths.bytes(path), directory)) {
+                return true;
+            }
+            // An entry whose file has moved on is still needed for its labels.
+            if (!options.excludes(BytePaths.bytes(move.from + "/" + below), directory) && source.apply(path) != null) {
+                excluded.put(path, entry);
+            }
+            if (excluded.size() >= options.stepsPerTransaction()) {
+                edits.remove(excluded);
+                excluded.clear();
+            }
+            return false;
+        });
+        edits.remove(excluded);
     }
 
     /** Parks the highest entry that is in the way of a move. Returns false if the directory has already arrived with an ancestor. */

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * @param hasStableHandles tests whether the file system of an entry keeps its file handles when it is mounted again
  * @param renamer applies moves as their events would
  */
-record DirectoryMoves(IdentityMap identities, PathReader reader, TreeEdits edits, LocalEntries entries,
+record DirectoryMoves(IdentityMap identities, PathReader reader, TreeEdits edits, DirectoryMover mover,
         Predicate<PathEntry> hasStableHandles, Consumer<List<Hints.Move>> renamer) {
     /** A stored directory and its new place. A move that {@code evicts} takes the path even if that has an entry. */
     private record Candidate(Sources.Match from, Found to, boolean evicts) {
@@ -163,7 +163,7 @@ record DirectoryMoves(IdentityMap identities, PathReader reader, TreeEdits edits
 
     private void place(Candidate candidate, Consumer<String> rescan) {
         try {
-            new DirectoryMover(edits, entries).apply(List
+            mover.apply(List
                     .of(new DirectoryMover.Move(candidate.from.entry(), candidate.from.path(), candidate.to.path())),
                     rescan);
         } catch (NamespaceException e) {

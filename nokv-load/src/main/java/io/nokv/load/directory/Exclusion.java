@@ -17,8 +17,11 @@ public interface Exclusion {
      */
     boolean matches(String path, @Nullable FileStatus directory);
 
+    /** A rule whose result for an entry can change when an ancestor is renamed. */
+    interface Anchored extends Exclusion {}
+
     /** Returns the rule for whichever directory is at a path. */
-    static Exclusion ofPath(String excluded) {
+    static Anchored ofPath(String excluded) {
         return (path, directory) -> directory != null && path.equals(excluded);
     }
 
@@ -30,7 +33,8 @@ public interface Exclusion {
     static Exclusion ofPattern(String glob) {
         String relative = glob.replaceAll("^\\.?/+|/+$", "");
         StringBuilder regex = new StringBuilder();
-        Matcher token = Pattern.compile("(?s)\\*+|\\[([!^]?)([^]]+)]|\\\\?(.)").matcher(relative);
+        Matcher token = Pattern.compile("(?s)\\*+|\\[([!^]?)(]?+(?:\\[:\\w+:]|\\\\.|[^]])*+)]|\\\\?(.)")
+                .matcher(relative);
         while (token.find()) {
             regex.append(switch (token.group()) {
                 case "[" -> throw new IllegalArgumentException("a bracket is not closed; write \\[ for the character");
@@ -38,7 +42,7 @@ public interface Exclusion {
                 case "*" -> "[^/]*";
                 case String text when text.startsWith("**") -> ".*";
                 case String _ when token.group(2) != null ->
-                    (token.group(1).isEmpty() ? "[" : "[^/") + token.group(2).replaceAll("[\\[&\\\\]", "\\\\$0") + "]";
+                    (token.group(1).isEmpty() ? "(?!/)[" : "(?!/)[^") + members(token.group(2)) + "]";
                 default -> Pattern.quote(token.group(3));
             });
         }
@@ -46,13 +50,29 @@ public interface Exclusion {
             throw new IllegalArgumentException("it has no name");
         }
         Pattern pattern = Pattern.compile(regex.toString().replace(".*" + Pattern.quote("/"), "(?:.*/)?"),
-                Pattern.DOTALL);
+                Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
         boolean isAnchored = glob.replaceFirst("/+$", "").contains("/");
         boolean needsDirectory = glob.endsWith("/");
-        return (path, directory) -> (directory != null || !needsDirectory)
+        Exclusion rule = (path, directory) -> (directory != null || !needsDirectory)
                 && pattern
                         .matcher(new String(
                                 BytePaths.bytes(isAnchored ? path : path.substring(path.lastIndexOf('/') + 1)), UTF_8))
                         .matches();
+        return isAnchored ? (Anchored) rule::matches : rule;
+    }
+
+    /** Returns the members of a bracket expression as those of a regular expression's class. */
+    private static String members(String text) {
+        return Pattern.compile("(?s)\\[:(\\w+):]|\\\\?(.)").matcher(text).replaceAll(member -> {
+            String name = member.group(1);
+            if (name == null) {
+                return Matcher.quoteReplacement(member.group().equals("-")
+                        ? "-"
+                        : "\\x{" + Integer.toHexString(member.group(2).codePointAt(0)) + "}");
+            } else if (!name.matches("alnum|alpha|blank|cntrl|digit|graph|lower|print|punct|space|upper|xdigit")) {
+                throw new IllegalArgumentException("the character class " + name + " is unknown");
+            }
+            return Matcher.quoteReplacement("\\p{" + name + "}");
+        });
     }
 }

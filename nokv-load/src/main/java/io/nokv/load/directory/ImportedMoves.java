@@ -1,10 +1,6 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.OwnedKind;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
@@ -20,7 +16,6 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
     /** Each further pass follows a deeper level of attached directories, or a concurrent move. */
     private static final int MAX_PASSES = 16;
 
-    private final Namespace namespace;
     private final TreeEdits edits;
     private final LocalEntries entries;
     private final Tally tally;
@@ -30,8 +25,8 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
     private int passes;
     private boolean hasFailed;
 
-    ImportedMoves(Namespace namespace, TreeEdits edits, ImportOptions options, Tally tally, Supplier<Posix> opener) {
-        this.namespace = namespace;
+    ImportedMoves(TreeEdits edits, ImportOptions options, Tally tally, Supplier<Posix> opener) {
+
         this.edits = edits;
         // The passes report the attributes that cannot be read.
         this.entries = new LocalEntries(options, (_, _) -> {});
@@ -81,11 +76,11 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
     @Override
     public synchronized void moved(List<DirectoryMover.Move> moves) {
         if (entries.options().delete()) {
-            new DirectoryMover(edits, entries).apply(moves, _ -> {});
+            new DirectoryMover(edits, entries, calls::status).apply(moves, _ -> {});
             return;
         }
         for (DirectoryMover.Move move : moves) {
-            if (mayHaveGrants(move.stored())) {
+            if (edits.mayHaveGrants(move.stored())) {
                 fail("skipped " + shown(move.from())
                         + ", because its entry may have grants for the directory that is now "
                         + shown(move.to()) + "; pass --delete to move the entry");
@@ -95,22 +90,14 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
         }
     }
 
-    /** Returns false if a stored tree has no grant, so that its reuse exposes nothing. Only a superuser can rule that out. */
-    private boolean mayHaveGrants(Entry stored) {
-        try {
-            return namespace.ownedObjects(edits.mount(), stored.inode(), 0).stream()
-                    .anyMatch(owned -> owned.kind() == OwnedKind.GRANT);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            return true;
-        }
-    }
-
     @Override
     public synchronized void unknown(String path, PosixException cause) {
         fail("skipped " + shown(path) + ", because the search for its former directory failed: " + cause.getMessage());
+    }
+
+    @Override
+    public synchronized void blocked(String path, String cause) {
+        fail("skipped " + shown(path) + ": " + cause);
     }
 
     private void fail(String message) {

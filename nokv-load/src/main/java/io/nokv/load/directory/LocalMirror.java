@@ -142,7 +142,8 @@ public final class LocalMirror implements Mirror {
         this.edits = writer.edits;
         this.identities = writer.identities;
         this.renames = new Renames(edits, entries, calls::status, watching == Watching.NONE);
-        this.moves = new DirectoryMoves(identities, reader, edits, entries, writer::hasStableInodes,
+        DirectoryMover mover = new DirectoryMover(edits, entries, calls::status);
+        this.moves = new DirectoryMoves(identities, reader, edits, mover, writer::hasStableInodes,
                 found -> renames.apply(found, problems, this::setAside));
         this.recent = new RecentMoves(
                 () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities), hints::now);
@@ -151,7 +152,7 @@ public final class LocalMirror implements Mirror {
             monitor.check();
             return AttachedDirectories.newMounts(edits, mountTable);
         });
-        this.deferred = new DeferredPaths(attached, new DirectoryMover(edits, entries), arrivals, callbacks, context);
+        this.deferred = new DeferredPaths(attached, mover, arrivals, callbacks, context);
         this.watches = watching == Watching.NONE ? null : new WatchTree(hints);
         this.lister = new DirectoryLister(calls, entries, watches, callbacks, monitor::watchFailed);
     }

@@ -7,8 +7,10 @@ import io.nokv.load.tree.BytePaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -22,6 +24,7 @@ final class MountTable {
 
     /** The mounts at each path, as the table's fields that identify them. */
     private volatile Map<String, String> mounts = Map.of();
+    private volatile Set<String> aliases = Set.of();
 
     /**
      * Returns the paths whose mounts have changed since the last call.
@@ -31,19 +34,55 @@ final class MountTable {
     Set<String> changes(String top) {
         String prefix = top.endsWith("/") ? top : top + "/";
         Map<String, String> current = new HashMap<>();
+        Map<String, String> origins = new HashMap<>();
+        int topLength = 0;
         for (String line : read().split("\n", -1)) {
             String[] fields = line.split(" ", MOUNT_POINT_FIELD + 2);
             String point = fields.length > MOUNT_POINT_FIELD ? unescape(fields[MOUNT_POINT_FIELD]) : "";
             if (point.length() > prefix.length() && point.startsWith(prefix)) {
                 current.merge(point.substring(prefix.length()), fields[0] + " " + fields[2] + " " + fields[3] + "\n",
                         String::concat);
+                origins.put(point.substring(prefix.length()), origin(fields, ""));
+            } else if (point.length() >= topLength && !point.isEmpty()
+                    && (point.equals("/") || BytePaths.isWithin(top, point))) {
+                topLength = point.length();
+                origins.put("", origin(fields, top.substring(topLength)));
             }
         }
         Set<String> changed = new HashSet<>(mounts.keySet());
         changed.addAll(current.keySet());
         changed.removeIf(path -> current.getOrDefault(path, "").equals(mounts.get(path)));
         mounts = current;
+        aliases = aliasesOf(origins);
         return changed;
+    }
+
+    /** Returns the device and the path within its file system, such as {@code 8:1/srv/data}, of a path below a mount point. */
+    private static String origin(String[] fields, String below) {
+        return (fields[2] + unescape(fields[3]) + "/" + below).replaceAll("/+(?=/|\\z)", "");
+    }
+
+    private Set<String> aliasesOf(Map<String, String> origins) {
+        Map<String, List<String>> points = new HashMap<>();
+        origins.forEach((point, origin) -> points.computeIfAbsent(origin, _ -> new ArrayList<>()).add(point));
+        Set<String> found = new HashSet<>();
+        origins.forEach((point, origin) -> {
+            for (String above = origin; !above.isEmpty(); above = BytePaths.parent(above)) {
+                for (String other : points.getOrDefault(above, List.of())) {
+                    String second = (other + origin.substring(above.length())).replaceFirst("^/", "");
+                    if (!other.equals(point) && mountPointOf(second).equals(other)) {
+                        found.add(point.isEmpty() ? other : point);
+                        break;
+                    }
+                }
+            }
+        });
+        return found;
+    }
+
+    /** Returns the mount points that give a part of the tree a second path, as {@code b} after {@code mount --bind a b}. */
+    Set<String> aliases() {
+        return aliases;
     }
 
     /** Returns the mount point at or above a path, or the top directory if there is none. Thread-safe. */

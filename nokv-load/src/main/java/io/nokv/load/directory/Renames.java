@@ -132,8 +132,8 @@ record Renames(TreeEdits edits, LocalEntries entries, Function<String, @Nullable
                 && FileIdentity.isSame(replaced.attributes(), atOldPath)) {
             addRename(moved, replaced.parent(), move, Mutation.RenameMode.EXCHANGE, status, steps);
             steps.add(ctimeOf(replaced, atOldPath));
-            locations.add(moved, move.from(), move.to());
-            locations.add(replaced, move.to(), move.from());
+            prepareTree(moved, move.from(), move.to(), locations);
+            prepareTree(replaced, move.to(), move.from(), locations);
             return;
         }
         boolean isDirectory = moved.attributes().isDirectory();
@@ -150,8 +150,13 @@ record Renames(TreeEdits edits, LocalEntries entries, Function<String, @Nullable
         long parent = edits.makeDirectories(stored, BytePaths.parent(move.to()));
         if (parent != 0) {
             addRename(moved, parent, move, Mutation.RenameMode.REPLACE, status, steps);
-            locations.add(moved, move.from(), move.to());
+            prepareTree(moved, move.from(), move.to(), locations);
         }
+    }
+
+    private void prepareTree(Entry moved, String from, String to, Relocations locations) {
+        new DirectoryMover(edits, entries, source).removeNewlyExcluded(new DirectoryMover.Move(moved, from, to));
+        locations.add(moved, from, to);
     }
 
     /** Returns whether the new path leads through an attached directory that has left it. The scan of that path then finds the move. */

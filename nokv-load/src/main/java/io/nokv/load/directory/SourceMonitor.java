@@ -58,7 +58,12 @@ final class SourceMonitor {
         if (top != null && !current.getKey().equals(top)) {
             context.hints().lose();
         }
+        Set<String> aliases = mountTable.aliases();
         Set<String> changed = mountTable.changes(current.getValue());
+        // The path that is gone may have had the watches of the remaining one.
+        if (!mountTable.aliases().containsAll(aliases)) {
+            context.hints().lose();
+        }
         // The first comparison covers the mounts that exist at the start.
         if (top != null) {
             changed.forEach(path -> context.hints().add(path, true, checked));
@@ -91,9 +96,9 @@ final class SourceMonitor {
         checkFileSystems();
     }
 
-    /** Returns whether inotify reports the changes of the whole tree. */
+    /** Returns whether inotify reports the changes of the whole tree. A directory with two paths has only one watch. */
     boolean isFullyWatched() {
-        return watches == Watches.COMPLETE && !isShared;
+        return watches == Watches.COMPLETE && !isShared && mountTable.aliases().stream().noneMatch(mounts::wasSeenHere);
     }
 
     AccessTimes accessTimes() {

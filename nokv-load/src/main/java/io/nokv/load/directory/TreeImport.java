@@ -94,7 +94,7 @@ public final class TreeImport {
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
             DirectorySource source = new DirectorySource(namespace, options, tally, posix);
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
-            try (ImportedMoves moves = new ImportedMoves(namespace, edits, options, tally, opener);
+            try (ImportedMoves moves = new ImportedMoves(edits, options, tally, opener);
                     MovedLabels labels = keepsLabels
                             ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>(), null)
                             : new MovedLabels(edits, 0, scratch, new HashSet<>(), null)) {

@@ -10,6 +10,7 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Reads the changed paths of a source from a stream, such as a file system's change log. A record is a path, or a JSON object with {@code path} and, for
  * a rename, {@code from}.
  *
- * @param prefix starts the absolute form of a path, and ends with a slash; one of the {@link BytePaths}
+ * @param prefixes the absolute paths of the source as {@link BytePaths}, each with a final slash
  * @param separator ends a record: a line feed or NUL
  */
-public record LineEvents(InputStream in, String prefix, char separator, Hints hints, Consumer<String> notices)
+public record LineEvents(InputStream in, List<String> prefixes, char separator, Hints hints, Consumer<String> notices)
         implements
             Runnable {
     private static final int MAX_RECORD_BYTES = 64 << 10;
@@ -103,9 +104,13 @@ public record LineEvents(InputStream in, String prefix, char separator, Hints hi
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 
-    /** Returns null for a path outside the source, which a log of a whole file system has many of. */
+    /** Returns null for a path outside the source, which a log of a whole file system has many of. For the top directory, it adds the hint itself. */
     private @Nullable String relative(String given) {
+        String prefix = prefixes.stream().filter((given + "/")::startsWith).findFirst().orElse(prefixes.getFirst());
         if (given.equals(withoutSlash(prefix))) {
+            if (prefix.startsWith("/")) {
+                hints.add("", false);
+            }
             return null;
         }
         if (!given.startsWith(prefix) && (given.startsWith("/") || given.startsWith("s3://"))) {

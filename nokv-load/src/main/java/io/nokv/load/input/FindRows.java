@@ -3,6 +3,7 @@ package io.nokv.load.input;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -213,6 +214,12 @@ final class FindRows implements RowSource {
     private static String time(Map<Character, String> parts) {
         String seconds = parts.getOrDefault('@', parts.get('s'));
         if (seconds != null) {
+            // GNU find prints the fields of a timespec, so -2.25 is a quarter of a second after -2.
+            if (seconds.startsWith("-") && seconds.matches("-\\d{1,20}\\.\\d{1,20}")) {
+                int point = seconds.indexOf('.');
+                return "@" + new BigDecimal(seconds.substring(0, point)).add(new BigDecimal(seconds.substring(point)))
+                        .toPlainString();
+            }
             return "@" + seconds;
         }
         String date = parts.getOrDefault('F', parts.getOrDefault('Y', "?") + "-" + parts.getOrDefault('m', "?") + "-"

@@ -43,6 +43,9 @@ final class LibC {
             Linker.Option.captureCallState("errno"), Linker.Option.firstVariadicArg(1));
     static final MethodHandle NAME_TO_HANDLE_AT = withErrno("name_to_handle_at",
             FunctionDescriptor.of(INT, INT, ADDRESS, ADDRESS, ADDRESS, INT));
+    static final MethodHandle IOCTL = LINKER.downcallHandle(symbol("ioctl"),
+            FunctionDescriptor.of(INT, INT, LONG, ADDRESS), Linker.Option.captureCallState("errno"),
+            Linker.Option.firstVariadicArg(2));
     static final MethodHandle READ = withErrno("read", FunctionDescriptor.of(LONG, INT, ADDRESS, LONG));
     static final MethodHandle INOTIFY_INIT = withErrno("inotify_init1", FunctionDescriptor.of(INT, INT));
     static final MethodHandle INOTIFY_ADD_WATCH = withErrno("inotify_add_watch",

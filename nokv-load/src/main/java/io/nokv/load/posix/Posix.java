@@ -67,6 +67,9 @@ public final class Posix implements AutoCloseable {
     private static final int O_DIRECTORY = ARM ? 040000 : 0200000;
     private static final int O_NOFOLLOW = ARM ? 0100000 : 0400000;
     private static final int O_NOATIME = 01000000;
+    private static final int O_NONBLOCK = 04000;
+    private static final long FS_IOC_GETFLAGS = 0x8008_6601L;
+    private static final int FS_NOATIME_FL = 0x80;
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment callState = arena.allocate(LibC.CALL_STATE);
@@ -421,6 +424,23 @@ public final class Posix implements AutoCloseable {
                 throw failure("open", directory, LibC.errno(callState));
             }
             return new Directory(directory, descriptor);
+        } catch (Throwable e) {
+            throw rethrow(e);
+        }
+    }
+
+    /** Returns whether a regular file has the flag of {@code chattr +A}. Returns false if it cannot be opened, or its file system has no flags. */
+    public boolean hasNoatimeFlag(byte[] file) {
+        put(file);
+        try {
+            int descriptor = (int) LibC.OPEN.invokeExact(callState, path,
+                    O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC, 0);
+            if (descriptor < 0) {
+                return false;
+            }
+            int result = (int) LibC.IOCTL.invokeExact(callState, descriptor, FS_IOC_GETFLAGS, status);
+            closeDescriptor(descriptor);
+            return result == 0 && (status.get(ValueLayout.JAVA_INT, 0) & FS_NOATIME_FL) != 0;
         } catch (Throwable e) {
             throw rethrow(e);
         }

@@ -31,6 +31,7 @@ public final class PurgeCheck implements AutoCloseable {
     private final boolean allowsNoatime;
     private final Consumer<String> warnings;
     private final Set<Long> unknownDevices = new HashSet<>();
+    private boolean hasListedNewFile;
 
     public PurgeCheck(Instant cutoff, boolean allowsNoatime, Consumer<String> warnings) {
         this.warnings = warnings;
@@ -67,13 +68,29 @@ public final class PurgeCheck implements AutoCloseable {
                 warnings.accept("the file system of " + NameEscapes.escape(parent)
                         + " has an unknown type, and may not record reads; check that reading a file changes its access time");
             }
-            String difference = difference(file,
-                    directory.freshStatus(Arrays.copyOfRange(path, slash + 1, path.length)));
-            return difference == null ? null : new Objection(difference, false);
+            FileStatus status = directory.freshStatus(Arrays.copyOfRange(path, slash + 1, path.length));
+            String difference = difference(file, status);
+            if (difference != null) {
+                return new Objection(difference, false);
+            } else if (!allowsNoatime && status.type() == FileType.FILE && posix.hasNoatimeFlag(path)) {
+                return new Objection(
+                        "it has the flag of chattr +A, so reads go unrecorded; pass --allow-noatime to list it", true);
+            }
+            warnIfNew(file, status);
+            return null;
         } catch (PosixException e) {
             return e.vanished()
                     ? new Objection("it no longer exists", false)
                     : new Objection(String.valueOf(e.getMessage()), true);
+        }
+    }
+
+    /** Warns about the first recent copy with old times. It is still listed, because all files of a migrated file system are such copies. */
+    private void warnIfNew(Candidate file, FileStatus status) {
+        if (!hasListedNewFile && !Instant.ofEpochSecond(0, status.birthNs()).isBefore(cutoff)) {
+            hasListedNewFile = true;
+            warnings.accept(file.path + " was created after the cutoff with older times, as by tar or cp -a;"
+                    + " to keep such files, also test source_birth_time in the query");
         }
     }
 

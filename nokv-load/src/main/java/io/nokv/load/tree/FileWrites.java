@@ -221,10 +221,9 @@ final class FileWrites implements Runnable {
     private void replace(Match match, List<Xattr> xattrs, boolean isOtherFile) {
         PathEntry entry = match.entry;
         Attributes stored = match.stored.attributes();
-        // With any source, another identity alone does not cost a path its labels.
-        boolean copiesLabels = context.source().keepsLabels()
-                ? entry.type == stored.type()
-                : isOtherFile && !entry.hasAllXattrs && !needsNewInode(entry, stored, true);
+        // With any source, a path keeps its labels as long as it keeps its type.
+        boolean copiesLabels = (entry.type == null || entry.type == stored.type())
+                && (context.source().keepsLabels() || !entry.hasAllXattrs);
         if (copiesLabels) {
             addLabels(entry, stored.inode());
         }

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.TreePage;
@@ -125,6 +126,19 @@ public final class TreeEdits {
                 : ProtectedDirectories.findAttached(context, top, directories, withDescendants);
     }
 
+    /** Returns false if a stored tree has no grant, so that its reuse exposes nothing. Only a superuser can rule that out. */
+    public boolean mayHaveGrants(Entry stored) {
+        try {
+            return context.namespace().ownedObjects(mount(), stored.inode(), 0).stream()
+                    .anyMatch(owned -> owned.kind() == OwnedKind.GRANT);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
     public LoadCounters counters() {
         return context.counters();
     }
@@ -144,6 +158,19 @@ public final class TreeEdits {
             visitor.accept(page.items());
             next = page.next();
         }
+    }
+
+    /** Passes the entries below a directory to {@code visitor} with their relative paths. It omits the subtrees for which the visitor returns false. */
+    public void walk(long directory, BiPredicate<String, Entry> visitor) {
+        // No key starts with a slash.
+        String[] omitted = {"/"};
+        scan(directory, page -> page.forEach(item -> {
+            String key = BytePaths.of(item.key());
+            String path = key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
+            if (!path.isEmpty() && !key.startsWith(omitted[0]) && !visitor.test(path, item.entry())) {
+                omitted[0] = path + "/";
+            }
+        }));
     }
 
     /** Returns the {@linkplain ImportedXattrs#labels labels} of each entry. */

@@ -86,7 +86,7 @@ public interface TreeSource {
         return false;
     }
 
-    /** Returns whether an entry keeps its {@linkplain ImportedXattrs#labels labels} if an update needs a new inode of the same type. */
+    /** Returns whether {@link #displaces} receives the {@linkplain ImportedXattrs#labels labels} of replaced entries. */
     default boolean keepsLabels() {
         return false;
     }

@@ -1,5 +1,6 @@
 package io.nokv.load.directory;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -16,7 +17,10 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ScanPartsTest {
     private static FileStatus status(FileType type, long inode) {
@@ -58,5 +62,15 @@ class ScanPartsTest {
         assertEquals(at.apply("a/b"), Checkpoint.decode(at.apply("a/b").encode()));
         assertEquals(List.of(), Checkpoint.decode(at.apply("../b").encode()).comparisons());
         assertEquals(List.of(), Checkpoint.decode(at.apply("a/b").encode().substring(0, 12)).comparisons());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"f.[[:digit:]], f.1, f.d]", "[![:upper:]_], é, É", "[[:xdigit:]], f, g", "[]a], ], b", "[a\\]], ], b",
+            "[a\\-c], -, b", "[a-c&], b, d", "/a[+-9]b, a.b, a/b"})
+    void bracketsMatchAsInAShell(String pattern, String matched, String other) {
+        assertEquals(List.of(matched),
+                Stream.of(matched, other)
+                        .filter(path -> Exclusion.ofPattern(pattern).matches(BytePaths.of(path.getBytes(UTF_8)), null))
+                        .toList());
     }
 }

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ class EventFormatsTest {
     @Test
     void aRawChangelogRecordIsNoPath() {
         String lines = "2 01CREAT 15:15:36.687592024 2026.01.09 0x0 t=[0x200000402:0x2:0x0] p=[0x200000402:0x1:0x0] a.jpg\n2 01CREAT\n";
-        new LineEvents(new ByteArrayInputStream(lines.getBytes(UTF_8)), "/top/", '\n', hints, _ -> {}).run();
+        new LineEvents(new ByteArrayInputStream(lines.getBytes(UTF_8)), List.of("/top/"), '\n', hints, _ -> {}).run();
         assertEquals(Set.of("2 01CREAT"), hints.take().paths().keySet());
         assertEquals(1, hints.rejectedEvents());
     }
@@ -63,5 +64,12 @@ class EventFormatsTest {
                     .build();
             assertEquals(status, client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode());
         }
+    }
+
+    @Test
+    void anEventCanUseAnyPathOfTheSource() {
+        new LineEvents(new ByteArrayInputStream("/p/../link/a\n/real/b\n/really/c\n/real\n".getBytes(UTF_8)),
+                List.of("/p/../link/", "/real/"), '\n', hints, _ -> {}).run();
+        assertEquals(Map.of("a", false, "b", false, "", false), hints.take().paths());
     }
 }

@@ -626,7 +626,8 @@ class LocalFollowTest {
                 gone
                 ./tree
                 /elsewhere/file
-                %1$s/d/a b""".formatted(source).getBytes(UTF_8)), source + "/", '\n', running.hints, notices::add)
+                %1$s/d/a b""".formatted(source).getBytes(UTF_8)), List.of(source + "/"), '\n', running.hints,
+                notices::add)
                 .run();
         running.end.join();
         assertEquals(List.of("d/", "d/a b", "d/new", "tree/", "tree/below/", "tree/below/file", "unnamed"),
@@ -636,7 +637,8 @@ class LocalFollowTest {
         running = start(Watching.NONE, "stdin", false, new Hints());
         catchUp(true);
         shell("touch late");
-        new LineEvents(new ByteArrayInputStream("../late\0".getBytes(UTF_8)), source + "/", '\0', running.hints,
+        new LineEvents(new ByteArrayInputStream("../late\0".getBytes(UTF_8)), List.of(source + "/"), '\0',
+                running.hints,
                 notices::add).run();
         running.end.join();
         assertTrue(notices.stream().anyMatch(text -> text.contains("it has the component \"..\"")), notices::toString);

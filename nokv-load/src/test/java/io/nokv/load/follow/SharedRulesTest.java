@@ -157,7 +157,10 @@ class SharedRulesTest {
         tree.shell("mv old new");
         tree.runImport(false);
         long granted = tree.grant("new");
-        index(way, "true");
+        try (CapturedLog log = new CapturedLog("io.nokv.load.directory.AttachedDirectories")) {
+            index(way, "true");
+            assertTrue(log.messages().toString().contains("snapshots of old are dropped"));
+        }
         assertEquals(Set.of("new"), tree.items().keySet());
         assertEquals(granted, tree.stat("new").inode());
     }
@@ -227,5 +230,51 @@ class SharedRulesTest {
         long gets = ((KvTxnRunner) tree.database.runner).kv().engine().stats().reads().gets();
         System.out.println("gets for 5000 files: " + gets);
         assertTrue(gets <= 0.5 * 5_000, gets + " gets");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"IMPORT", "COMPARISON"})
+    void aGrantDoesNotPassToTheDirectoryOfAnotherOwner(Way way) {
+        assumeTrue(tree.run("mkdir home limited ../next; touch ../next/secret; chown 4711 ../next") == 0, "needs root");
+        index(way, "true");
+        long granted = tree.grant("home");
+        tree.namespace.setQuota(MOUNT, tree.stat("limited").inode(), 0, 100);
+        change(way, "mv limited ..; cp -a ../next limited");
+        tree.shell("mv home ..; mv ../next home");
+        String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
+        assertFalse(tree.items().containsKey("home/secret"));
+        assertTrue(String.valueOf(failure).contains("uid 4711"), failure);
+        // A restore sets the owner last.
+        change(way, "chown --reference ../home home");
+        assertEquals(granted, tree.stat("home").inode());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void entriesThatMoveIntoAnExclusionAreDeleted(Way way) {
+        tree.excluded = Set.of(Exclusion.ofPattern("/done/*/*.key"), Exclusion.ofPattern("/done/*/cache/"));
+        index(way, "mkdir -p done {a,b}/cache; touch {a,b}/{f,x.key,cache/f}");
+        tree.grant("a");
+        tree.shell("mv a b done");
+        if (way == Way.IMPORT) {
+            tree.runImport();
+        } else {
+            tree.catchUp(way == Way.COMPARISON);
+        }
+        assertEquals(Set.of("done", "done/a", "done/a/f", "done/b", "done/b/f"), tree.items().keySet());
+    }
+
+    @Test
+    void aDirectoryWithTwoPathsIsCurrentAtBoth() {
+        index(Way.EVENTS, "mkdir a b");
+        assumeTrue(tree.run("mount --bind a b") == 0, "mounting needs root");
+        try {
+            tree.catchUp(true);
+            change(Way.EVENTS, "touch a/f");
+        } finally {
+            tree.shell("umount -l b; rmdir b");
+        }
+        change(Way.EVENTS, "touch a/g");
+        change(Way.EVENTS, "touch a/h");
     }
 }

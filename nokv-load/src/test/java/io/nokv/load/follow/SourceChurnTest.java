@@ -117,6 +117,8 @@ class SourceChurnTest {
         tree.shell("mkdir -p a/{a,b}/c b/{a,b}/c " + RESERVED + "/d; touch -d 2020-01-01 {a,b}/{a,b}/{f,g} " + RESERVED
                 + "/d/slow");
         long usualHangMillis = tree.hangMillis;
+        Exclusion anchored = Exclusion.ofPattern("/" + RESERVED + "/out*/x.tmp.key");
+        tree.excluded = Set.of(anchored);
         tree.follow(Watching.INOTIFY);
         try (ImportedTwin twin = new ImportedTwin(tree)) {
             for (int round = 0; round < rounds; round++) {
@@ -136,7 +138,7 @@ class SourceChurnTest {
                 history.add("round " + round + (isStopped ? " without events" : ""));
                 if (isStopped) {
                     tree.stop();
-                    tree.excluded = Set.of(
+                    tree.excluded = Set.of(anchored,
                             Exclusion.ofPattern(List.of("*.tmp", "*.tmp/", "[01].tmp", "none").get(random.nextInt(4))));
                 }
                 for (int i = 0; i < CHANGES_PER_ROUND; i++) {
@@ -145,6 +147,8 @@ class SourceChurnTest {
                 tree.shell("cd " + RESERVED + "; echo >> d/slow; for n in " + random.nextInt(4) + ".tmp d/"
                         + random.nextInt(2)
                         + ".tmp; do rm -r $n || " + (random.nextBoolean() ? "mkdir -p $n/in" : "touch $n") + "; done");
+                tree.shell("cd " + RESERVED + "; mv in out" + round + " || { mkdir in; "
+                        + (random.nextBoolean() ? "mkdir" : "touch") + " in/x.tmp.key; }");
                 if (isStopped) {
                     tree.slowName = isSlow ? "slow" : "";
                     tree.hangMillis = isSlow ? 1_000 : usualHangMillis;
@@ -599,7 +603,7 @@ class SourceChurnTest {
                     nameOr(a.facts().groupName(), a.gid()), a.mtimeNs() / 1_000_000_000, a.mtimeNs() % 1_000_000_000));
         });
         stored.removeIf(line -> line.contains(".tmp"));
-        assertSame(tree.shell("find . -mindepth 1 -name '*.tmp' -prune -o -printf '%P %y %m %s %i %u %g %T@\\n'")
+        assertSame(tree.shell("find . -mindepth 1 -name '*.tmp*' -prune -o -printf '%P %y %m %s %i %u %g %T@\\n'")
                 .lines().toList(), stored);
         assertSame(labels.entrySet().stream().map(Object::toString).toList(),
                 tree.labels().entrySet().stream().map(Object::toString).toList());

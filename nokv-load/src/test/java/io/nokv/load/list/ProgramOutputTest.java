@@ -358,4 +358,10 @@ class ProgramOutputTest {
         assertEquals(List.of("208896::", "-1::"), list.facts());
         assertTrue(list.notices().toString().contains("many"), list::toString);
     }
+
+    @Test
+    void theFractionOfANegativeTimeOfFindIsPositive() {
+        assertEquals(List.of("/a 1969-12-31T23:59:58.250Z"),
+                ParsedList.of("-2.2500000000 a\n", "printf", "%T@ %p\\n").valid());
+    }
 }

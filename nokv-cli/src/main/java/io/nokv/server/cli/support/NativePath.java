@@ -14,4 +14,9 @@ public final class NativePath {
     public static byte[] bytes(String path) {
         return path.getBytes(ARGUMENTS);
     }
+
+    /** Prepends the working directory to a relative path. */
+    public static String absolute(String path) {
+        return path.startsWith("/") ? path : System.getProperty("user.dir") + "/" + path;
+    }
 }

@@ -21,6 +21,7 @@ import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespacePath;
+import io.nokv.server.cli.support.NativePath;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.transfer.FollowArguments.Events;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,10 +56,16 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
             notice("inotify does not report the changes that other machines make in " + given
                     + "; only comparisons find them");
         }
-        String prefix = (BytePaths.of(source.source()) + "/").replaceAll("/(\\.?/)+", "/");
-        return run("file://" + NameEscapes.escape(BytePaths.bytes(prefix)), prefix, events, new Hints(),
+        // The address identifies the source at a restart, so it is not resolved.
+        String prefix = prefixOf(NativePath.bytes(NativePath.absolute(given)));
+        List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
+        return run("file://" + NameEscapes.escape(BytePaths.bytes(prefix)), prefixes, events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
                         new LocalMirror.Host(hostName(), Posix::open, HANG_MILLIS)));
+    }
+
+    private static String prefixOf(byte[] directory) {
+        return (BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/");
     }
 
     private static boolean isLocal(String directory) {
@@ -84,12 +92,12 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
                 opened.register(new SqsEvents(follow.url(), clients, messages, this::notice));
             }
             String address = objects.source().toString();
-            return run(address, BytePaths.of(address.getBytes(UTF_8)), events, messages.hints(),
+            return run(address, List.of(BytePaths.of(address.getBytes(UTF_8))), events, messages.hints(),
                     context -> new BucketMirror(objects, context, write.scratch()));
         }
     }
 
-    private int run(String address, String prefix, Events events, Hints hints,
+    private int run(String address, List<String> prefixes, Events events, Hints hints,
             Function<Mirror.Context, Mirror> mirrors) {
         write.scratch();
         Follower follower = new Follower(namespace,
@@ -99,7 +107,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
                 mirrors, hints, this::notice);
         if (events == Events.STDIN || events == Events.STDIN0) {
             Thread.ofPlatform().daemon().name("nokv-follow-input").start(
-                    new LineEvents(terminal.in(), prefix, events == Events.STDIN ? '\n' : '\0', hints, this::notice));
+                    new LineEvents(terminal.in(), prefixes, events == Events.STDIN ? '\n' : '\0', hints, this::notice));
         }
         Thread main = Thread.currentThread();
         CountDownLatch ended = new CountDownLatch(1);

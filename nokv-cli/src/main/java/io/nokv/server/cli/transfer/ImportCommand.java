@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.bucket.S3Address;
@@ -18,6 +19,9 @@ import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.sqlline.ControlCharacters;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -121,10 +125,8 @@ public final class ImportCommand implements Callable<Integer> {
         boolean embedded = where.address() == null;
         requireDirectory(source);
         try (OpenNamespace open = where.openForImport(dryRun)) {
-            ImportOptions options = new ImportOptions(NativePath.bytes(
-                    (locations || follow.follow) && !source.startsWith("/")
-                            ? System.getProperty("user.dir") + "/" + source
-                            : source),
+            ImportOptions options = new ImportOptions(
+                    locations || follow.follow ? absoluteSource() : NativePath.bytes(source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
                     subtrees.exclusions(source,
                             where.namesServer() || where.choice().url() != null ? null : where.dataDirectory(),
@@ -153,6 +155,24 @@ public final class ImportCommand implements Callable<Integer> {
             return report.complete() ? ExitCode.OK : ExitCode.FAILED;
         } catch (PosixException e) {
             throw new CommandFailure(ExitCode.FAILED, e.getMessage());
+        }
+    }
+
+    /** Returns the source without "..", which no location may have. Later symlinks stay, because they can be redirected. */
+    private byte[] absoluteSource() {
+        String absolute = NativePath.absolute(source);
+        int last = (absolute + "/").lastIndexOf("/../");
+        int end = last + "/..".length();
+        return last < 0
+                ? NativePath.bytes(absolute)
+                : Bytes.concat(realPath(absolute.substring(0, end)), NativePath.bytes(absolute.substring(end)));
+    }
+
+    static byte[] realPath(String directory) {
+        try {
+            return NativePath.bytes(Path.of(directory).toRealPath().toString());
+        } catch (IOException | InvalidPathException e) {
+            throw new CommandFailure(ExitCode.FAILED, "cannot resolve the directory " + directory + ": " + e);
         }
     }
 

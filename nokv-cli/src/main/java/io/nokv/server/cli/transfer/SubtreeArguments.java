@@ -54,6 +54,10 @@ final class SubtreeArguments {
             try {
                 rules.add(Exclusion.ofPattern(pattern));
                 warnIfAbsolute(source, pattern, warnings);
+                if (pattern.matches("(?s).*(?<!\\\\)\\{.*,.*}.*")) {
+                    warnings.accept("--exclude-pattern " + pattern
+                            + " matches its braces literally; repeat the option for each alternative");
+                }
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE,
                         "invalid --exclude-pattern " + pattern + ": " + e.getMessage());

@@ -1,5 +1,6 @@
 package io.nokv.server.load;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -15,6 +16,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.load.tree.FileContents;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
@@ -275,5 +277,28 @@ class ImportSafetyTest {
                 + format.replace("%i", "2").replace("%D", "${device#*:}") + "\"; done > ../list");
         target.sync(directory.resolve("list"), "--printf", format).expect(0);
         assertEquals("a b", target.paths());
+    }
+
+    @Test
+    void aLoadKeepsTheAttributesOfAPathThatNeedsANewInode() {
+        target.sync("path,type,target,size,inode,link_count,label\na,f,,1,7,2,x\nb,f,,1,7,2,x\ns,l,a,1,8,1,x\n")
+                .expect(0);
+        target.sync("path,type,target,size,inode,link_count\na,f,,2,7,1\nb,f,,1,9,1\ns,l,b,1,10,1\n").expect(0);
+        assertEquals(List.of(1, 1, 1), target.entries().values().stream()
+                .map(entry -> target.namespace().listXattrs(target.mount(), entry.inode(), 0).size()).toList());
+    }
+
+    @Test
+    void aLocationHasNoParentSegments() throws IOException {
+        shell("touch f");
+        target.importTree(source.resolve("../source"), "--locations").expect(0);
+        long inode = target.entries().values().iterator().next().inode();
+        assertEquals("file://" + source.toRealPath() + "/f",
+                requireNonNull(new FileContents(target.namespace(), target.mount(), 0).of(inode)).location());
+    }
+
+    @Test
+    void bracesInAPatternCauseAWarning() {
+        assertTrue(target.importTree(source, "--exclude-pattern", "*.{a,b}").expect(0).err().contains("literally"));
     }
 }
