@@ -37,6 +37,19 @@ SELECT c FROM codes UNION SELECT c FROM codes ORDER BY 1
 SELECT c, a.d FROM codes a FULL JOIN codes b USING (c) ORDER BY 1
 SELECT d, string_agg(DISTINCT c, ',') FROM codes GROUP BY d ORDER BY string_agg(DISTINCT c, ',')
 SELECT CASE WHEN d = 'x' THEN c ELSE e END, nullif(c, 'ab'), greatest(c, e), lag(c) OVER (ORDER BY c) = 'ab' FROM codes ORDER BY codes.c
+SELECT coalesce(e, 'a')::text, count(*) FROM codes GROUP BY coalesce(e, 'a') ORDER BY 1
+SELECT count(DISTINCT coalesce(e, 'a')), (SELECT count(*) FROM (SELECT DISTINCT CASE WHEN e IS NULL THEN 'a' ELSE e END FROM codes) s) FROM codes
+SELECT count(*) OVER (PARTITION BY coalesce(e, 'a')), rank() OVER (ORDER BY coalesce(e, 'a')) FROM codes ORDER BY c
+SELECT count(*) FROM (SELECT coalesce(e, 'a') FROM codes UNION SELECT coalesce(e, 'b') FROM codes) s
+SELECT array_agg(c) @> '{ab}', array_agg(c) && '{"ab "}', array_position(array_agg(c ORDER BY c), 'ab'), cardinality(array_remove(array_agg(c), 'ab')) FROM codes
+SELECT t, p, t SIMILAR TO p FROM unnest(ARRAY['12', 'dd', 'a_b', 'a.b', 'a-', ']', '%']) t, unnest(ARRAY['\d+', '\D\S', '[\w]+', '[[:alpha:]_]+', '[a\-z]+', '[]%]', '[^]_]%', '[a]_', 'a\__']) p ORDER BY 1, 2
+SELECT substring('ab' FROM '[*?]|a|ab'), substring('ab' FROM '\+?(a|ab)'), substring('aa' FROM '[a]+?')
+SELECT '1.7 s'::interval(0)::text, (interval '1 month 2 days 1.26 s')::interval(1)::text, '1:02'::interval(3)::text
+!DELETE FROM codes WHERE e = (SELECT max(e) FROM (VALUES (1)) v (n))
+!SELECT c, (SELECT count(codes.e) FROM (VALUES (1)) v (n)) FROM codes
+!SELECT c FROM codes WHERE EXISTS (SELECT 1 FROM (VALUES (1)) v (n) HAVING count(e) > 0)
+!CREATE VIEW latest AS SELECT c FROM codes WHERE e = (SELECT max(e) FROM (VALUES (1)) v (n))
+SELECT (SELECT sum(n + length(c)) + count(e) FILTER (WHERE n = 1) FROM (VALUES (1)) v (n)), (SELECT count(e) OVER ()) FROM codes ORDER BY c
 WITH RECURSIVE r (c) AS (SELECT c FROM codes WHERE c = 'ab' UNION SELECT k.c FROM codes k JOIN r ON k.c > r.c) SELECT c FROM r ORDER BY 1
 UPDATE codes SET tags = tags || 'b'::char(2) WHERE c = 'ab' RETURNING 'b ' = ANY(tags)
 MERGE INTO codes USING (VALUES ('ab')) s (k) ON c = k WHEN MATCHED THEN UPDATE SET e = 'b'

@@ -106,6 +106,11 @@ public interface TableWriter extends TableReader {
         throw NamespaceException.notImplemented(this, "requireUnchanged");
     }
 
+    /** Makes this transaction a writer of a table without changing a row. It then conflicts with a concurrent change of the definition. */
+    default void dependOnDefinition(StoredTable table) {
+        throw NamespaceException.notImplemented(this, "dependOnDefinition");
+    }
+
     /** Returns the value of a guard, which is an entry that other transactions can {@linkplain #dependOnGuards depend on}. It is a stored format. */
     static byte[] guardValue() {
         return new CounterRecord(new byte[0], 0).encode();

@@ -1,5 +1,9 @@
 package io.nokv.sql.composite;
 
+import java.util.Set;
+import java.util.Locale;
+import io.nokv.sql.type.NamedType;
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayType;
 import io.nokv.sql.array.ArrayValue;
@@ -36,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 record Polymorphic(String name, Slot result, List<Slot> parameters, boolean strict, Body body) implements Rule {
     static final Slot ARRAY = new Slot(null, true);
     static final Slot ELEMENT = new Slot(null, false);
+    /** The functions that compare elements, and so ignore the padding of CHAR(n). */
+    private static final Set<String> SEARCHES = Set.of("@>", "<@", "&&", "ARRAY_POSITION", "ARRAY_POSITIONS",
+            "ARRAY_REMOVE", "ARRAY_REPLACE");
 
     /** The type of a parameter or of the result: a fixed one, the element type, or its array type. */
     record Slot(Column.@Nullable Type fixed, boolean array) {
@@ -89,15 +96,26 @@ record Polymorphic(String name, Slot result, List<Slot> parameters, boolean stri
                 types.set(i, resolver.typeOf(operands.get(i)));
             }
         }
-        Computed operator = new Computed(name, usesZone(element), (_, arguments) -> strict
-                ? Computed.strict(arguments, (values, frame) -> body.apply(values, element, frame))
-                : withNulls(arguments, (values, frame) -> body.apply(values, element, frame)));
+        boolean trims = SEARCHES.contains(name.toUpperCase(Locale.ROOT))
+                && elements.stream().anyMatch(each -> each.variant() == NamedType.Variant.PADDED);
+        Computed.SessionBody applied = (values, frame) -> body
+                .apply(trims ? Arrays.stream(values).map(Polymorphic::unpadded).toArray() : values, element, frame);
+        Computed operator = new Computed(trims ? name + "_PADDED" : name, usesZone(element),
+                (_, arguments) -> strict ? Computed.strict(arguments, applied) : withNulls(arguments, applied));
         return new Resolution(types, resolver.nullable(result.type(resolver, element), true),
                 (rex, type, values) -> rex.makeCall(type, operator, IntStream.range(0, values.size())
                         .mapToObj(i -> parameters.get(i).array
                                 ? asArray(rex, values.get(i), wanted.get(i))
                                 : values.get(i))
                         .toList()));
+    }
+
+    private static @Nullable Object unpadded(@Nullable Object value) {
+        return switch (value) {
+            case String text -> TableColumn.unpadded(text);
+            case ArrayValue array -> array.map(array.elementType(), each -> Objects.requireNonNull(unpadded(each)));
+            case null, default -> value;
+        };
     }
 
     /** Returns whether the text of the values depends on the session's zone. */

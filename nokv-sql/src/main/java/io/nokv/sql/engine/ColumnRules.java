@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.TableColumn;
@@ -46,6 +47,42 @@ record ColumnRules(SessionContext context) {
             return false;
         }
         return isPostgresMode();
+    }
+
+    /** Warns if a column's declared type has a modifier that tables do not apply. */
+    void checkModifiers(String column, String declared) {
+        if (declared.isEmpty()) {
+            return;
+        }
+        TypeName type = StatementParser.type(declared);
+        List<Integer> numbers = type.modifiers();
+        if (type.name().equals("interval")
+                && (type.fields() != null || (!numbers.isEmpty() && numbers.getFirst() < TimeValues.MAX_DIGITS))) {
+            context.state().warn("column \"" + column
+                    + "\" becomes a plain interval, which is not rounded, and reads a number without a unit as seconds; cast its values to "
+                    + declared);
+        } else if (type.name().equals("numeric") && numbers.size() == 2
+                && (numbers.getLast() < 0 || numbers.getLast() > numbers.getFirst())) {
+            context.state().warn("column \"" + column
+                    + "\" becomes a plain numeric, which is not rounded; cast its values to " + declared);
+        }
+    }
+
+    /** Warns that the copy of a serial column does not share the original's sequence, as it would in PostgreSQL. */
+    void warnOfNewSequence(String column) {
+        context.state().warn("column \"" + column
+                + "\" gets its own sequence, which repeats the numbers of the original table; call setval after copying rows");
+    }
+
+    /** Warns if the new type of a column can change the meaning of a check that uses it, as {@code n > '9'} does when a number becomes a text. */
+    void checkConstraint(String name, String expression, TableColumn from, TableColumn to) {
+        if (!ViewSource.areAlike(from.id(), to.id()) && (!StoredText.ofExpression(expression).strings().isEmpty()
+                || ViewSource.areAlike(from.id(), Column.Type.TEXT)
+                || ViewSource.areAlike(to.id(), Column.Type.TEXT))) {
+            context.state()
+                    .warn("check constraint \"" + name + "\" can accept other values with the new type of column \""
+                            + to.name() + "\"; review it, or replace it");
+        }
     }
 
     /** Returns the scale of a new column. {@code declared} is the text of its type, or empty. */

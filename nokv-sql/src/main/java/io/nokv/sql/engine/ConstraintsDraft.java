@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import java.util.function.BiConsumer;
 import static io.nokv.sql.engine.TableDraft.lower;
 
 import io.nokv.sql.api.Column;
@@ -184,6 +185,12 @@ final class ConstraintsDraft {
     /** Returns whether the draft has added this CHECK constraint. */
     boolean isNew(String check) {
         return conditions.stream().anyMatch(condition -> condition.isNew && condition.name.equals(check));
+    }
+
+    /** Passes the name and the expression of each CHECK constraint that uses a column to an action. */
+    void forEachCheck(String column, BiConsumer<String, String> action) {
+        conditions.stream().filter(each -> each.columns.contains(column))
+                .forEach(each -> action.accept(each.name, each.expression));
     }
 
     /** Returns the columns of the primary key, or none. */

@@ -1,5 +1,7 @@
 package io.nokv.sql.engine;
 
+import io.nokv.sql.parse.TypeName;
+import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
@@ -214,6 +216,9 @@ final class TableDraft {
                     : like.withIdentity())) {
                 field.identity = original.identity();
                 addSequence(field, sequence.restartedAt(sequence.start()));
+                if (field.identity == Identity.NONE) {
+                    plans.columnRules().warnOfNewSequence(field.label);
+                }
             } else if (sharesDefault) {
                 setDefault(field, original.initial());
                 field.dialect = original.dialect();
@@ -246,6 +251,11 @@ final class TableDraft {
 
     /** Returns a declared type without the modifiers that a table ignores, or that it applies itself to the elements of an array. */
     private static String storedType(String declared, TableColumn column) {
+        TypeName written = StatementParser.type(declared);
+        if (written.name().equals("interval") && written.fields() == null && written.dimensions() == 0) {
+            // In the dialect nokv, the column's type does not show that it was declared as an interval.
+            return written.name();
+        }
         Column.Type element = column.id().element();
         Column.Type scalar = element == null ? column.id() : element;
         boolean ignoresModifiers = switch (scalar) {
@@ -265,6 +275,7 @@ final class TableDraft {
     }
 
     private void setType(Field field, Column type, String declared) {
+        plans.columnRules().checkModifiers(field.label, declared);
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
         field.setColumn(storable(type), bounded ? type.precision() : 0,
                 plans.columnRules().scale(type.type(), type.scale(), declared), field.column.nullable());
@@ -488,6 +499,8 @@ final class TableDraft {
         TableColumn old = field.column;
         setType(field, typesOf(List.of(cast(null, set.type()))).getFirst(), set.type());
         TableColumn now = field.column;
+        constraints.forEachCheck(now.name(),
+                (name, check) -> plans.columnRules().checkConstraint(name, check, old, now));
         if (set.using() == null) {
             plans.columnRules().checkConversion(old, now, set.type());
         }

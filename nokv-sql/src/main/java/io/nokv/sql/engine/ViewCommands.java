@@ -1,5 +1,10 @@
 package io.nokv.sql.engine;
 
+import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.sql.parse.syntax.StoredText;
+import java.util.Set;
+import java.util.TreeSet;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
@@ -36,6 +41,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         }
         try {
             ViewDefinition bound = plans.viewDefiner().define(view, old);
+            lockSources(bound);
             views.put(
                     run.storesBindings()
                             ? bound
@@ -43,6 +49,22 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
                     view.orReplace());
         } catch (NamespaceException e) {
             throw e.reason() == Reason.ALREADY_EXISTS ? SqlState.DUPLICATE_TABLE.failure(e.getMessage(), e) : e;
+        }
+    }
+
+    /** Orders a new view and the DDL of its tables and types. DDL that has waited finds the table written, so it starts again and sees the view. */
+    private void lockSources(ViewDefinition view) {
+        TableWriter storage = run.writer(views.mount()).forConstraints();
+        Set<String> names = new TreeSet<>(StoredText.ofQuery(view.query()).types());
+        view.sources().stream().filter(source -> source.reference().version().isEmpty())
+                .forEach(source -> names.add(source.current()));
+        for (String name : names) {
+            StoredTable table = storage.find(name);
+            if (table != null) {
+                run.withLocks((execution, locks) -> locks.lockTable(execution, storage, table,
+                        RowLockRequest.Mode.WRITE, RowLockRequest.Policy.WAIT));
+                storage.dependOnDefinition(table);
+            }
         }
     }
 

@@ -11,6 +11,8 @@ import io.nokv.sql.error.SqlState;
  */
 public final class Patterns {
     private static final int MAX_PATTERN_CHARS = 1000;
+    /** The escaped characters that mean the same in SIMILAR TO as in a regular expression, and that quoting would not escape. */
+    private static final String ESCAPES = "dDsSwWfnrt-";
 
     /** The pattern compiled last: mostly it is a literal, and every row has the same. One for each expression. */
     public static final class Cache {
@@ -37,7 +39,7 @@ public final class Patterns {
                     .failure("regular expression exceeds the limit of " + MAX_PATTERN_CHARS + " characters");
         }
         // PostgreSQL takes the longest match, unless a quantifier is not greedy.
-        int options = Pattern.DOTALL | (pattern.matches("(?s).*[*+?}]\\?.*") ? 0 : Pattern.LONGEST_MATCH);
+        int options = Pattern.DOTALL | (hasLazyQuantifier(pattern) ? 0 : Pattern.LONGEST_MATCH);
         for (char flag : flags.toCharArray()) {
             options = switch (flag) {
                 case 'i' -> options | Pattern.CASE_INSENSITIVE;
@@ -55,6 +57,34 @@ public final class Patterns {
             throw SqlState.INVALID_REGULAR_EXPRESSION
                     .failure("invalid regular expression '" + pattern + "': " + e.getDescription());
         }
+    }
+
+    private static boolean hasLazyQuantifier(String pattern) {
+        for (int i = 0; i < pattern.length() - 1; i++) {
+            char c = pattern.charAt(i);
+            if (c == '\\') {
+                i++;
+            } else if (c == '[') {
+                i = endOfClass(pattern, i, '\\');
+            } else if ("*+?}".indexOf(c) >= 0 && pattern.charAt(i + 1) == '?') {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the index of the bracket that closes the character class at {@code open}, or an index beyond the pattern. */
+    private static int endOfClass(String pattern, int open, int escape) {
+        int first = open + (pattern.startsWith("[^", open) ? 2 : 1);
+        int i = first;
+        boolean inName = false;
+        while (i < pattern.length() && (i == first || inName || pattern.charAt(i) != ']')) {
+            inName = pattern.startsWith("[:", i)
+                    ? i + 2 < pattern.length() && Character.isLetter(pattern.charAt(i + 2))
+                    : inName && pattern.charAt(i) != ']';
+            i += pattern.codePointAt(i) == escape ? Character.charCount(escape) + 1 : 1;
+        }
+        return i;
     }
 
     public static boolean isFound(Cache cache, String text, String pattern, String flags) {
@@ -133,19 +163,20 @@ public final class Patterns {
     public static String ofSimilar(String pattern, String escape) {
         int mark = escape.isEmpty() ? -1 : escape.codePointAt(0);
         StringBuilder out = new StringBuilder("^(?:");
-        boolean inClass = false;
+        int classEnd = -1;
         for (int i = 0; i < pattern.length();) {
             int c = pattern.codePointAt(i);
             i += Character.charCount(c);
             if (c == mark && i < pattern.length()) {
                 int literal = pattern.codePointAt(i);
                 i += Character.charCount(literal);
-                out.append(Pattern.quote(Character.toString(literal)));
-            } else if (inClass) {
-                inClass = c != ']';
+                out.append(ESCAPES.indexOf(literal) >= 0
+                        ? "\\" + (char) literal
+                        : Pattern.quote(Character.toString(literal)));
+            } else if (i - 1 <= classEnd) {
                 out.append(c == '\\' ? "\\\\" : Character.toString(c));
             } else {
-                inClass = c == '[';
+                classEnd = c == '[' ? endOfClass(pattern, i - 1, mark) : -1;
                 out.append(switch (c) {
                     case '%' -> ".*";
                     case '_' -> ".";

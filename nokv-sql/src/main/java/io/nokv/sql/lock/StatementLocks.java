@@ -221,6 +221,11 @@ public final class StatementLocks {
         }
     }
 
+    /** Takes a writer's lock of a table, which holds off DDL and TRUNCATE. The caller checks the privileges. */
+    void lockDefinition(Execution execution, TableDefinition.Stored table, Policy policy) {
+        lockTable(execution, txn.tables(table.mount()).forConstraints(), table.table(), Mode.WRITE, policy);
+    }
+
     /** Returns whether {@link #lockForWriting} has locked a table for an execution. */
     static boolean writes(Execution execution, StoredTable table) {
         return execution.memos().stateIfPresent(StatementLocks.class) instanceof StatementLocks locks

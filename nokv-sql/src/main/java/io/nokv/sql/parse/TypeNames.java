@@ -1,5 +1,7 @@
 package io.nokv.sql.parse;
 
+import org.apache.calcite.sql.SqlIntervalQualifier;
+import org.apache.calcite.avatica.util.TimeUnit;
 import io.nokv.sql.error.SqlState;
 import java.math.BigDecimal;
 import java.util.List;
@@ -70,6 +72,10 @@ public final class TypeNames {
             }
             if (type.fields() != null) {
                 return SqlStdOperatorTable.CAST.createCall(position, value, type.fields());
+            }
+            if (type.name().equals("interval") && type.modifiers().size() == 1) {
+                return SqlStdOperatorTable.CAST.createCall(position, value, new SqlIntervalQualifier(TimeUnit.SECOND,
+                        RelDataType.PRECISION_NOT_SPECIFIED, null, type.modifiers().getFirst(), position));
             }
         }
         SqlTypeNameSpec spec = element(type);

@@ -165,7 +165,7 @@ public final class NamedType extends AbstractSqlType {
         out.append(id == Column.Type.DECIMAL ? "NUMERIC" : id.name());
         if (withDetail) {
             // Calcite interns types by this string.
-            out.append(' ').append(enumType == null ? variant : enumType).append(length > 0 ? "(" + length + ")" : "");
+            out.append(' ').append(enumType == null ? variant : enumType).append(length != 0 ? "(" + length + ")" : "");
         }
     }
 
@@ -198,5 +198,19 @@ public final class NamedType extends AbstractSqlType {
     @Override
     public @Nullable SqlCollation getCollation() {
         return typeName == SqlTypeName.VARCHAR ? SqlCollation.IMPLICIT : null;
+    }
+
+    /** Returns the type of an expression that chooses between a CHAR(n) column and other texts. Its equal values can differ in their padding. */
+    public static RelDataType unevenlyPadded(RelDataTypeFactory types) {
+        return padded(types, -1);
+    }
+
+    public static boolean isUnevenlyPadded(RelDataType type) {
+        return type instanceof NamedType named && named.length < 0;
+    }
+
+    /** Returns whether the values of a type come from a table's CHAR(n) column. */
+    public static boolean hasColumnPadding(RelDataType type) {
+        return type instanceof NamedType named && named.length != 0;
     }
 }

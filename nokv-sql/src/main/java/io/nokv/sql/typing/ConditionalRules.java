@@ -1,5 +1,6 @@
 package io.nokv.sql.typing;
 
+import org.apache.calcite.sql.SqlUtil;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Casts;
@@ -64,7 +65,11 @@ final class ConditionalRules {
         RelDataType common = resolver.commonType(results);
         Operand first = results.stream().filter(result -> !result.isUnknown()).findFirst().orElse(results.getFirst());
         if (common != null && SqlTypeUtil.inCharFamily(common) && first.variant() == NamedType.Variant.PADDED) {
-            return resolver.nullable(resolver.typeOf(first), false);
+            List<RelDataType> types = results.stream().filter(result -> !SqlUtil.isNullLiteral(result.node(), false))
+                    .map(result -> resolver.nullable(resolver.typeOf(result), false)).distinct().toList();
+            return types.size() > 1 && types.stream().anyMatch(NamedType::hasColumnPadding)
+                    ? NamedType.unevenlyPadded(resolver.types())
+                    : resolver.nullable(resolver.typeOf(first), false);
         }
         if (common == null || resolver.dialect() != Dialect.NOKV || EnumType.of(common) != null) {
             return common;

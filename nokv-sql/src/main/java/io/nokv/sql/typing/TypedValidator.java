@@ -97,6 +97,10 @@ public abstract class TypedValidator extends SqlValidatorImpl {
     protected void validateSelect(SqlSelect select, RelDataType target) {
         ViewAlias.inDialectOf(select, typeFactory, () -> {
             super.validateSelect(select, target);
+            // A stored view of an earlier release keeps its rows.
+            if (Dialect.of(typeFactory) == Dialect.POSTGRESQL && Dialect.ofView() == null) {
+                new OuterAggregates(Objects.requireNonNull(getRawSelectScope(select))).reject();
+            }
             return select;
         });
     }

@@ -197,12 +197,12 @@ final class BoundViewsTest extends DefinitionFixture {
     }
 
     @Test
-    void aViewThatIsCreatedDuringARenameKeepsItsColumn() {
+    void aTemporaryViewThatIsCreatedDuringARenameKeepsItsColumn() {
         try (SqlSession other = sql.openSession()) {
             execute("BEGIN", "ALTER TABLE u RENAME k TO x");
-            sql.update(other, "CREATE VIEW v AS SELECT k FROM t WHERE k IN (SELECT k FROM u)");
+            sql.update(other, "CREATE TEMP VIEW v AS SELECT k FROM t WHERE k IN (SELECT k FROM u)");
             execute("COMMIT");
-            check("1", "TABLE v");
+            assertEquals("1", RowLocksTest.run(other, "TABLE v"));
         }
     }
 
@@ -227,7 +227,7 @@ final class BoundViewsTest extends DefinitionFixture {
     void aMigrationDoesNotUndoAConcurrentReplacement() {
         execute("CREATE VIEW v AS SELECT a FROM t", "BEGIN", "ALTER TABLE t RENAME a TO x");
         try (SqlSession other = sql.openSession()) {
-            sql.update(other, "CREATE OR REPLACE VIEW v AS SELECT a FROM t WHERE k = 1");
+            sql.update(other, "CREATE OR REPLACE VIEW v AS SELECT 10 AS a");
         }
         SqlFailure conflict = assertThrows(SqlFailure.class, () -> execute("INSERT INTO u VALUES (2, 2)", "COMMIT"));
         assertEquals("40001", conflict.sqlState());

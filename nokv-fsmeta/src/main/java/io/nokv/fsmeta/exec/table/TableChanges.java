@@ -325,6 +325,11 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     }
 
     @Override
+    public void dependOnDefinition(StoredTable table) {
+        change(() -> apply(table, table.rowSpace(), List.of()));
+    }
+
+    @Override
     public void dependOnGuards(StoredTable table, long space, List<byte[]> keys) {
         change(() -> {
             for (byte[] key : storedKeys(table, space, keys)) {

@@ -116,6 +116,10 @@ public final class TimedConverter extends SqlToRelConverter {
             super.convertSelectImpl(blackboard, measures, select);
             return select;
         });
+        RelNode rows = PaddedGroups.rewrite(blackboard.root);
+        if (!rows.equals(blackboard.root)) {
+            blackboard.setRoot(rows, true);
+        }
     }
 
     @Override
@@ -184,7 +188,7 @@ public final class TimedConverter extends SqlToRelConverter {
     /** Converts the columns of each input to the common type, which Calcite leaves to the executor. */
     @Override
     protected RelNode convertSetOp(SqlCall call) {
-        RelNode operation = super.convertSetOp(call);
+        RelNode operation = PaddedGroups.rewrite(super.convertSetOp(call));
         if (operation instanceof RepeatUnion recursion) {
             WorkTables.requireSeedTypes(recursion);
         }

@@ -1,0 +1,80 @@
+package io.nokv.sql.plan.convert;
+
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.type.NamedType;
+import io.nokv.sql.typing.Computed;
+import java.util.List;
+import java.util.Set;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.logical.LogicalAggregate;
+import org.apache.calcite.rel.logical.LogicalFilter;
+import org.apache.calcite.rel.logical.LogicalProject;
+import org.apache.calcite.rel.logical.LogicalSort;
+import org.apache.calcite.rel.core.SetOp;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexWindow;
+
+/** Removes the padding of {@linkplain NamedType#unevenlyPadded unevenly padded} values before aggregates, windows and set operations compare them. */
+final class PaddedGroups {
+    private PaddedGroups() {}
+
+    /** Rewrites the operators of one SELECT or set operation. Returns the same node if it has no such values. */
+    static RelNode rewrite(RelNode rel) {
+        List<RelNode> inputs = switch (rel) {
+            case SetOp set when !set.all || set.kind != SqlKind.UNION ->
+                set.getInputs().stream().map(PaddedGroups::trimmed).toList();
+            case LogicalAggregate aggregate -> List.of(trimmed(rewrite(aggregate.getInput())));
+            case LogicalProject _,LogicalFilter _,LogicalSort _ -> List.of(rewrite(rel.getInput(0)));
+            default -> rel.getInputs();
+        };
+        RelNode copy = inputs.equals(rel.getInputs()) ? rel : rel.copy(rel.getTraitSet(), inputs);
+        return copy instanceof LogicalProject project && project.containsOver()
+                ? project.accept(new Windows(rel.getCluster().getRexBuilder()))
+                : copy;
+    }
+
+    private static RelNode trimmed(RelNode rel) {
+        if (rel.getRowType().getFieldList().stream().noneMatch(field -> NamedType.isUnevenlyPadded(field.getType()))) {
+            return rel;
+        }
+        RexBuilder rex = rel.getCluster().getRexBuilder();
+        return LogicalProject.create(rel, List.of(),
+                rex.identityProjects(rel.getRowType()).stream().map(field -> trimmed(rex, field)).toList(),
+                rel.getRowType(), Set.of());
+    }
+
+    private static RexNode trimmed(RexBuilder rex, RexNode value) {
+        return NamedType.isUnevenlyPadded(value.getType())
+                ? Computed.strict("WITHOUT_PADDING", text -> TableColumn.unpadded((String) text[0])).build(rex,
+                        value.getType(), List.of(value))
+                : value;
+    }
+
+    private static final class Windows extends RexShuttle {
+        private final RexBuilder rex;
+
+        Windows(RexBuilder rex) {
+            this.rex = rex;
+        }
+
+        @Override
+        public RexWindow visitWindow(RexWindow window) {
+            return new RexShuttle() {
+                @Override
+                public RexNode visitCall(RexCall key) {
+                    return trimmed(rex, key);
+                }
+
+                @Override
+                public RexNode visitInputRef(RexInputRef key) {
+                    return trimmed(rex, key);
+                }
+            }.visitWindow(window);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.nokv.sql.engine;
+
+import static io.nokv.sql.engine.RowLocksTest.blocked;
+import static io.nokv.sql.engine.RowLocksTest.result;
+import static io.nokv.sql.engine.RowLocksTest.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.sql.api.SqlSession;
+import io.nokv.testing.Tier;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** DDL waits for the transactions that depend on a table, and warns if a definition does not mean what it says. */
+final class MigrationsTest extends DefinitionFixture {
+    @BeforeEach
+    void createTable() {
+        enable();
+        execute("CREATE TABLE t (k serial PRIMARY KEY, n int CHECK (n < '9'))", "INSERT INTO t (n) VALUES (1)");
+    }
+
+    /** Returns the outcome of {@code second}, which must wait for the transaction of {@code first}. */
+    private String after(String first, String second) {
+        try (SqlSession other = sql.openSession()) {
+            execute("BEGIN", first);
+            CompletableFuture<String> waiting = blocked(other, second);
+            execute("COMMIT");
+            return result(waiting);
+        }
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void aNewViewAndTheDdlOfItsSourcesWaitForEachOther() {
+        assertEquals("0A000",
+                after("CREATE VIEW v AS SELECT n / 2 AS half FROM t", "ALTER TABLE t ALTER n TYPE numeric"));
+        assertEquals("42703", after("ALTER TABLE t RENAME n TO m", "CREATE VIEW w AS SELECT n FROM t"));
+        assertEquals("changed 0", after("CREATE VIEW w AS TABLE t", "DROP TABLE t CASCADE"));
+        check("", "SELECT viewname FROM pg_views WHERE viewname IN ('v', 'w')");
+        execute("CREATE TYPE e AS ENUM ('a')");
+        assertEquals("changed 0",
+                after("CREATE VIEW v AS SELECT 'a'::e::text AS label", "ALTER TYPE e RENAME VALUE 'a' TO 'b'"));
+        check("b", "TABLE v");
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void rowLocksAndDdlWaitForEachOther() {
+        assertEquals("5",
+                after("ALTER TABLE t ALTER n TYPE int USING n * 5", "SELECT n FROM t FOR UPDATE SKIP LOCKED"));
+        assertEquals("changed 0", after("SELECT n FROM t FOR SHARE", "TRUNCATE t"));
+        try (SqlSession other = sql.openSession()) {
+            execute("BEGIN", "LOCK t");
+            assertEquals("55P03", run(other, "SELECT n FROM t FOR UPDATE NOWAIT"));
+        }
+    }
+
+    @Test
+    void aDefinitionThatChangesItsMeaningCausesAWarning() {
+        execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2)");
+        assertEquals(List.of(), notices);
+        execute("ALTER TABLE t ALTER n TYPE text");
+        noticed("t_n_check");
+        execute("CREATE TABLE u (LIKE t INCLUDING DEFAULTS)");
+        noticed("its own sequence");
+        for (String type : List.of("interval day", "interval(0)", "numeric(5, -2)", "numeric(2, 4)[]")) {
+            execute("CREATE TABLE m (v " + type + ")", "DROP TABLE m");
+            noticed("is not rounded");
+        }
+    }
+}
