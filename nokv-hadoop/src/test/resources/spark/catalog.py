@@ -203,6 +203,12 @@ def replaces_only_with_types_that_fit():
     replace("7L")
     fails("OVERFLOW", lambda: replace("5000000000"))
     assert query("SELECT score FROM scored") == ["7"]
+    execute("CREATE TABLE shares AS SELECT 1e-20::numeric AS n, ARRAY[0.5] AS a")
+    rewrite = "INSERT OVERWRITE nokv.default.shares SELECT * FROM nokv.default.shares"
+    fails("Spark rounds the values of its column n", rewrite)
+    execute("UPDATE shares SET n = n * 100")
+    spark.sql(rewrite)
+    assert query("SELECT (n * 1e18)::int FROM shares") == ["1"]
 
 
 def applies_defaults():

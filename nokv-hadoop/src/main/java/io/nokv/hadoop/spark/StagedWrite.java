@@ -1,5 +1,6 @@
 package io.nokv.hadoop.spark;
 
+import org.apache.spark.sql.types.DecimalType;
 import io.nokv.fsmeta.api.Query;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -177,8 +178,26 @@ final class StagedWrite implements BatchWrite {
         return options.servers().call(table.mount(), connection -> {
             connection.setNetworkTimeout(Runnable::run, 0);
             Sql.pin(connection, version);
+            requireUnroundedNumbers(connection);
             return checksum(connection);
         });
+    }
+
+    /** Fails if Spark reads one of the table's numbers rounded, because the overwrite would replace the exact value. */
+    private void requireUnroundedNumbers(Connection connection) throws SQLException {
+        for (SqlColumn column : columns) {
+            if (!column.isExact() && column.element() instanceof DecimalType type) {
+                String name = Sql.name(column.name());
+                if (!Sql.values(connection, "SELECT 1 FROM " + table.sql() + " WHERE " + name + " <> " + name
+                        + "::numeric(1000, " + type.scale() + ")" + (column.isArray() ? "[]" : "") + " LIMIT 1")
+                        .isEmpty()) {
+                    throw new SQLException("Spark rounds the values of its column " + column.name() + " to "
+                            + type.scale()
+                            + " decimal places; give the column a precision and a scale, or write another table",
+                            "22003");
+                }
+            }
+        }
     }
 
     /** Returns the number of the table's rows, and the sum of their 64-bit hashes. */
