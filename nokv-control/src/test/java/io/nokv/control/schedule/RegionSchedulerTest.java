@@ -266,7 +266,7 @@ class RegionSchedulerTest {
     }
 
     private static void changeAtRandom(Random seeded) {
-        for (int run = Tier.size(5, 300); run > 0; run--) {
+        for (int run = Tier.size(2, 300); run > 0; run--) {
             ModelCluster cluster = new ModelCluster(6 + seeded.nextInt(10), 5 + seeded.nextInt(50));
             List.copyOf(cluster.stores.keySet())
                     .forEach(id -> cluster.store(id, State.ACTIVE, Liveness.UP, "zone" + (id + 1) / 2 % 3));

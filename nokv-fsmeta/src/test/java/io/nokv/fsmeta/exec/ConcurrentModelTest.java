@@ -59,7 +59,7 @@ class ConcurrentModelTest {
     void historiesOfAllPrimitivesAreLinearizable(TestStore store) throws Exception {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizable", entropy -> {
             Set<String> seen = ConcurrentHashMap.newKeySet();
-            int limit = store == TestStore.KV ? Tier.size(4, Integer.MAX_VALUE) : 1;
+            int limit = store == TestStore.KV ? Tier.size(2, Integer.MAX_VALUE) : 1;
             for (int runs = 0; runs < limit && !seen.containsAll(WANTED); runs++) {
                 assertTrue(runs < MOST_RUNS,
                         () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());

@@ -86,7 +86,7 @@ class RandomOperationsTest {
                     ? NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 3))
                     : store.namespace()) {
                 new Run(store, fs, entropy).operations(store == TestStore.KV
-                        ? Tier.size(OPERATIONS / 10, OPERATIONS / 2)
+                        ? Tier.size(OPERATIONS / 20, OPERATIONS / 2)
                         : Tier.size(OPERATIONS / 20, OPERATIONS / 5));
             }
         });

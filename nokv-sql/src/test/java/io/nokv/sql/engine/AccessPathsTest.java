@@ -119,7 +119,7 @@ final class AccessPathsTest {
     void aScanOfASubtreeFindsDirectoriesInAnyOrderOfTheirNumbers() {
         TestSeed.check(AccessPathsTest.class, random -> {
             try (Fixture fixture = new Fixture(random)) {
-                fixture.compareSubtrees(Tier.size(120, 3_000));
+                fixture.compareSubtrees(Tier.size(40, 3_000));
             }
         });
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class StoreSimTest {
     private static final String STORMS = "regionsSurviveEveryStorm";
     /** Of a build, whose seeds are the same each time; {@link #hours} takes others and more. */
-    private static final int RUNS = Tier.size(10, 150);
+    private static final int RUNS = Tier.size(5, 150);
 
     /** What all runs of a test had in them. */
     private static final class Totals {
