@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** DDL waits for the transactions that depend on a table, and warns if a definition does not mean what it says. */
+@Tag(Tier.SYSTEM)
 final class MigrationsTest extends DefinitionFixture {
     @BeforeEach
     void createTable() {
@@ -32,7 +33,6 @@ final class MigrationsTest extends DefinitionFixture {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void aNewViewAndTheDdlOfItsSourcesWaitForEachOther() {
         assertEquals("0A000",
                 after("CREATE VIEW v AS SELECT n / 2 AS half FROM t", "ALTER TABLE t ALTER n TYPE numeric"));
@@ -46,7 +46,6 @@ final class MigrationsTest extends DefinitionFixture {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void rowLocksAndDdlWaitForEachOther() {
         assertEquals("5",
                 after("ALTER TABLE t ALTER n TYPE int USING n * 5", "SELECT n FROM t FOR UPDATE SKIP LOCKED"));
