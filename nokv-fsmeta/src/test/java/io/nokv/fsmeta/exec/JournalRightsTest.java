@@ -174,16 +174,17 @@ class JournalRightsTest {
         Replay.run(JournalRightsTest.class, "randomTransactionsShowExactlyTheVisibleStates", entropy -> {
             Random random = new Random(entropy.nextLong());
             for (int step = 0; step < 300; step++) {
-                // The deletion of a tree that has left the trash changes its hard-linked files, which would conflict with the transaction.
-                fs.awaitBackground();
                 long version = fs.namespace().readVersion();
                 Set<Long> before = visible();
                 boolean onlyRenames = step % 2 == 0;
-                randomTransaction(random, onlyRenames);
+                long committed = randomTransaction(random, onlyRenames);
+                // The deletion of a tree that has left the trash changes its hard-linked files in a later commit.
+                fs.awaitBackground();
                 Set<Long> after = visible();
                 List<JournalEntry> changes = JournalReplay.read(user, JournalQuery.afterVersion(version));
                 for (JournalEntry e : changes) {
-                    assertTrue(e.before() == null || before.contains(e.inode()), () -> show(changes).toString());
+                    Set<Long> earlier = e.version() > committed ? after : before;
+                    assertTrue(e.before() == null || earlier.contains(e.inode()), () -> show(changes).toString());
                     assertTrue(e.after() == null || after.contains(e.inode()), () -> show(changes).toString());
                     if (onlyRenames && e.kind() == JournalEntry.Kind.UPDATE && before.contains(e.inode())
                             && after.contains(e.inode()) && fs.stat(e.inode()).linkCount() == 1) {
@@ -215,7 +216,7 @@ class JournalRightsTest {
         return all;
     }
 
-    private void randomTransaction(Random random, boolean onlyRenames) {
+    private long randomTransaction(Random random, boolean onlyRenames) {
         try (NamespaceTxn txn = fs.namespace().begin()) {
             for (int left = 2 + random.nextInt(8); left > 0; left--) {
                 List<Entry> entries = entries(txn, ROOT, 2);
@@ -243,7 +244,7 @@ class JournalRightsTest {
                 };
                 refusal(() -> txn.apply(mutation));
             }
-            txn.commit();
+            return txn.commit();
         }
     }
 
