@@ -223,15 +223,17 @@ class DraftModelTest {
         Map<String, Integer> tally = new TreeMap<>();
         long seconds = Long.getLong("nokv.seconds", 0);
         long end = System.nanoTime() + seconds * 1_000_000_000;
-        for (long seed = SEED; seed < SEED + (seconds > 0 ? 3 : Tier.size(3, 60))
+        List<String> wanted = List.of("Merges", "Merges won by DRAFT", "Merges won by ORIGIN", "Rejected merges",
+                "Rollbacks", "Concurrent writers", "Kills", "Released blobs");
+        for (long seed = SEED; seed < SEED
+                + (seconds > 0 ? 3 : Tier.size(tally.keySet().containsAll(wanted) ? 1 : 6, 60))
                 || System.nanoTime() - end < 0; seed++) {
             try (Run run = new Run(seed, UnaryOperator.identity())) {
                 run.run(80).forEach((what, times) -> tally.merge(what, times, Integer::sum));
             }
         }
         System.out.println(tally);
-        assertTrue(tally.keySet().containsAll(List.of("Merges", "Merges won by DRAFT", "Merges won by ORIGIN",
-                "Rejected merges", "Rollbacks", "Concurrent writers", "Kills", "Released blobs")), tally::toString);
+        assertTrue(tally.keySet().containsAll(wanted), tally::toString);
     }
 
     private static void assertFound(UnaryOperator<TxnRunner> bug, String rule) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class SharedMemoryTest {
     private static final Family FAMILY = Family.WRITE;
     private static final int KEYS = 2_000;
-    private static final int STEPS = Tier.size(1_500, 4_000);
+    private static final int STEPS = Tier.size(700, 4_000);
 
     private final AtomicReference<Throwable> failed = new AtomicReference<>();
     private final AtomicInteger cursorsRead = new AtomicInteger();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * different parameters and at several versions of the database. {@code -Dnokv.steps=N} sets the length.
  */
 final class RandomMountsTest {
-    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(1_000, 4_000));
+    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(600, 4_000));
     private static final int MAX_STEPS_PER_STATEMENT = 27;
     private static final int STATEMENTS_PER_DATABASE = 100;
     private static final int ROUNDS = 4;

@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 final class JobQueue {
     private static final double GOLDEN_RATIO = 1.618033988749895;
 
+    /** A long class counts as this many further tests, so that a module with a few long tests does not start last. */
+    private static final int LONG_JOB_TESTS = 50;
+
     private final List<Job> waiting;
     private final int cores;
     private final Map<Integer, TestModule> moduleOfLane = new HashMap<>();
@@ -27,7 +30,8 @@ final class JobQueue {
     JobQueue(List<Job> jobs, int cores) {
         this.cores = cores;
         Map<TestModule, Integer> sizes = jobs.stream()
-                .collect(Collectors.groupingBy(Job::module, Collectors.summingInt(Job::tests)));
+                .collect(Collectors.groupingBy(Job::module,
+                        Collectors.summingInt(job -> job.tests() + (isLong(job) ? LONG_JOB_TESTS : 0))));
         hasTime = Optional.empty();
         waiting = new ArrayList<>(jobs);
         waiting.sort(Comparator.comparingInt((Job job) -> -sizes.get(job.module()))

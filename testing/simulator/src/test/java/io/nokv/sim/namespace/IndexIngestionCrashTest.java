@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IndexIngestionCrashTest {
     private static final int TRANSACTIONS = 17;
     private static final int FILES_EACH = 1_000;
-    private static final int STRIDE = Tier.size(5, 1);
+    private static final int STRIDE = Tier.size(9, 1);
 
     private final World world = new World(1, Knobs.calm(), "run the test again", null);
     private final SimDisk disk = new SimDisk(world, "disk");

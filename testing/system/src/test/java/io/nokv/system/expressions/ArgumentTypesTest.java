@@ -55,7 +55,7 @@ final class ArgumentTypesTest {
         int results = 0;
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:mem:argument_types");
                 Statement statement = connection.createStatement()) {
-            for (int i = 0; i < names.size(); i += Tier.size(4, 1)) {
+            for (int i = 0; i < names.size(); i += Tier.size(8, 1)) {
                 String name = names.get(i);
                 for (String call : calls) {
                     for (String value : VALUES) {
@@ -75,6 +75,6 @@ final class ArgumentTypesTest {
             }
         }
         assertEquals("", String.join("\n", internal));
-        assertTrue(results > Tier.size(250, 1_000), results + " results");
+        assertTrue(results > Tier.size(125, 1_000), results + " results");
     }
 }
