@@ -239,4 +239,11 @@ final class JoinPlansTest {
             assertEquals(5 + 5, examined(plan), plan);
         }
     }
+
+    @Test
+    void anEqualityInEveryBranchOfACorrelatedConditionIsHashed() {
+        check(LINEAR, ROWS - 4,
+                "SELECT count(*) FROM items i WHERE EXISTS (SELECT 1 FROM (SELECT lo, hi FROM spans UNION ALL SELECT id, loss FROM items) u"
+                        + " WHERE i.loss = u.hi AND i.id <= 5 OR i.loss = u.hi AND u.lo > 9)");
+    }
 }

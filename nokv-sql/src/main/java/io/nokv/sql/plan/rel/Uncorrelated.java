@@ -85,8 +85,11 @@ public record Uncorrelated(RelNode rel, List<RexNode> conditions) {
             moved.add(condition.accept(new RexShuttle() {
                 @Override
                 public RexNode visitInputRef(RexInputRef ref) {
-                    shown.add(ref);
-                    return new RexInputRef(shown.size() - 1, ref.getType());
+                    // One field serves all uses of a column, so that an equality in each branch of an OR stays recognizable.
+                    if (shown.lastIndexOf(ref) < fields.size()) {
+                        shown.add(ref);
+                    }
+                    return new RexInputRef(shown.lastIndexOf(ref), ref.getType());
                 }
             }));
         }
