@@ -261,4 +261,12 @@ final class BoundViewsTest extends DefinitionFixture {
                 "ALTER TABLE t DROP spare", "ALTER TABLE u DROP b");
         check("10 20", "TABLE v");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DISTINCT *", "k, b + 1 AS c"})
+    void aNaturalJoinWithASubqueryUsesOnlyTheCommonColumns(String columns) {
+        execute("CREATE VIEW v AS SELECT a FROM (SELECT " + columns + " FROM u) y NATURAL JOIN t",
+                "ALTER TABLE t DROP spare");
+        check("10", "TABLE v");
+    }
 }

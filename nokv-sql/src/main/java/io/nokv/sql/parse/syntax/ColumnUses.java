@@ -217,8 +217,25 @@ final class ColumnUses {
                 || ((SqlIdentifier) select.getSelectList().get(0)).names.size() == 1)) {
             return joined(clauses(select, scope).items);
         }
+        if (call instanceof SqlSelect select && select.getFrom() != null && select.getSelectList().size() == 1
+                && select.getSelectList().get(0) instanceof SqlIdentifier star && star.isStar()
+                && star.names.size() == 1) {
+            Item all = joined(clauses(select, scope).items);
+            all.useAll();
+            return all;
+        }
         visit(call, scope);
-        return derived("", call instanceof SqlSelect select ? outputs(select) : List.of());
+        return call instanceof SqlSelect select
+                ? new Item("", outputs(select), namesAllOutputs(select), _ -> {})
+                : derived("", List.of());
+    }
+
+    /** Returns whether the text of a query gives each of its columns a distinct name. */
+    private static boolean namesAllOutputs(SqlSelect select) {
+        return select.getSelectList().stream()
+                .allMatch(item -> !ColumnName.expands(SqlUtil.stripAs(item))
+                        && (item instanceof SqlIdentifier || item.getKind() == SqlKind.AS))
+                && Set.copyOf(outputs(select)).size() == select.getSelectList().size();
     }
 
     /** Returns the item that passes on the columns of others. A repeated name gets a number, so each column that can affect that number is in use. */
