@@ -93,9 +93,12 @@ class SpaceBrowserTest {
         browser.show("http://" + server.httpAddress() + "/console/", page);
     }
 
-    /** Waits for a table whose last row is the last of {@code rows}, and compares all. */
+    /** Waits for each row, because the page adds the names of files after the totals, and then compares the whole table. */
     private static void assertTable(String... rows) throws Exception {
         browser.await("main:not([aria-busy]) .parts tbody tr:last-child", rows[rows.length - 1].replace("|", ""));
+        for (int i = 0; i < rows.length; i++) {
+            browser.await(".parts tbody tr:nth-child(" + (i + 1) + ")", rows[i].replace("|", ""));
+        }
         assertEquals(String.join("\n", rows), browser.value("[...document.querySelectorAll('.parts tbody tr')]"
                 + ".map((row) => [...row.querySelectorAll('th, td:not(.share)')].map((cell) => cell.textContent).join('|'))"
                 + ".join('\\n').replaceAll('\\u00a0', ' ')").asText());
