@@ -92,8 +92,8 @@ public final class ClusterCommand implements Runnable {
 
     @Command(name = "up", description = {
             "Starts a cluster on this machine.",
-            "Starts the nodes that are not running, and waits until the cluster is ready. The first "
-                    + "run creates a directory for each node, and assigns the first free ports from 8765 "
+            "Starts the nodes that are not running, and waits until the cluster is ready. For a new "
+                    + "cluster, it creates a directory for each node, and assigns the first free ports from 8765 "
                     + "(JDBC), 8432 (PostgreSQL), 8090 (gRPC), 9101 (HTTP) and 7301 (between nodes)."}, footer = {
                             "", "Example: nokv cluster up --dir /tmp/trial --nodes 3"})
     static final class Up extends OnCluster {
