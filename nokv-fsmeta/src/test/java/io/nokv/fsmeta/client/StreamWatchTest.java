@@ -136,8 +136,12 @@ class StreamWatchTest {
                 Served second = new Served(namespace);
                 CuttingProxy proxy = new CuttingProxy(first.server.port())) {
             Watch watch = first.client(Served.options(proxy.port(), true)).watch(MOUNT, ROOT, 0, 10);
-            subscriptions.element().offer(event(7));
-            subscriptions.element().offer(event(8));
+            // Both must leave in one message, because the second server's subscription does not replay events.
+            ListWatch subscription = subscriptions.element();
+            synchronized (subscription) {
+                subscription.offer(event(7));
+                subscription.offer(event(8));
+            }
             assertEquals(event(7), watch.next(Gate.PATIENCE_MILLIS));
             proxy.leadTo(second.server.port());
             first.server.close(Duration.ofMillis(Gate.PATIENCE_MILLIS));
