@@ -36,11 +36,10 @@ import picocli.CommandLine.Option;
 @Command(name = "statements", mixinStandardHelpOptions = true, sortOptions = false, description = "Short statements with values in the text and with parameters, and two anti-joins, beside PostgreSQL.")
 public final class StatementsBenchmark implements Callable<Integer> {
     private static final String COLUMNS = " (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL, score double precision)";
-    /** The warm-up of the anti-joins, as a multiple of the duration of a measurement. */
-    private static final int WARM_UP_FACTOR = 6;
+    
     /** A statement is warm when the JIT compilers have used less than this share of a core in one round. */
     private static final double WARM_COMPILER_SHARE = 0.1;
-    private static final int MAX_WARM_UP_ROUNDS = 12;
+    private static final int MAX_WARM_UP_ROUNDS = 40;
     /** The JVM optimizes a method after about this many calls. */
     private static final int WARM_UP_STATEMENTS = 15_000;
     private static final int IMAGES = 5_000;
@@ -88,10 +87,10 @@ public final class StatementsBenchmark implements Callable<Integer> {
                     NokvProgram.server(Stream.concat(Stream.of("-Xmx2g"), serverOptions.stream()).toList()),
                     directory.resolve("nokv"), "--postgres-mode"); Connection connection = nokv.connect()) {
                 Runnable settle = () -> Quiet.await(() -> nokv.cpuTime().toNanos());
-                ourJoins = antiJoins(connection, settle);
+                List<ProcessHandle> jvms = List.of(nokv.handle(), ProcessHandle.current());
+                ourJoins = antiJoins(connection, settle, jvms);
                 load(connection);
                 settle.run();
-                List<ProcessHandle> jvms = List.of(nokv.handle(), ProcessHandle.current());
                 ours = measure(nokv::connect, jvms);
                 settle.run();
                 ownDriver = measure(
@@ -107,7 +106,7 @@ public final class StatementsBenchmark implements Callable<Integer> {
                 try (Connection connection = database.connect()) {
                     execute(connection,
                             "CREATE TABLE files (path text PRIMARY KEY, size bigint, type text DEFAULT 'FILE')");
-                    theirJoins = antiJoins(connection, () -> {});
+                    theirJoins = antiJoins(connection, () -> {}, List.of(ProcessHandle.current()));
                     load(connection);
                 }
                 theirs = measure(database, List.of(ProcessHandle.current()));
@@ -131,7 +130,7 @@ public final class StatementsBenchmark implements Callable<Integer> {
     }
 
     /** Runs before the other files exist. A tenth of the images has no annotation, and a tenth of the annotations has no image. */
-    private List<QueryTiming> antiJoins(Connection connection, Runnable settle) throws SQLException {
+    private List<QueryTiming> antiJoins(Connection connection, Runnable settle, List<ProcessHandle> jvms) throws SQLException, IOException {
         if (!selected.isEmpty()) {
             return List.of();
         }
@@ -140,17 +139,19 @@ public final class StatementsBenchmark implements Callable<Integer> {
         createRows(connection, "annotations", ANNOTATIONS, id -> image.apply(id % IMAGES + IMAGES / 10));
         settle.run();
         List<QueryTiming> timings = new ArrayList<>();
-        for (int duration : new int[]{WARM_UP_FACTOR * millis, millis}) {
+        double share = 1;
+        for (int round = 0; round < MAX_WARM_UP_ROUNDS && (round < 2 || share >= WARM_COMPILER_SHARE); round++) {
+            long start = System.nanoTime();
+            long compiled = JitCompilers.cpuNanos(jvms);
             timings.clear();
             timings.add(
                     QueryTiming
                             .measure(connection, "files without annotations",
                                     "SELECT count(*) FROM files f WHERE f.type = 'FILE'"
-                                            + " AND NOT EXISTS (SELECT 1 FROM annotations a WHERE a.path = f.path)",
-                                    duration));
+                                            + " AND NOT EXISTS (SELECT 1 FROM annotations a WHERE a.path = f.path)", millis));
             timings.add(QueryTiming.measure(connection, "annotations without files",
-                    "SELECT count(*) FROM annotations a WHERE NOT EXISTS (SELECT 1 FROM files f WHERE f.path = a.path)",
-                    duration));
+                    "SELECT count(*) FROM annotations a WHERE NOT EXISTS (SELECT 1 FROM files f WHERE f.path = a.path)", millis));
+            share = compilerShare(jvms, start, compiled);
         }
         return timings;
     }
@@ -196,8 +197,13 @@ public final class StatementsBenchmark implements Callable<Integer> {
             long compiled = JitCompilers.cpuNanos(jvms);
             // A single client leaves a core to the compilers.
             warmUpRound(database, workload, 1);
-            share = (double) (JitCompilers.cpuNanos(jvms) - compiled) / (System.nanoTime() - start);
+            share = compilerShare(jvms, start, compiled);
         }
+    }
+
+    /** Returns the share of a core that the JIT compilers have used since the given readings of the clock and of their CPU time. */
+    private static double compilerShare(List<ProcessHandle> jvms, long start, long compiled) throws IOException {
+        return (double) (JitCompilers.cpuNanos(jvms) - compiled) / (System.nanoTime() - start);
     }
 
     /** Returns the number of statements that the round has counted. */
