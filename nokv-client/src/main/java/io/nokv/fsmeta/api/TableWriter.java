@@ -93,6 +93,16 @@ public interface TableWriter extends TableReader {
     RowLockRequest.Outcome lockTable(StoredTable table, RowLockRequest.Mode mode, RowLockRequest.Policy policy);
 
     /**
+     * Takes a second lock of a table, which is independent of the writers' lock. A transaction that only needs the definition to stay uses WRITE. A change of
+     * the definition uses EXCLUSIVE, before {@link #lockTable}, so that the holders can still write.
+     *
+     * @return as {@link #lockTable}
+     */
+    default RowLockRequest.Outcome lockDefinition(StoredTable table, RowLockRequest.Mode mode, RowLockRequest.Policy policy) {
+        throw NamespaceException.notImplemented(this, "lockDefinition");
+    }
+
+    /**
      * Returns whether another transaction has committed rows, a definition or privileges of a table after a version.
      *
      * @param table with the {@linkplain StoredTable#version version of its definition} that this transaction saw then

@@ -194,14 +194,16 @@ final class DefinitionRun {
         return txn().tables(context.options().mount()).hasFormat(ViewCodec.FORMAT);
     }
 
-    /** Waits for the transactions that have written to a table, and keeps later ones waiting until this one ends. The caller checks the privileges. */
+    /** Waits for the transactions that have written to a table or locked it, and keeps later ones waiting until this one ends. The caller checks the privileges. */
     void lock(StoredTable table) {
         lock(context.options().mount(), table);
     }
 
     void lock(String mount, StoredTable table) {
-        withLocks((execution, attempt) -> attempt.lockTable(execution, txn().tables(mount).forConstraints(), table,
-                RowLockRequest.Mode.EXCLUSIVE, RowLockRequest.Policy.WAIT));
+        withLocks((execution, attempt) -> {
+            attempt.lockDefinition(execution, mount, table, RowLockRequest.Mode.EXCLUSIVE, RowLockRequest.Policy.WAIT);
+            attempt.lockTable(execution, txn().tables(mount).forConstraints(), table, RowLockRequest.Mode.EXCLUSIVE, RowLockRequest.Policy.WAIT);
+        });
     }
 
     void withLocks(BiConsumer<Execution, StatementLocks> work) {

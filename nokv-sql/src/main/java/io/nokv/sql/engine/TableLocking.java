@@ -10,7 +10,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import java.util.List;
 
-/** The execution of LOCK TABLE. Queries read a fixed version and take no table lock, so their two modes only check that the table exists. */
+/** The execution of LOCK TABLE. The readers' modes hold off DDL in PostgreSQL mode, and otherwise only check that the table exists. */
 record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun run) {
     private static final int MODIFY = StoredTable.UPDATE | StoredTable.DELETE | StoredTable.TRUNCATE;
 
@@ -25,24 +25,35 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
         requests.forEach(request -> plans.prepareStatement("SELECT 1 FROM " + request.written(), List.of()));
         TableLock.Mode mode = requests.getFirst().mode();
         SessionTransaction transaction = context.transaction;
-        if (mode == TableLock.Mode.ACCESS_SHARE || mode == TableLock.Mode.ROW_SHARE
-                || (mode == TableLock.Mode.ROW_EXCLUSIVE && transaction.isReadOnly())) {
+        if ((isOfReaders(mode) && !context.rules().isPostgresMode()) || (!isAboveRowExclusive(mode) && transaction.isReadOnly())) {
             return;
         }
         transaction.requireWritable("lock a table in this mode");
         run.atomically(() -> {
             requests.forEach(this::lock);
             // The previous holder may have changed other tables or files.
-            if (!transaction.hasRunStatement() || (!context.keepsSnapshot() && mode != TableLock.Mode.ROW_EXCLUSIVE)) {
+            if (!transaction.hasRunStatement() || (!context.keepsSnapshot() && isAboveRowExclusive(mode))) {
                 transaction.advanceAfterStatement();
             }
             return 0;
         });
     }
 
+    private static boolean isOfReaders(TableLock.Mode mode) {
+        return mode == TableLock.Mode.ACCESS_SHARE || mode == TableLock.Mode.ROW_SHARE;
+    }
+
+    private static boolean isAboveRowExclusive(TableLock.Mode mode) {
+        return mode.compareTo(TableLock.Mode.ROW_EXCLUSIVE) > 0;
+    }
+
+    private static RowLockRequest.Policy policy(TableLock request) {
+        return request.waits() ? RowLockRequest.Policy.WAIT : RowLockRequest.Policy.NOWAIT;
+    }
+
     private void lock(TableLock request) {
-        // Release 0.5.0 accepted ROW EXCLUSIVE for every relation that the user can see.
-        boolean isOptional = request.mode() == TableLock.Mode.ROW_EXCLUSIVE;
+        // Release 0.5.0 accepted the modes up to ROW EXCLUSIVE for every relation that the user can see.
+        boolean isOptional = !isAboveRowExclusive(request.mode());
         TableDefinition table = plans.table(new RelationStatement.Name(request.schema(), request.name()));
         if (table == null && !isOptional) {
             // The table may have been dropped during the wait.
@@ -56,7 +67,9 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
         if (stored == null) {
             return;
         }
-        if ((run.txn().tables(stored.mount()).privileges(stored.table())
+        if (isOfReaders(request.mode())) {
+            run.withLocks((execution, locks) -> locks.lockDefinition(execution, stored.mount(), stored.table(), RowLockRequest.Mode.WRITE, policy(request)));
+        } else if ((run.txn().tables(stored.mount()).privileges(stored.table())
                 & (MODIFY | (isOptional ? StoredTable.INSERT : 0))) != 0) {
             acquire(stored, request);
         } else if (!isOptional) {
@@ -66,13 +79,16 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
 
     private void acquire(TableDefinition.Stored table, TableLock request) {
         TableWriter storage = run.txn().tables(table.mount()).forConstraints();
-        RowLockRequest.Policy policy = request.waits() ? RowLockRequest.Policy.WAIT : RowLockRequest.Policy.NOWAIT;
+        RowLockRequest.Policy policy = policy(request);
         RowLockRequest.Mode mode = switch (request.mode()) {
             case ROW_EXCLUSIVE, SHARE_UPDATE_EXCLUSIVE -> RowLockRequest.Mode.WRITE;
             case SHARE -> RowLockRequest.Mode.SHARE;
             default -> RowLockRequest.Mode.EXCLUSIVE;
         };
         run.withLocks((execution, locks) -> {
+            if (request.mode().compareTo(TableLock.Mode.EXCLUSIVE) >= 0) {
+                locks.lockDefinition(execution, table.mount(), table.table(), mode, policy);
+            }
             locks.lockTable(execution, storage, table.table(), mode, policy);
             if (request.mode() == TableLock.Mode.SHARE_UPDATE_EXCLUSIVE) {
                 locks.lockUnusedKey(execution, table, policy);

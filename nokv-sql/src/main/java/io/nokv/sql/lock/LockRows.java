@@ -62,7 +62,7 @@ public final class LockRows implements Operator {
             if (target.table != null) {
                 x.views().current().tables(target.table.mount()).require(target.table.table(), StoredTable.UPDATE);
                 if (x.isPostgresMode()) {
-                    StatementLocks.of(x).lockDefinition(x, target.table,
+                    StatementLocks.of(x).lockDefinition(x, target.table.mount(), target.table.table(), Mode.WRITE,
                             target.policy == Policy.SKIP ? Policy.WAIT : target.policy);
                 }
             }

@@ -1,5 +1,6 @@
 package io.nokv.sql.lock;
 
+import java.util.function.Supplier;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -221,9 +222,12 @@ public final class StatementLocks {
         }
     }
 
-    /** Takes a writer's lock of a table, which holds off DDL and TRUNCATE. The caller checks the privileges. */
-    void lockDefinition(Execution execution, TableDefinition.Stored table, Policy policy) {
-        lockTable(execution, txn.tables(table.mount()).forConstraints(), table.table(), Mode.WRITE, policy);
+    /** Works like {@link #lockTable} for {@link TableWriter#lockDefinition}. The caller checks the privileges. */
+    public void lockDefinition(Execution execution, String mount, StoredTable table, Mode mode, Policy policy) {
+        TableWriter storage = txn.tables(mount).forConstraints();
+        if (await(execution, table, policy, () -> storage.lockDefinition(table, mode, policy)) == Outcome.CHANGED) {
+            throw concurrentUpdate(Restart.KEEPING_LOCKS);
+        }
     }
 
     /** Returns whether {@link #lockForWriting} has locked a table for an execution. */
@@ -276,12 +280,16 @@ public final class StatementLocks {
 
     /** Locks a permanent table, and returns LOCKED or CHANGED. */
     Outcome awaitTable(Execution execution, TableWriter storage, StoredTable table, Mode mode, Policy policy) {
+        return await(execution, table, policy, () -> storage.lockTable(table, mode, policy));
+    }
+
+    private Outcome await(Execution execution, StoredTable table, Policy policy, Supplier<Outcome> request) {
         long since = clock.monotonicNanos();
-        Outcome outcome = storage.lockTable(table, mode, policy);
+        Outcome outcome = request.get();
         while (outcome == Outcome.BUSY || outcome == Outcome.DEADLOCK) {
             requireWaiting("relation \"" + table.name() + "\"", outcome, policy, since);
             execution.cancellation().tickOfWait();
-            outcome = storage.lockTable(table, mode, policy);
+            outcome = request.get();
         }
         return outcome;
     }

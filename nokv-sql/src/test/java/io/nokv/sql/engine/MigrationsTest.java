@@ -57,6 +57,34 @@ final class MigrationsTest extends DefinitionFixture {
     }
 
     @Test
+    void theLocksOfReadersConflictOnlyWithTheExclusiveModes() {
+        try (SqlSession other = sql.openSession()) {
+            for (String reader : List.of("SELECT n FROM t FOR UPDATE", "LOCK t IN ROW SHARE MODE", "LOCK t IN ACCESS SHARE MODE")) {
+                execute("BEGIN", reader);
+                for (String mode : List.of("ROW SHARE", "SHARE", "SHARE ROW EXCLUSIVE", "ACCESS EXCLUSIVE")) {
+                    run(other, "BEGIN");
+                    assertEquals(mode.equals("ACCESS EXCLUSIVE") ? "55P03" : "changed 0", run(other, "LOCK t IN " + mode + " MODE NOWAIT"), reader + ", " + mode);
+                    run(other, "ROLLBACK");
+                }
+                execute("COMMIT");
+            }
+        }
+    }
+
+    @Test
+    void waitingDdlLetsATransactionLockAndWriteInEitherOrder() {
+        List<String> steps = List.of("SELECT n FROM t FOR UPDATE", "UPDATE t SET n = 2");
+        try (SqlSession other = sql.openSession()) {
+            for (int first = 0; first < 2; first++) {
+                execute("BEGIN", steps.get(first));
+                CompletableFuture<String> waiting = blocked(other, "ALTER TABLE t ADD c" + first + " int");
+                execute(steps.get(1 - first), "COMMIT");
+                assertEquals("changed 0", result(waiting));
+            }
+        }
+    }
+
+    @Test
     void aDefinitionThatChangesItsMeaningCausesAWarning() {
         execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2)");
         assertEquals(List.of(), notices);

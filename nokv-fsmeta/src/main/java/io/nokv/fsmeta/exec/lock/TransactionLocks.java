@@ -178,10 +178,29 @@ public final class TransactionLocks implements Leaseholder {
      * @param hasChanged runs once the lock is complete
      */
     public Outcome acquireTable(long mount, byte[] key, Mode mode, Policy policy, BooleanSupplier hasChanged) {
-        requireNotLost();
+        return acquireShards(LockIds.claimSpace(mount), LockIds.ofKey(key), mode, policy, hasChanged);
+    }
+
+    /** See {@link io.nokv.fsmeta.api.TableWriter#lockDefinition}. Its shards follow those of {@link #acquireTable}. */
+    public Outcome acquireDefinition(long mount, byte[] key, Mode mode, Policy policy, BooleanSupplier hasChanged) {
         long space = LockIds.claimSpace(mount);
         long first = LockIds.ofKey(key);
-        long from = mode == Mode.WRITE ? (owner >>> 1) % TABLE_SHARDS : 0;
+        for (Mode ofTable : Mode.values()) {
+            // Any lock of the table already holds off DDL. That DDL has the definition's lock, so a wait would be a deadlock.
+            if (mode == Mode.WRITE && held.contains(new Lock(space, first + ownShard(), ofTable))) {
+                return Outcome.LOCKED;
+            }
+        }
+        return acquireShards(space, first + TABLE_SHARDS, mode, policy, hasChanged);
+    }
+
+    private long ownShard() {
+        return (owner >>> 1) % TABLE_SHARDS;
+    }
+
+    private Outcome acquireShards(long space, long first, Mode mode, Policy policy, BooleanSupplier hasChanged) {
+        requireNotLost();
+        long from = mode == Mode.WRITE ? ownShard() : 0;
         List<Long> missing = new ArrayList<>();
         for (long shard = from; shard < (mode == Mode.WRITE ? from + 1 : TABLE_SHARDS); shard++) {
             if (!held.contains(new Lock(space, first + shard, mode))) {

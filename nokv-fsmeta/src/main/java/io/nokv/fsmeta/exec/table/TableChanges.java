@@ -295,19 +295,27 @@ public final class TableChanges extends StoredTableReader implements TableWriter
 
     @Override
     public Outcome lockTable(StoredTable table, Mode mode, Policy policy) {
+        return call(() -> tableLocks(mode).acquireTable(mount, TableKeys.byId(mount, table.id()), mode, policy, () -> isOutdated(table, mode)));
+    }
+
+    @Override
+    public Outcome lockDefinition(StoredTable table, Mode mode, Policy policy) {
+        return call(() -> tableLocks(mode).acquireDefinition(mount, TableKeys.byId(mount, table.id()), mode, policy, () -> isOutdated(table, Mode.WRITE)));
+    }
+
+    private TransactionLocks tableLocks(Mode mode) {
+        return context.locks.apply(mode == Mode.WRITE ? 1 : TransactionLocks.TABLE_SHARDS);
+    }
+
+    /** Returns whether a table was altered after this transaction's version. In a mode other than WRITE, a write counts too. */
+    private boolean isOutdated(StoredTable table, Mode mode) {
         byte[] size = TableKeys.size(mount, table.id(), table.version());
-        byte[] byId = TableKeys.byId(mount, table.id());
-        return call(
-                () -> context.locks.apply(mode == Mode.WRITE ? 1 : TransactionLocks.TABLE_SHARDS).acquireTable(mount,
-                        byId, mode, policy, () -> {
-                            View latest = runner.latest();
-                            if (latest.version() <= txn.version() || txn.written(size) != null) {
-                                return false;
-                            }
-                            List<View.Versioned> now = latest.multiGetVersioned(List.of(size, byId));
-                            return now.contains(null) || (mode != Mode.WRITE
-                                    && now.stream().anyMatch(row -> row.version() > txn.version()));
-                        }));
+        View latest = runner.latest();
+        if (latest.version() <= txn.version() || txn.written(size) != null) {
+            return false;
+        }
+        List<View.Versioned> now = latest.multiGetVersioned(List.of(size, TableKeys.byId(mount, table.id())));
+        return now.contains(null) || (mode != Mode.WRITE && now.stream().anyMatch(row -> row.version() > txn.version()));
     }
 
     @Override
