@@ -44,6 +44,9 @@ SELECT count(*) FROM (SELECT coalesce(e, 'a') FROM codes UNION SELECT coalesce(e
 SELECT array_agg(c) @> '{ab}', array_agg(c) && '{"ab "}', array_position(array_agg(c ORDER BY c), 'ab'), cardinality(array_remove(array_agg(c), 'ab')) FROM codes
 SELECT t, p, t SIMILAR TO p FROM unnest(ARRAY['12', 'dd', 'a_b', 'a.b', 'a-', ']', '%']) t, unnest(ARRAY['\d+', '\D\S', '[\w]+', '[[:alpha:]_]+', '[a\-z]+', '[]%]', '[^]_]%', '[a]_', 'a\__']) p ORDER BY 1, 2
 SELECT substring('ab' FROM '[*?]|a|ab'), substring('ab' FROM '\+?(a|ab)'), substring('aa' FROM '[a]+?')
+SELECT p, regexp_replace(E'ab\nc-]x', p, '_', 'gn') FROM unnest(ARRAY['[^x]+', '[^]]+', '[^-a]+', '\[^x]']) p ORDER BY 1
+!SELECT 'a' ~ '[[=nothing=]]'
+!SELECT 'a' ~ '[x[.nothing.]]'
 SELECT '1.7 s'::interval(0)::text, (interval '1 month 2 days 1.26 s')::interval(1)::text, '1:02'::interval(3)::text
 !DELETE FROM codes WHERE e = (SELECT max(e) FROM (VALUES (1)) v (n))
 !SELECT c, (SELECT count(codes.e) FROM (VALUES (1)) v (n)) FROM codes

@@ -14,6 +14,9 @@ public final class Patterns {
     /** The escaped characters that mean the same in SIMILAR TO as in a regular expression, and that quoting would not escape. */
     private static final String ESCAPES = "dDsSwWfnrt-";
 
+    /** A class up to the end of an element such as {@code [=a=]} or {@code [.a.]}, where RE2 would end the class. */
+    private static final Pattern COLLATING_ELEMENT = Pattern.compile("(?s)\\[(.*[^\\\\])?\\[(=.+=|\\..+\\.)\\]");
+
     /** The pattern compiled last: mostly it is a literal, and every row has the same. One for each expression. */
     public static final class Cache {
         private volatile Compiled last;
@@ -52,11 +55,35 @@ public final class Patterns {
             };
         }
         try {
-            return Pattern.compile(pattern, options);
+            return Pattern.compile(translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
         } catch (PatternSyntaxException e) {
             throw SqlState.INVALID_REGULAR_EXPRESSION
                     .failure("invalid regular expression '" + pattern + "': " + e.getDescription());
         }
+    }
+
+    /** Rewrites the character classes that RE2 would read differently from PostgreSQL. */
+    private static String translateClasses(String pattern, boolean stopsAtNewline) {
+        StringBuilder out = new StringBuilder();
+        for (int i = 0; i < pattern.length();) {
+            int end = switch (pattern.charAt(i)) {
+                case '\\' -> pattern.startsWith("\\Q", i) ? (pattern + "\\E").indexOf("\\E", i) + 1 : i + 1;
+                case '[' -> endOfClass(pattern, i, '\\');
+                default -> i;
+            };
+            String part = pattern.substring(i, Math.min(end + 1, pattern.length()));
+            if (COLLATING_ELEMENT.matches(part)) {
+                throw SqlState.INVALID_REGULAR_EXPRESSION.failure("invalid regular expression '" + pattern
+                        + "': equivalence classes and collating elements are not supported").withHint("write the character itself");
+            }
+            if (stopsAtNewline && part.startsWith("[^")) {
+                // These two characters are literal only at the start of a class.
+                part = "[^\\n" + (part.startsWith("[^]") || part.startsWith("[^-") ? "\\" : "") + part.substring(2);
+            }
+            out.append(part);
+            i = end + 1;
+        }
+        return out.toString();
     }
 
     private static boolean hasLazyQuantifier(String pattern) {
