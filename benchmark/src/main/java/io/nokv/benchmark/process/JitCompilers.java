@@ -8,7 +8,21 @@ import java.util.List;
 
 /** The threads of Java's JIT compilers, whose activity shows that a warm-up is not complete. */
 public final class JitCompilers {
+    private static final double IDLE_SHARE = 0.1;
+
+    /** The time from {@link #observe} until now. */
+    public record Period(List<ProcessHandle> processes, long startNanos, long startCpuNanos) {
+        /** Returns whether the compilers have used less than a tenth of a core. */
+        public boolean wasIdle() throws IOException {
+            return cpuNanos(processes) - startCpuNanos < IDLE_SHARE * (System.nanoTime() - startNanos);
+        }
+    }
+
     private JitCompilers() {}
+
+    public static Period observe(List<ProcessHandle> processes) throws IOException {
+        return new Period(processes, System.nanoTime(), cpuNanos(processes));
+    }
 
     /** Returns their CPU time in some processes. */
     public static long cpuNanos(List<ProcessHandle> processes) throws IOException {

@@ -37,8 +37,7 @@ import picocli.CommandLine.Option;
 public final class StatementsBenchmark implements Callable<Integer> {
     private static final String COLUMNS = " (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL, score double precision)";
     
-    /** A statement is warm when the JIT compilers have used less than this share of a core in one round. */
-    private static final double WARM_COMPILER_SHARE = 0.1;
+    
     private static final int MAX_WARM_UP_ROUNDS = 40;
     /** The JVM optimizes a method after about this many calls. */
     private static final int WARM_UP_STATEMENTS = 15_000;
@@ -139,10 +138,9 @@ public final class StatementsBenchmark implements Callable<Integer> {
         createRows(connection, "annotations", ANNOTATIONS, id -> image.apply(id % IMAGES + IMAGES / 10));
         settle.run();
         List<QueryTiming> timings = new ArrayList<>();
-        double share = 1;
-        for (int round = 0; round < MAX_WARM_UP_ROUNDS && (round < 2 || share >= WARM_COMPILER_SHARE); round++) {
-            long start = System.nanoTime();
-            long compiled = JitCompilers.cpuNanos(jvms);
+        boolean isWarm = false;
+        for (int round = 0; round < MAX_WARM_UP_ROUNDS && (round < 2 || !isWarm); round++) {
+            JitCompilers.Period period = JitCompilers.observe(jvms);
             timings.clear();
             timings.add(
                     QueryTiming
@@ -151,7 +149,7 @@ public final class StatementsBenchmark implements Callable<Integer> {
                                             + " AND NOT EXISTS (SELECT 1 FROM annotations a WHERE a.path = f.path)", millis));
             timings.add(QueryTiming.measure(connection, "annotations without files",
                     "SELECT count(*) FROM annotations a WHERE NOT EXISTS (SELECT 1 FROM files f WHERE f.path = a.path)", millis));
-            share = compilerShare(jvms, start, compiled);
+            isWarm = period.wasIdle();
         }
         return timings;
     }
@@ -191,20 +189,16 @@ public final class StatementsBenchmark implements Callable<Integer> {
         for (int round = 0; round < MAX_WARM_UP_ROUNDS / 2 && statements < WARM_UP_STATEMENTS; round++) {
             statements += warmUpRound(database, workload, Collections.max(clients));
         }
-        double share = 1;
-        for (int round = 0; round < MAX_WARM_UP_ROUNDS && share >= WARM_COMPILER_SHARE; round++) {
-            long start = System.nanoTime();
-            long compiled = JitCompilers.cpuNanos(jvms);
+        boolean isWarm = false;
+        for (int round = 0; round < MAX_WARM_UP_ROUNDS && !isWarm; round++) {
+            JitCompilers.Period period = JitCompilers.observe(jvms);
             // A single client leaves a core to the compilers.
             warmUpRound(database, workload, 1);
-            share = compilerShare(jvms, start, compiled);
+            isWarm = period.wasIdle();
         }
     }
 
-    /** Returns the share of a core that the JIT compilers have used since the given readings of the clock and of their CPU time. */
-    private static double compilerShare(List<ProcessHandle> jvms, long start, long compiled) throws IOException {
-        return (double) (JitCompilers.cpuNanos(jvms) - compiled) / (System.nanoTime() - start);
-    }
+    
 
     /** Returns the number of statements that the round has counted. */
     private double warmUpRound(Database database, StatementWorkload workload, int clientCount)

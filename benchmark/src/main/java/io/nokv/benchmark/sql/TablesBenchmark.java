@@ -1,5 +1,7 @@
 package io.nokv.benchmark.sql;
 
+import java.util.Objects;
+import io.nokv.benchmark.process.JitCompilers;
 import static io.nokv.benchmark.sql.TableCommands.copy;
 import static io.nokv.benchmark.sql.TableCommands.execute;
 
@@ -40,6 +42,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     private static final int USUAL_ROWS = 1_000_000;
     private static final int LARGE_ROWS = 10_000_000;
     private static final int JOIN_ROUNDS = 5;
+    private static final int MAX_WARM_UP_ROUNDS = 5;
 
     private static final String BOXES = "CREATE TABLE boxes (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL,"
             + " x int, y int, score double precision)";
@@ -56,7 +59,12 @@ public final class TablesBenchmark implements Callable<Integer> {
     /** One result in rows or requests per second. */
     private record Rate(String work, double perSecond) {}
 
-    private record Results(List<Rate> rates, List<QueryTiming> queries) {}
+    /**
+     * One of the two databases, and its results so far.
+     *
+     * @param settle waits for the background work that follows a load or a drop, which corresponds to PostgreSQL's VACUUM
+     */
+    private record Target(Database database, String uri, Runnable settle, List<Rate> rates) {}
 
     private enum Part {
         LOAD, INSERTS, QUERIES, TPCH, PGBENCH
@@ -71,7 +79,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     @Option(names = "--pgbench-scale", description = "Scale factor of pgbench (default: ${DEFAULT-VALUE}).")
     private int pgbenchScale = 10;
 
-    @Option(names = "--query-millis", description = "Time for which each query is repeated, including its warm-up (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--query-millis", description = "Time for which each query is repeated in one round of the warm-up and in the measurement together (default: ${DEFAULT-VALUE}).")
     private int queryMillis = 2_000;
 
     @Option(names = "--timeout", description = "Seconds after which a query is canceled (default: ${DEFAULT-VALUE}).")
@@ -118,75 +126,89 @@ public final class TablesBenchmark implements Callable<Integer> {
     }
 
     private void compare() throws IOException, SQLException, InterruptedException, ExecutionException {
-        Results ours;
-        Results theirs;
-        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"),
-                "--postgres-mode")) {
-            ours = measure(nokv::connect, "postgresql://benchmark@" + nokv.addresses().get("postgres") + "/default",
-                    () -> Quiet.await(() -> nokv.cpuTime().toNanos()));
-        }
-        try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
+        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"), "--postgres-mode");
+                PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
                 Connection connection = postgres.connect(Map.of())) {
             execute(connection, "CREATE TABLE files (path text PRIMARY KEY, size bigint)");
-            theirs = measure(() -> postgres.connect(Map.of()),
-                    "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {});
-        }
-        if (!ours.rates.isEmpty()) {
-            report(ours.rates, theirs.rates);
-        }
-        if (!ours.queries.isEmpty()) {
-            QueryTiming.report(ours.queries, theirs.queries);
+            Target ours = new Target(nokv::connect, "postgresql://benchmark@" + nokv.addresses().get("postgres") + "/default",
+                    () -> Quiet.await(() -> nokv.cpuTime().toNanos()), new ArrayList<>());
+            Target theirs = new Target(() -> postgres.connect(Map.of()), "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {}, new ArrayList<>());
+            loadAndInsert(ours);
+            loadAndInsert(theirs);
+            if (parts.contains(Part.QUERIES) || parts.contains(Part.TPCH)) {
+                compareQueries(ours, theirs, List.of(nokv.handle()));
+            }
+            if (parts.contains(Part.PGBENCH)) {
+                for (Target target : List.of(ours, theirs)) {
+                    target.rates.add(new Rate("pgbench -c" + clients, Pgbench.measure(target.uri, pgbenchScale, clients, seconds, target.settle)));
+                    target.settle.run();
+                }
+            }
+            if (!ours.rates.isEmpty()) {
+                report(ours.rates, theirs.rates);
+            }
         }
     }
 
     private static void report(List<Rate> ours, List<Rate> theirs) {
-        System.out.println("| work | NoKV | PostgreSQL | ratio |\n|---|---|---|---|");
+        System.out.println("\n| work | NoKV | PostgreSQL | ratio |\n|---|---|---|---|");
         for (int i = 0; i < ours.size(); i++) {
             System.out.printf(Locale.ROOT, "| %s | %,.0f/s | %,.0f/s | %.2f |%n", ours.get(i).work,
                     ours.get(i).perSecond, theirs.get(i).perSecond, ours.get(i).perSecond / theirs.get(i).perSecond);
         }
     }
 
-    /** @param settle waits for the background work that follows a load or a drop, which corresponds to PostgreSQL's VACUUM */
-    private Results measure(Database database, String uri, Runnable settle)
-            throws SQLException, InterruptedException, ExecutionException, IOException {
-        List<Rate> rates = new ArrayList<>();
+    private void loadAndInsert(Target target) throws SQLException, InterruptedException, ExecutionException {
         if (parts.contains(Part.LOAD)) {
-            rates.addAll(loadAndRead(database, settle));
+            target.rates.addAll(loadAndRead(target.database, target.settle));
         }
         if (parts.contains(Part.INSERTS)) {
-            rates.add(insert(database));
+            target.rates.add(insert(target.database));
+            target.settle.run();
         }
-        List<QueryTiming> queries = parts.contains(Part.QUERIES) || parts.contains(Part.TPCH)
-                ? query(database, settle)
-                : List.of();
-        if (parts.contains(Part.PGBENCH)) {
-            rates.add(new Rate("pgbench -c" + clients, Pgbench.measure(uri, pgbenchScale, clients, seconds, settle)));
-        }
-        return new Results(rates, queries);
     }
 
-    private List<QueryTiming> query(Database database, Runnable settle) throws SQLException, IOException {
-        try (Connection connection = database.connect()) {
-            Map<String, String> queries = new LinkedHashMap<>();
-            if (parts.contains(Part.TPCH)) {
-                queries.putAll(TpchQueries.load(connection, scale));
+    /** The databases take turns with each query, because the speed of a shared host changes within a minute. */
+    private void compareQueries(Target ours, Target theirs, List<ProcessHandle> jvms) throws SQLException, IOException {
+        try (Connection nokv = ours.database.connect(); Connection postgres = theirs.database.connect()) {
+            Map<String, String> ourQueries = loadQueries(nokv);
+            Map<String, String> theirQueries = loadQueries(postgres);
+            ours.settle.run();
+            warmUp(postgres, theirQueries, 0);
+            boolean isWarm = false;
+            for (int round = 0; round < MAX_WARM_UP_ROUNDS && !isWarm; round++) {
+                JitCompilers.Period period = JitCompilers.observe(jvms);
+                warmUp(nokv, ourQueries, queryMillis / 2);
+                isWarm = period.wasIdle();
             }
-            if (parts.contains(Part.QUERIES)) {
-                queries.putAll(AnnotationQueries.load(connection));
+            List<QueryTiming> ourTimes = new ArrayList<>();
+            List<QueryTiming> theirTimes = new ArrayList<>();
+            for (Map.Entry<String, String> query : ourQueries.entrySet()) {
+                String name = query.getKey();
+                ourTimes.add(QueryTiming.measure(nokv, name, query.getValue(), queryMillis / 2));
+                theirTimes.add(QueryTiming.measure(postgres, name, Objects.requireNonNull(theirQueries.get(name)), queryMillis / 2));
             }
-            execute(connection, "VACUUM ANALYZE");
-            execute(connection, "SET statement_timeout = '" + timeoutSeconds + "s'");
-            settle.run();
-            List<QueryTiming> timings = new ArrayList<>();
-            // The first round is a warm-up, so that the early queries do not pay for compiling the code of all.
-            for (int round = 0; round < 2; round++) {
-                timings.clear();
-                for (Map.Entry<String, String> query : queries.entrySet()) {
-                    timings.add(QueryTiming.measure(connection, query.getKey(), query.getValue(), queryMillis / 2));
-                }
-            }
-            return timings;
+            QueryTiming.report(ourTimes, theirTimes);
+        }
+    }
+
+    /** Loads the tables, and returns the queries by their names. */
+    private Map<String, String> loadQueries(Connection connection) throws SQLException, IOException {
+        Map<String, String> queries = new LinkedHashMap<>();
+        if (parts.contains(Part.TPCH)) {
+            queries.putAll(TpchQueries.load(connection, scale));
+        }
+        if (parts.contains(Part.QUERIES)) {
+            queries.putAll(AnnotationQueries.load(connection));
+        }
+        execute(connection, "VACUUM ANALYZE");
+        execute(connection, "SET statement_timeout = '" + timeoutSeconds + "s'");
+        return queries;
+    }
+
+    private static void warmUp(Connection connection, Map<String, String> queries, int millis) throws SQLException {
+        for (Map.Entry<String, String> query : queries.entrySet()) {
+            QueryTiming.measure(connection, query.getKey(), query.getValue(), millis);
         }
     }
 
