@@ -21,8 +21,8 @@ import java.util.function.ObjLongConsumer;
  * Keeps the right side in a hash table within the budget and streams the left. Without keys or a range it is a nested loop over the
  * kept rows. NULL keys match nothing. Keeps the order of the left side; a FULL join gives unmatched right rows last.
  *
- * <p>The planner cannot know which side is the smaller. When the right one proves long, the left one is read ahead; if that fits, only right rows
- * with one of its keys are kept.
+ * <p>The planner cannot know which side is the smaller. When the right one proves long, the left one is read ahead; if that fits, and the right
+ * side grows to twice its rows or takes much memory, only right rows with one of its keys are kept from then on.
  */
 public final class HashJoin implements StreamingOperator {
     private static final long MOST_BYTES_AHEAD = MemoryBudget.DEFAULT_BYTES / 4;
@@ -148,6 +148,7 @@ public final class HashJoin implements StreamingOperator {
         /** The left side when all of it was read ahead, and its keys; else null. */
         private List<Object[]> leftRows;
         private Set<RowKey> wanted;
+        private boolean hasTriedFilter;
         private MemoryBudget ahead;
         private Cursor probe;
 
@@ -177,6 +178,10 @@ public final class HashJoin implements StreamingOperator {
                     if (rows++ == x.longScan() && table.isHashed() && kind != JoinKind.FULL) {
                         readLeftAhead();
                     }
+                    if (leftRows != null && !hasTriedFilter && (rows > 2L * leftRows.size() || table.bytes() > x.budget().limit() / 4)) {
+                        hasTriedFilter = true;
+                        wanted = leftKeys();
+                    }
 
                     RowKey key = table.isHashed() ? Keys.of(keys.right, row, x) : null;
                     // One row of a key decides a semi or anti join that has no further condition.
@@ -194,25 +199,27 @@ public final class HashJoin implements StreamingOperator {
             long before = x.budget().used();
             ahead = x.memory().newBudget();
             try {
-                List<Object[]> rows = AllRows.of(left, x,
+                leftRows = AllRows.of(left, x,
                         (row, holder) -> charge(holder == x ? ahead : holder.budget(), MemoryBudget.weight(row)));
-                Set<RowKey> seen = new HashSet<>();
-                for (Object[] row : rows) {
-                    x.tick();
-                    RowKey key = Keys.of(keys.left, row, x);
-                    if (key == null) {
-                        ahead.close();
-                        return;
-                    }
-                    charge(ahead, seen.add(key) ? JoinTable.BYTES_PER_ROW : 0);
-                }
-                leftRows = rows;
-                wanted = seen;
+                
             } catch (TooLong _) {
                 ahead.close();
             } finally {
                 x.budget().release(x.budget().used() - before);
             }
+        }
+
+        /** Returns null if a key fails, or the keys do not fit into memory. */
+        private Set<RowKey> leftKeys() {
+            Set<RowKey> seen = new HashSet<>();
+            for (Object[] row : leftRows) {
+                x.tick();
+                RowKey key = Keys.of(keys.left, row, x);
+                if (key == null || (seen.add(key) && !ahead.tryCharge(JoinTable.BYTES_PER_ROW))) {
+                    return null;
+                }
+            }
+            return seen;
         }
 
         private static void charge(MemoryBudget budget, long bytes) {

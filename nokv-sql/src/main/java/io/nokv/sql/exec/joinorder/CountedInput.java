@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class CountedInput implements InputSize {
     /** The assumed selectivity of conditions that cannot be tested on a sample. */
     private static final double UNTESTED_SELECTIVITY = 0.25;
+    /** The sample of a table that has counters and no filter serves only to estimate distinct values. */
+    private static final int UNFILTERED_SAMPLE_ROWS = 64;
 
     /** A source of the number of rows that does not read them. */
     @FunctionalInterface
@@ -72,11 +74,12 @@ public final class CountedInput implements InputSize {
         if (count >= 0 || limit <= measured) {
             return false;
         }
-        boolean samples = measured < Samples.MAX_ROWS;
+        int sampleRows = plan.isLarge && plan.filter == null ? UNFILTERED_SAMPLE_ROWS : Samples.MAX_ROWS;
+        boolean samples = measured < sampleRows;
         measured = limit;
         distinct.clear();
         if (samples) {
-            count = read(Math.min(limit, Samples.MAX_ROWS));
+            count = read(Math.min(limit, sampleRows));
         }
         if (count < 0 && limit >= Samples.MAX_ROWS) {
             // A counter stands for a whole directory, so it reaches further than a count at the same cost.
@@ -84,7 +87,7 @@ public final class CountedInput implements InputSize {
             long estimate = plan.counters.rows(x, enough);
             if (estimate >= 0) {
                 count = estimate < enough ? Math.max(estimate, sample.size()) : -1;
-            } else if (limit > Samples.MAX_ROWS) {
+            } else if (limit > sampleRows) {
                 count = read(limit);
             }
         }
