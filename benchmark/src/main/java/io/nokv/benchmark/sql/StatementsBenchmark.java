@@ -36,8 +36,7 @@ import picocli.CommandLine.Option;
 @Command(name = "statements", mixinStandardHelpOptions = true, sortOptions = false, description = "Short statements with values in the text and with parameters, and two anti-joins, beside PostgreSQL.")
 public final class StatementsBenchmark implements Callable<Integer> {
     private static final String COLUMNS = " (id bigint PRIMARY KEY, path text NOT NULL, label text NOT NULL, score double precision)";
-    
-    
+
     private static final int MAX_WARM_UP_ROUNDS = 40;
     /** The JVM optimizes a method after about this many calls. */
     private static final int WARM_UP_STATEMENTS = 15_000;
@@ -129,7 +128,8 @@ public final class StatementsBenchmark implements Callable<Integer> {
     }
 
     /** Runs before the other files exist. A tenth of the images has no annotation, and a tenth of the annotations has no image. */
-    private List<QueryTiming> antiJoins(Connection connection, Runnable settle, List<ProcessHandle> jvms) throws SQLException, IOException {
+    private List<QueryTiming> antiJoins(Connection connection, Runnable settle, List<ProcessHandle> jvms)
+            throws SQLException, IOException {
         if (!selected.isEmpty()) {
             return List.of();
         }
@@ -146,9 +146,11 @@ public final class StatementsBenchmark implements Callable<Integer> {
                     QueryTiming
                             .measure(connection, "files without annotations",
                                     "SELECT count(*) FROM files f WHERE f.type = 'FILE'"
-                                            + " AND NOT EXISTS (SELECT 1 FROM annotations a WHERE a.path = f.path)", millis));
+                                            + " AND NOT EXISTS (SELECT 1 FROM annotations a WHERE a.path = f.path)",
+                                    millis));
             timings.add(QueryTiming.measure(connection, "annotations without files",
-                    "SELECT count(*) FROM annotations a WHERE NOT EXISTS (SELECT 1 FROM files f WHERE f.path = a.path)", millis));
+                    "SELECT count(*) FROM annotations a WHERE NOT EXISTS (SELECT 1 FROM files f WHERE f.path = a.path)",
+                    millis));
             isWarm = period.wasIdle();
         }
         return timings;
@@ -197,8 +199,6 @@ public final class StatementsBenchmark implements Callable<Integer> {
             isWarm = period.wasIdle();
         }
     }
-
-    
 
     /** Returns the number of statements that the round has counted. */
     private double warmUpRound(Database database, StatementWorkload workload, int clientCount)

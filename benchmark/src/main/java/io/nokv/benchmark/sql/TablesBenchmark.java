@@ -126,13 +126,16 @@ public final class TablesBenchmark implements Callable<Integer> {
     }
 
     private void compare() throws IOException, SQLException, InterruptedException, ExecutionException {
-        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"), "--postgres-mode");
+        try (ServerProcess nokv = ServerProcess.start(NokvProgram.server(List.of("-Xmx2g")), directory.resolve("nokv"),
+                "--postgres-mode");
                 PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
                 Connection connection = postgres.connect(Map.of())) {
             execute(connection, "CREATE TABLE files (path text PRIMARY KEY, size bigint)");
-            Target ours = new Target(nokv::connect, "postgresql://benchmark@" + nokv.addresses().get("postgres") + "/default",
+            Target ours = new Target(nokv::connect,
+                    "postgresql://benchmark@" + nokv.addresses().get("postgres") + "/default",
                     () -> Quiet.await(() -> nokv.cpuTime().toNanos()), new ArrayList<>());
-            Target theirs = new Target(() -> postgres.connect(Map.of()), "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {}, new ArrayList<>());
+            Target theirs = new Target(() -> postgres.connect(Map.of()),
+                    "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres", () -> {}, new ArrayList<>());
             loadAndInsert(ours);
             loadAndInsert(theirs);
             if (parts.contains(Part.QUERIES) || parts.contains(Part.TPCH)) {
@@ -140,7 +143,8 @@ public final class TablesBenchmark implements Callable<Integer> {
             }
             if (parts.contains(Part.PGBENCH)) {
                 for (Target target : List.of(ours, theirs)) {
-                    target.rates.add(new Rate("pgbench -c" + clients, Pgbench.measure(target.uri, pgbenchScale, clients, seconds, target.settle)));
+                    target.rates.add(new Rate("pgbench -c" + clients,
+                            Pgbench.measure(target.uri, pgbenchScale, clients, seconds, target.settle)));
                     target.settle.run();
                 }
             }
@@ -186,7 +190,8 @@ public final class TablesBenchmark implements Callable<Integer> {
             for (Map.Entry<String, String> query : ourQueries.entrySet()) {
                 String name = query.getKey();
                 ourTimes.add(QueryTiming.measure(nokv, name, query.getValue(), queryMillis / 2));
-                theirTimes.add(QueryTiming.measure(postgres, name, Objects.requireNonNull(theirQueries.get(name)), queryMillis / 2));
+                theirTimes.add(QueryTiming.measure(postgres, name, Objects.requireNonNull(theirQueries.get(name)),
+                        queryMillis / 2));
             }
             QueryTiming.report(ourTimes, theirTimes);
         }

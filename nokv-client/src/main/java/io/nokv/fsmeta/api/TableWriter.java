@@ -98,7 +98,8 @@ public interface TableWriter extends TableReader {
      *
      * @return as {@link #lockTable}
      */
-    default RowLockRequest.Outcome lockDefinition(StoredTable table, RowLockRequest.Mode mode, RowLockRequest.Policy policy) {
+    default RowLockRequest.Outcome lockDefinition(StoredTable table, RowLockRequest.Mode mode,
+            RowLockRequest.Policy policy) {
         throw NamespaceException.notImplemented(this, "lockDefinition");
     }
 

@@ -202,7 +202,8 @@ final class DefinitionRun {
     void lock(String mount, StoredTable table) {
         withLocks((execution, attempt) -> {
             attempt.lockDefinition(execution, mount, table, RowLockRequest.Mode.EXCLUSIVE, RowLockRequest.Policy.WAIT);
-            attempt.lockTable(execution, txn().tables(mount).forConstraints(), table, RowLockRequest.Mode.EXCLUSIVE, RowLockRequest.Policy.WAIT);
+            attempt.lockTable(execution, txn().tables(mount).forConstraints(), table, RowLockRequest.Mode.EXCLUSIVE,
+                    RowLockRequest.Policy.WAIT);
         });
     }
 

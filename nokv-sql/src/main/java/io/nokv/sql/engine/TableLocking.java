@@ -25,7 +25,8 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
         requests.forEach(request -> plans.prepareStatement("SELECT 1 FROM " + request.written(), List.of()));
         TableLock.Mode mode = requests.getFirst().mode();
         SessionTransaction transaction = context.transaction;
-        if ((isOfReaders(mode) && !context.rules().isPostgresMode()) || (!isAboveRowExclusive(mode) && transaction.isReadOnly())) {
+        if ((isOfReaders(mode) && !context.rules().isPostgresMode())
+                || (!isAboveRowExclusive(mode) && transaction.isReadOnly())) {
             return;
         }
         transaction.requireWritable("lock a table in this mode");
@@ -68,7 +69,8 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
             return;
         }
         if (isOfReaders(request.mode())) {
-            run.withLocks((execution, locks) -> locks.lockDefinition(execution, stored.mount(), stored.table(), RowLockRequest.Mode.WRITE, policy(request)));
+            run.withLocks((execution, locks) -> locks.lockDefinition(execution, stored.mount(), stored.table(),
+                    RowLockRequest.Mode.WRITE, policy(request)));
         } else if ((run.txn().tables(stored.mount()).privileges(stored.table())
                 & (MODIFY | (isOptional ? StoredTable.INSERT : 0))) != 0) {
             acquire(stored, request);

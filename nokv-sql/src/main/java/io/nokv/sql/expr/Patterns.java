@@ -74,7 +74,8 @@ public final class Patterns {
             String part = pattern.substring(i, Math.min(end + 1, pattern.length()));
             if (COLLATING_ELEMENT.matches(part)) {
                 throw SqlState.INVALID_REGULAR_EXPRESSION.failure("invalid regular expression '" + pattern
-                        + "': equivalence classes and collating elements are not supported").withHint("write the character itself");
+                        + "': equivalence classes and collating elements are not supported")
+                        .withHint("write the character itself");
             }
             if (stopsAtNewline && part.startsWith("[^")) {
                 // These two characters are literal only at the start of a class.

@@ -59,11 +59,13 @@ final class MigrationsTest extends DefinitionFixture {
     @Test
     void theLocksOfReadersConflictOnlyWithTheExclusiveModes() {
         try (SqlSession other = sql.openSession()) {
-            for (String reader : List.of("SELECT n FROM t FOR UPDATE", "LOCK t IN ROW SHARE MODE", "LOCK t IN ACCESS SHARE MODE")) {
+            for (String reader : List.of("SELECT n FROM t FOR UPDATE", "LOCK t IN ROW SHARE MODE",
+                    "LOCK t IN ACCESS SHARE MODE")) {
                 execute("BEGIN", reader);
                 for (String mode : List.of("ROW SHARE", "SHARE", "SHARE ROW EXCLUSIVE", "ACCESS EXCLUSIVE")) {
                     run(other, "BEGIN");
-                    assertEquals(mode.equals("ACCESS EXCLUSIVE") ? "55P03" : "changed 0", run(other, "LOCK t IN " + mode + " MODE NOWAIT"), reader + ", " + mode);
+                    assertEquals(mode.equals("ACCESS EXCLUSIVE") ? "55P03" : "changed 0",
+                            run(other, "LOCK t IN " + mode + " MODE NOWAIT"), reader + ", " + mode);
                     run(other, "ROLLBACK");
                 }
                 execute("COMMIT");

@@ -295,12 +295,14 @@ public final class TableChanges extends StoredTableReader implements TableWriter
 
     @Override
     public Outcome lockTable(StoredTable table, Mode mode, Policy policy) {
-        return call(() -> tableLocks(mode).acquireTable(mount, TableKeys.byId(mount, table.id()), mode, policy, () -> isOutdated(table, mode)));
+        return call(() -> tableLocks(mode).acquireTable(mount, TableKeys.byId(mount, table.id()), mode, policy,
+                () -> isOutdated(table, mode)));
     }
 
     @Override
     public Outcome lockDefinition(StoredTable table, Mode mode, Policy policy) {
-        return call(() -> tableLocks(mode).acquireDefinition(mount, TableKeys.byId(mount, table.id()), mode, policy, () -> isOutdated(table, Mode.WRITE)));
+        return call(() -> tableLocks(mode).acquireDefinition(mount, TableKeys.byId(mount, table.id()), mode, policy,
+                () -> isOutdated(table, Mode.WRITE)));
     }
 
     private TransactionLocks tableLocks(Mode mode) {
@@ -315,7 +317,8 @@ public final class TableChanges extends StoredTableReader implements TableWriter
             return false;
         }
         List<View.Versioned> now = latest.multiGetVersioned(List.of(size, TableKeys.byId(mount, table.id())));
-        return now.contains(null) || (mode != Mode.WRITE && now.stream().anyMatch(row -> row.version() > txn.version()));
+        return now.contains(null)
+                || (mode != Mode.WRITE && now.stream().anyMatch(row -> row.version() > txn.version()));
     }
 
     @Override

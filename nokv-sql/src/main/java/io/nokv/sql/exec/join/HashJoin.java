@@ -178,7 +178,8 @@ public final class HashJoin implements StreamingOperator {
                     if (rows++ == x.longScan() && table.isHashed() && kind != JoinKind.FULL) {
                         readLeftAhead();
                     }
-                    if (leftRows != null && !hasTriedFilter && (rows > 2L * leftRows.size() || table.bytes() > x.budget().limit() / 4)) {
+                    if (leftRows != null && !hasTriedFilter
+                            && (rows > 2L * leftRows.size() || table.bytes() > x.budget().limit() / 4)) {
                         hasTriedFilter = true;
                         wanted = leftKeys();
                     }
@@ -201,7 +202,7 @@ public final class HashJoin implements StreamingOperator {
             try {
                 leftRows = AllRows.of(left, x,
                         (row, holder) -> charge(holder == x ? ahead : holder.budget(), MemoryBudget.weight(row)));
-                
+
             } catch (TooLong _) {
                 ahead.close();
             } finally {
