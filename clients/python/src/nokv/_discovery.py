@@ -132,8 +132,12 @@ def _local_server(project: Path) -> Target:
     """Reads the announcement of the project's server, which counts only while the server holds its lock."""
     import fcntl  # Windows lacks it, and has no servers.
 
+    data = Path(os.path.normpath(project / (_setting(project, "data") or "nokv-data")))
+    owner = next((above for above in data.parents if os.path.lexists(above / _PROJECT)), project)
+    if not owner.samefile(project):
+        raise ValueError(f'the data directory {data} belongs to the project in {owner}; set "data" to a relative path in {project / "nokv.json"}')
     try:
-        with open(project / (_setting(project, "data") or "nokv-data") / "nokv.server", encoding="utf-8") as file:
+        with open(data / "nokv.server", encoding="utf-8") as file:
             try:
                 fcntl.lockf(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
             except (BlockingIOError, PermissionError):

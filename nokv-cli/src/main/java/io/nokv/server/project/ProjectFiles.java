@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NewMountsSection;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.BlobDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,10 +45,13 @@ public final class ProjectFiles {
         }
         String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
         List<String> missing = new ArrayList<>(List.of(".nokv-push-state*"));
+        // Without the anchor, a name such as "data" would also hide the user's own directories.
+        String anchor = data.endsWith(NokvConfig.defaults().data()) ? "" : "/";
         for (Path ignored : List.of(data, BlobDirectories.beside(data))) {
             if (ignored.startsWith(project.directory())) {
-                missing.add(
-                        project.directory().relativize(ignored).toString().replaceAll("[\\\\*?\\[!#]", "\\\\$0") + "/");
+                missing.add(anchor
+                        + project.directory().relativize(ignored).toString().replaceAll("[\\\\*?\\[!#]", "\\\\$0")
+                        + "/");
             }
         }
         missing.removeAll(text.lines().toList());

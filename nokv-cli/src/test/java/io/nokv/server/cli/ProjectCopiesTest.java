@@ -4,12 +4,15 @@ import static io.nokv.server.cli.UserShell.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.doctor.AclReport;
 import io.nokv.testing.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +106,10 @@ class ProjectCopiesTest {
         UserShell moved = home.cd("moved");
         assertFirstIsReadable(moved);
         moved.ok("blobs claim");
+        try (Database database = Database.open(moved.file("nokv-data"), DatabaseOptions.defaults())) {
+            // The doctor reads the version of each fixed label.
+            assertEquals(List.of(), AclReport.read(database.store(), AclReport.Position.FIRST).inodes());
+        }
         assertFalse(Files.exists(original.directory()));
     }
 
@@ -135,6 +142,7 @@ class ProjectCopiesTest {
         original.ok("init");
         home.copy("original", "copy");
         home.cd("copy").fails(2, "belongs to the project in " + original.directory(), "mount list");
+        home.cd("copy").fails(2, "belongs to the project in", "relay c");
         original.ok("mount list");
     }
 
@@ -187,5 +195,83 @@ class ProjectCopiesTest {
         assertContains("WATCH_EXPIRED",
                 original.run("sql", "--data", "restored", "-e", "SELECT * FROM WATCH_SUBTREE('/', " + cursor + ")")
                         .expect(1).err());
+    }
+
+    @Test
+    void aCopyDoesNotPruneTheBackupsOfItsOriginalButAMovedDatabaseDoes() throws IOException {
+        original.ok("init");
+        String backUp = "backup ./../backups --keep 1";
+        original.ok(backUp);
+        home.copy("original", "copy");
+        assertContains("belongs to the original", home.cd("copy").ok(backUp).err());
+        assertContains("backups removed: 1", home.cd("copy").ok(backUp).out());
+        home.cd("copy").ok("fsck");
+        Files.move(original.directory(), home.file("moved"));
+        assertContains("backups removed: 1", home.cd("moved").ok(backUp).out());
+        home.fails(1, "several databases", "restore ./backups");
+    }
+
+    @Test
+    void aBackupWithoutAServerHoldsItsBlobsAndARestoreReportsLostOnes() throws IOException {
+        pushTwoVersions(true);
+        assertContains("also copy " + original.file("nokv-data-blobs"), original.ok("backup ./backups").err());
+        retireFirst(original);
+        assertCollects(0, original);
+        Directories.delete(original.file("nokv-data"));
+        assertEquals("", original.ok("restore ./backups").err());
+        assertFirstIsReadable(original);
+        Directories.delete(original.file("nokv-data-blobs"));
+        assertContains("a backup contains no blobs", home.ok("restore ./original/backups").err());
+    }
+
+    @Test
+    void aCopyOfHardLinksHasItsOwnLog() throws IOException {
+        original.ok("init");
+        original.ok("backup ./../backups");
+        try (Stream<Path> files = Files.walk(original.directory())) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path link = home.file("copy").resolve(original.directory().relativize(file));
+                Files.createDirectories(link.getParent());
+                Files.createLink(link, file);
+            }
+        }
+        original.ok("mount register first");
+        home.cd("copy").ok("mount register second");
+        String mounts = original.ok("mount list").out();
+        assertContains("first", mounts);
+        assertFalse(mounts.contains("second"), mounts);
+    }
+
+    @Test
+    void aStoreDoesNotDependOnASymlinkToItsProject() throws IOException {
+        Files.createSymbolicLink(home.file("current"), original.directory());
+        home.ok("init current");
+        home.ok("mount register other --data current/nokv-data");
+        assertContains("/original/", original.with("NOKV_MOUNT", "other").status("blob store"));
+        Files.move(original.directory(), home.file("moved"));
+        Files.createSymbolicLink(original.directory(), home.file("moved"));
+        assertContains("/moved/", original.status("blob store"));
+    }
+
+    @Test
+    void aRestoreReplacesNeitherACompleteDatabaseNorARunningRestore() throws Exception {
+        original.ok("init");
+        original.ok("backup ./backups");
+        Files.createFile(original.file("nokv-data/nokv.restoring"));
+        original.fails(1, "not empty", "restore ./backups");
+        try (AutoCloseable _ = new RealVfs(original.cd("new").directory()).lock("nokv.restoring")) {
+            original.fails(3, "another restore", "restore ./backups --data new");
+        }
+        original.ok("restore ./backups --data new");
+    }
+
+    @Test
+    void otherJsonFilesAreNotBackups() throws IOException {
+        original.ok("init");
+        original.ok("backup ./backups");
+        original.copy("nokv.json", "backups/nokv.json");
+        Files.write(original.file("backups/._20200101T000000.000Z.json"), new byte[4]);
+        assertFalse(original.ok("backup ./backups --keep 1").err().contains("warning"));
+        original.ok("restore ./backups --data new");
     }
 }

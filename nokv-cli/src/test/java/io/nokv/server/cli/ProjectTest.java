@@ -81,6 +81,7 @@ class ProjectTest {
         project.ok("init");
         assertContains("configured", project.with("NOKV_DATA", "db").ok("config show").out());
         assertContains("configured", project.ok("config show --data db").out());
+        assertContains("\n/db/\n/db-blobs/\n", Files.readString(project.file(".gitignore")));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.ForwardingVfs;
@@ -99,8 +100,10 @@ class LostAndFoundTest {
     void itNeedNotBeReadable() {
         assertTrue(DataDirectory.mark(unreadableVolume(), "data"));
         Vfs restored = unreadableVolume();
-        DataDirectory.beginFilling(restored, "restored");
-        DataDirectory.endFilling(restored, false);
+        try (Closer locks = new Closer()) {
+            DataDirectory.beginFilling(restored, "restored", locks);
+            DataDirectory.endFilling(restored, false);
+        }
         assertFalse(DataDirectory.mark(restored, "restored"));
         try (BackupDirectory backups = BackupDirectory.openOrCreate(unreadableVolume(), "backups")) {
             assertEquals(List.of(), backups.names());

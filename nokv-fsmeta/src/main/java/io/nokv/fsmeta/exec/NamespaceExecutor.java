@@ -141,6 +141,11 @@ public final class NamespaceExecutor
         parts.mounts.createBlobStoresWith(factory);
     }
 
+    /** Separates the later backups of a copied single server from those of its original. */
+    public void markCopy() {
+        gate.change(parts.restoreCompletion::markCopy);
+    }
+
     /** Keeps a mount that has had blobs from releasing any until its ownership is confirmed. Returns whether that is a change. */
     public boolean suspendBlobRelease(String mount) {
         NamespaceReads reads = gate.call(() -> parts.mounts.reads(parts.runner.latest(), mount));

@@ -5,7 +5,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionRefusal;
@@ -29,26 +28,21 @@ final class AdminErrors {
     }
 
     static StatusRuntimeException of(RegionRefusal refusal) {
+        String message = refusal.describe();
         return switch (refusal) {
-            case RegionRefusal.NotLeader r -> of(AdminReason.NOT_LEADER, r.leaderStoreId() == 0
-                    ? "this store does not lead region " + r.regionId()
-                    : "store " + r.leaderStoreId() + " leads region " + r.regionId(),
-                    Map.of(LEADER, Long.toString(r.leaderStoreId())), List.of());
-            case RegionRefusal.EpochMismatch r -> of(AdminReason.EPOCH_MISMATCH, "the key range or the replicas of"
-                    + " the region have changed; try again with its current epoch", Map.of(),
-                    r.current());
-            case RegionRefusal.KeyNotInRegion r -> of(AdminReason.KEY_NOT_IN_REGION,
-                    "key " + Bytes.show(r.key()) + " is not in region " + r.region().id());
-            case RegionRefusal.RegionNotFound r -> notFound(r.regionId());
-            case RegionRefusal.Overloaded r -> of(AdminReason.OVERLOADED, r.what() + " is full");
-            case RegionRefusal.Degraded r ->
-                of(AdminReason.DEGRADED, "region " + r.regionId() + " is degraded on this store: " + r.why());
-            case RegionRefusal.Frozen r -> of(AdminReason.FROZEN, "region " + r.regionId() + " is being merged");
+            case RegionRefusal.NotLeader r ->
+                of(AdminReason.NOT_LEADER, message, Map.of(LEADER, Long.toString(r.leaderStoreId())), List.of());
+            case RegionRefusal.EpochMismatch r -> of(AdminReason.EPOCH_MISMATCH, message, Map.of(), r.current());
+            case RegionRefusal.KeyNotInRegion _ -> of(AdminReason.KEY_NOT_IN_REGION, message);
+            case RegionRefusal.RegionNotFound _ -> of(AdminReason.REGION_NOT_FOUND, message);
+            case RegionRefusal.Overloaded _ -> of(AdminReason.OVERLOADED, message);
+            case RegionRefusal.Degraded _ -> of(AdminReason.DEGRADED, message);
+            case RegionRefusal.Frozen _ -> of(AdminReason.FROZEN, message);
         };
     }
 
     static StatusRuntimeException notFound(long regionId) {
-        return of(AdminReason.REGION_NOT_FOUND, "region " + regionId + " is not on this store");
+        return of(new RegionRefusal.RegionNotFound(regionId));
     }
 
     /** Messages of failures name files of this machine: they go to the log, not to the caller. */

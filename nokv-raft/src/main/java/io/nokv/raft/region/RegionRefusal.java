@@ -1,9 +1,26 @@
 package io.nokv.raft.region;
 
+import io.nokv.base.codec.Bytes;
 import java.util.List;
 
 /** Why a store did not take a request. Nothing happened; ask again with a better route. */
 public sealed interface RegionRefusal {
+    /** Returns the reason as a message for an operator. */
+    default String describe() {
+        return switch (this) {
+            case NotLeader r -> r.leaderStoreId() == 0
+                    ? "this store does not lead region " + r.regionId()
+                    : "store " + r.leaderStoreId() + " leads region " + r.regionId();
+            case EpochMismatch _ ->
+                "the key range or the replicas of the region have changed; try again with its current epoch";
+            case KeyNotInRegion r -> "key " + Bytes.show(r.key()) + " is not in region " + r.region().id();
+            case RegionNotFound r -> "region " + r.regionId() + " is not on this store";
+            case Overloaded r -> r.what() + " is full";
+            case Degraded r -> "region " + r.regionId() + " is degraded on this store: " + r.why();
+            case Frozen r -> "region " + r.regionId() + " is being merged";
+        };
+    }
+
     /** Another store leads the region. {@code leaderStoreId} is a hint, 0 when unknown. */
     record NotLeader(long regionId, long leaderStoreId) implements RegionRefusal {}
 

@@ -13,6 +13,7 @@ import io.nokv.lsm.Family;
 import io.nokv.proto.raft.v1.DegradedRegion;
 import io.nokv.proto.raft.v1.ExecutionStatus;
 import io.nokv.proto.raft.v1.RegionStatus;
+import io.nokv.raft.archive.ArchivedRegion;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
@@ -20,7 +21,6 @@ import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.storage.LogBytes;
 import io.nokv.raft.store.ProposalOutcome;
-import io.nokv.raft.archive.ArchivedRegion;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -197,6 +197,8 @@ class RaftAdminTest {
         assertEquals("READY", execution.getRestart());
         assertTrue(execution.hasLastAdmission());
         assertTrue(execution.getTransitionsList().stream().anyMatch(t -> t.getRegionId() == 1), "no transition told");
+        assertTrue(execution.getTransitionsList().stream().noneMatch(t -> t.getDetail().matches("[A-Z]\\w+\\[.*")),
+                execution::toString);
     }
 
     @Test

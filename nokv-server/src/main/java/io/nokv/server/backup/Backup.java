@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -28,7 +29,7 @@ public record Backup(String name, long version, String layout, List<Part> parts,
      * The database and the history that a backup contains.
      *
      * @param database the same for a database and everything restored from it
-     * @param restoreId the id of the restore that created the database, or 0
+     * @param restoreId the id of the restore or copy that created the database, or 0
      * @param fromVersion the first version that can be restored
      * @param hold the id of the backup's hold; empty if it has none
      * @param takenAtMillis the clock of the job when the version was chosen; 0 before release 0.5.0
@@ -49,6 +50,8 @@ public record Backup(String name, long version, String layout, List<Part> parts,
     }
 
     static final String SUFFIX = ".json";
+    static final Pattern LIST_FILE = Pattern.compile("\\d{8}T\\d{6}\\.\\d{3}Z\\.json");
+    static final String LIST_START = "{\"format\":";
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'")
             .withZone(ZoneOffset.UTC);
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -85,7 +88,7 @@ public record Backup(String name, long version, String layout, List<Part> parts,
     }
 
     byte[] encode() {
-        StringBuilder out = new StringBuilder("{\"format\":").append(FORMAT).append(",\"name\":\"").append(name)
+        StringBuilder out = new StringBuilder(LIST_START).append(FORMAT).append(",\"name\":\"").append(name)
                 .append("\",\"version\":\"").append(version).append("\",\"layout\":\"").append(layout)
                 .append('"');
         if (origin != null) {

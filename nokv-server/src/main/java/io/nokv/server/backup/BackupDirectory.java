@@ -214,8 +214,14 @@ public final class BackupDirectory implements AutoCloseable {
 
     /** The names of all complete backups, oldest first. */
     public List<String> names() {
-        return files.list("").stream().filter(name -> name.endsWith(Backup.SUFFIX))
+        return files.list("").stream().filter(this::isList)
                 .map(name -> name.substring(0, name.length() - Backup.SUFFIX.length())).toList();
+    }
+
+    /** Returns false for other JSON files, such as a saved configuration. A renamed list counts, so that its parts are not deleted. */
+    private boolean isList(String file) {
+        return file.endsWith(Backup.SUFFIX) && (Backup.LIST_FILE.matcher(file).matches()
+                || new String(VfsIo.readAll(files, file), StandardCharsets.UTF_8).startsWith(Backup.LIST_START));
     }
 
     /** @param name null for the newest. INVALID_ARGUMENT when there is none; CORRUPTION */

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The deletion of a database's old backups. A restored database counts as another one, because its original may still be running. Backups of releases
+ * The deletion of a database's old backups. A restored or copied database counts as another one, because its original may still be running. Backups of releases
  * before 0.4.0 do not record that difference, and belong to both.
  *
  * @param removed the origins of the deleted backups
@@ -66,7 +66,7 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
                 if (!origin.database().equals(database.database())) {
                     warnings.add("backup " + name + " belongs to another database, so --keep does not delete it");
                 } else if (backup.origin() != null && origin.restoreId() != database.restoreId()) {
-                    warnings.add("backup " + name + " belongs to the original of this database or to a restored "
+                    warnings.add("backup " + name + " belongs to the original of this database or to a "
                             + "copy, so --keep does not delete it");
                 } else {
                     own.add(BackupInventory.Entry.of(backup, origin));

@@ -17,6 +17,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.LinkedLogFiles;
 import io.nokv.server.database.RetentionFile;
 import io.nokv.server.log.EngineLog;
 import java.net.InetAddress;
@@ -49,6 +50,7 @@ record NodeStorage(NokvConfig config, NodeIdentity identity, RaftNode raft, Vers
             return new NodeStorage(complete, identity, raft, filter);
         }
         DataDirectory.prepare(directory);
+        LinkedLogFiles.separate(directory);
         NodeFiles.requireStartable(ports.vfs());
         NodeStart.Contents contents = switch (DataDirectory.kindOf(directory)) {
             case NONE -> NodeStart.Contents.NOTHING;

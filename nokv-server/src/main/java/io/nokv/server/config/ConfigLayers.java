@@ -60,7 +60,7 @@ public final class ConfigLayers {
                 problems.add(file + ": the configuration file is larger than " + MAX_BYTES + " bytes");
                 return this;
             }
-            try (JsonParser parser = ConfigJson.mapper().createParser(Files.readAllBytes(file))) {
+            try (JsonParser parser = ConfigJson.mapper().createParser(ConfigFile.read(file))) {
                 JsonToken first = parser.nextToken();
                 if (first == JsonToken.START_OBJECT) {
                     section(parser, "", file, origin);

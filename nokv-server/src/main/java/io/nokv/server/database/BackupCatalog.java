@@ -16,6 +16,7 @@ import io.nokv.fsmeta.exec.snapshot.RestoreJobs;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RestoreRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.blob.HorizonRecord;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
@@ -137,9 +138,10 @@ public final class BackupCatalog implements AutoCloseable {
         return mounts.stream().anyMatch(mount -> StoredBlobs.mayExist(latest, mount.mount()));
     }
 
-    /** Returns the id of the restore that created the database, or 0. */
+    /** Returns the id of the restore or copy that created the database, or 0. */
     public long restoreId() {
-        return Restores.last(latest).id();
+        RestoreRecord last = Restores.last(latest);
+        return last.copyId() != 0 ? last.copyId() : last.id();
     }
 
     /** Returns the versions of those snapshots of a mount that have {@code name} as their label or version. */

@@ -33,13 +33,22 @@ public final class BlobDirectories {
             return place.replaceFirst("/*$", "/") + owner;
         }
         if (place.equals(NewMountsSection.LOCAL)) {
-            return data == null ? "" : createDirectory(beside(data), owner, true);
+            return data == null ? "" : createDirectory(beside(realPath(data)), owner, true);
         }
         if (!place.isEmpty() && !Files.isDirectory(Path.of(place))) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a blob store in " + place
                     + ": it is not a directory on the server; create it, or mount its volume");
         }
         return place.isEmpty() ? "" : createDirectory(Path.of(place), owner, false);
+    }
+
+    /** Resolves symlinks, which can later lead to a copy of the database and its store. */
+    private static Path realPath(Path data) {
+        try {
+            return data.toRealPath();
+        } catch (IOException e) {
+            throw new NamespaceException(Reason.IO_ERROR, "cannot resolve the data directory " + data + ": " + e);
+        }
     }
 
     private static String createDirectory(Path parent, String owner, boolean isPrivate) {

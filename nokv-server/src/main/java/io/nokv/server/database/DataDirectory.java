@@ -1,5 +1,6 @@
 package io.nokv.server.database;
 
+import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
@@ -224,20 +225,33 @@ public final class DataDirectory {
     /**
      * Begins to fill an empty directory, or one that was being filled when that was interrupted. It is no data directory before {@link
      * #endFilling}. INVALID_ARGUMENT when it has something else.
+     *
+     * @param locks receives the lock that excludes other restores
      */
-    static void beginFilling(Vfs vfs, String shown) {
-        if (vfs.exists(FILLING)) {
-            if (vfs.exists(ENGINE)) {
-                vfs.list(ENGINE).forEach(name -> vfs.delete(ENGINE + "/" + name));
-            }
-            return;
+    static void beginFilling(Vfs vfs, String shown, Closer locks) {
+        requireFillable(vfs, shown);
+        try {
+            locks.register(vfs.lock(FILLING));
+        } catch (NokvException e) {
+            throw e.code() != FailureCode.LOCKED
+                    ? e
+                    : new NokvException(FailureCode.LOCKED, "another restore into " + shown + " is in progress", e);
         }
+        // Another restore may have finished before the lock was taken.
+        requireFillable(vfs, shown);
+        vfs.syncDir("");
+        if (vfs.exists(ENGINE)) {
+            vfs.list(ENGINE).forEach(name -> vfs.delete(ENGINE + "/" + name));
+        }
+    }
+
+    /** Ignores the marker of a complete database. A crash can have left it behind, and the database may have been in use since. */
+    private static void requireFillable(Vfs vfs, String shown) {
         Optional<String> other = EmptyDirectory.firstForeignName(vfs, FILLING);
-        if (other.isPresent()) {
+        if (other.isPresent() && (!vfs.exists(FILLING) || vfs.exists(FORMAT_FILE))) {
             throw NokvException.invalid("cannot restore into " + shown + ": the directory is not empty (it contains "
                     + other.get() + "); specify an empty or new directory with --data");
         }
-        VfsIo.replace(vfs, "", FILLING, new byte[0]);
     }
 
     /** All that belongs to the data directory is in it, durably. */

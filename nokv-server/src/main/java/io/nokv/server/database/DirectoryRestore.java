@@ -1,5 +1,6 @@
 package io.nokv.server.database;
 
+import io.nokv.base.error.Closer;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
@@ -41,23 +42,23 @@ public final class DirectoryRestore {
     public static void fromFiles(Path directory, String layout, Timestamp version, DatabaseOptions options,
             Consumer<Vfs> store, Consumer<Engine> rewind) {
         boolean isOfNode = DataDirectory.isOfNode(layout);
-        Vfs files = begin(directory);
-        store.accept(files);
-        if (isOfNode) {
-            try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-                StoppedNode.detach(DataDirectory.ENGINE, options.engine(),
-                        new Ports(new SystemClock(), new SystemEntropy(), scheduler, files));
+        fill(directory, false, files -> {
+            store.accept(files);
+            if (isOfNode) {
+                try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
+                    StoppedNode.detach(DataDirectory.ENGINE, options.engine(),
+                            new Ports(new SystemClock(), new SystemEntropy(), scheduler, files));
+                }
             }
-        }
-        writeRows(files, options, engine -> {
-            rewind.accept(engine);
-            UndoneCommits.purge(engine);
-            if (version.isBefore(Timestamp.MAX)) {
-                ChangeLog.endAt(engine, version);
-            }
-            RestoreMarker.write(engine, false);
+            writeRows(files, options, engine -> {
+                rewind.accept(engine);
+                UndoneCommits.purge(engine);
+                if (version.isBefore(Timestamp.MAX)) {
+                    ChangeLog.endAt(engine, version);
+                }
+                RestoreMarker.write(engine, false);
+            });
         });
-        DataDirectory.endFilling(files, false);
     }
 
     /** Restores the directory of a single server. {@code rows} writes into an empty engine, durably. */
@@ -68,17 +69,20 @@ public final class DirectoryRestore {
 
     /** Restores the directory of a cluster's node. {@code rows} writes its replicas, and {@code identity} writes its other files. */
     public static void asNode(Path directory, DatabaseOptions options, Consumer<Engine> rows, Consumer<Vfs> identity) {
-        Vfs files = begin(directory);
-        writeRows(files, options, rows);
-        identity.accept(files);
-        DataDirectory.endFilling(files, true);
+        fill(directory, true, files -> {
+            writeRows(files, options, rows);
+            identity.accept(files);
+        });
     }
 
-    private static Vfs begin(Path directory) {
+    private static void fill(Path directory, boolean asNode, Consumer<Vfs> content) {
         Path absolute = LocalDatabases.prepare(directory);
         RealVfs files = new RealVfs(absolute);
-        DataDirectory.beginFilling(files, absolute.toString());
-        return files;
+        try (Closer locks = new Closer()) {
+            DataDirectory.beginFilling(files, absolute.toString(), locks);
+            content.accept(files);
+            DataDirectory.endFilling(files, asNode);
+        }
     }
 
     /** Opens the engine of a data directory for the duration of {@code rows}. */

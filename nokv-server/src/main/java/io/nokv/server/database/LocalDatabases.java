@@ -28,7 +28,7 @@ public final class LocalDatabases {
     static Database open(Path directory, DatabaseOptions options) {
         Path absolute = prepare(directory);
         RealVfs vfs = new RealVfs(absolute);
-        DatabaseOptions extended = RetentionFile.extendDefaults(vfs, absolute.toString(), options);
+        DatabaseOptions extended = RetentionFile.extendDefaults(absolute, options);
         // A server's reserve may be the only space that is left.
         boolean hasReserve = vfs.exists(DataDirectory.ENGINE + "/" + DiskReserve.FILE);
         return DatabaseBuilder.build(absolute.toString(), vfs,
@@ -70,6 +70,7 @@ public final class LocalDatabases {
     static Path prepare(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         DataDirectory.prepare(absolute);
+        LinkedLogFiles.separate(absolute);
         return absolute;
     }
 }

@@ -9,6 +9,8 @@ import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.lsm.vfs.RealVfs;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The adaptation of a data directory that was moved or copied. It runs at each opening, before any client is served.
  *
- * <p>Invariant: a copy releases no blob of a store that its original may use. After {@code cp -a a b}, a mount of {@code b} still records
+ * <p>Invariant: a copy releases no blob of a store that its original may use, and prunes none of its backups. After {@code cp -a a b}, a mount of {@code b} still records
  * {@code a/nokv-data-blobs/m-1}. If {@code b/nokv-data-blobs/m-1} has the mount's owner mark and its blobs, the mount switches to it. Otherwise it keeps the
  * recorded store, and its release queue is closed. The directory's new location is recorded last, so a crash repeats these steps.
  */
@@ -42,7 +44,7 @@ final class Relocation {
 
     static void run(NamespaceExecutor namespace, Path data) {
         try {
-            new Relocation(namespace, data).run();
+            new Relocation(namespace, data.toRealPath()).run();
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR,
                     "cannot check whether the database in " + data + " was moved or copied: " + e, e);
@@ -70,7 +72,22 @@ final class Relocation {
                 suspend(mount);
             }
         }
-        record(location);
+        if (!isCopy || tryMarkCopy()) {
+            record(location);
+        }
+    }
+
+    /** Returns false on a full disk, where a server must start. The next opening repeats the check. */
+    private boolean tryMarkCopy() {
+        try {
+            namespace.markCopy();
+            return true;
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NO_SPACE && e.reason() != Reason.READ_ONLY) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** A rename keeps the inode number and leaves no database behind. A file system's snapshot keeps only the number. */
@@ -120,7 +137,10 @@ final class Relocation {
                     || !owner(mount).equals(local.owner())) {
                 return false;
             }
-            if (Files.isReadable(recorded)) {
+            // A symlink that leads here today can later lead to a copy, so the mount records the real path.
+            boolean isAlias = Files.exists(origin) && Files.isSameFile(origin.getParent(), data.getParent())
+                    && origin.endsWith(data.getFileName());
+            if (!isAlias && Files.isReadable(recorded)) {
                 // The user may have moved the store under the same name, and left an outdated copy here.
                 boolean wasBeside = isOtherDatabase(origin)
                         || (previousLocation != null && previousLocation.endsWith(" " + origin));

@@ -5,9 +5,10 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.ConfigLayers;
+import io.nokv.server.config.NokvConfig;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
@@ -26,10 +27,8 @@ public final class RetentionFile {
 
     /** Records the periods of a server. The caller has the engine open, which excludes other processes. */
     public static void save(Vfs files, DatabaseOptions options) {
-        DatabaseOptions defaults = DatabaseOptions.defaults();
         long retentionMillis = options.transactions().retentionMillis();
-        if (retentionMillis <= defaults.transactions().retentionMillis()
-                && options.trashMillis() <= defaults.trashMillis()) {
+        if (!exceedsDefaults(options)) {
             if (files.exists(NAME)) {
                 files.delete(NAME);
             }
@@ -66,29 +65,47 @@ public final class RetentionFile {
             throw new NokvException(FailureCode.CORRUPTION, "the file " + NAME + " in " + shown
                     + " is damaged; start the server with its configuration file to write it again, or delete it to use the default retention");
         }
-        DatabaseOptions defaults = DatabaseOptions.defaults();
-        return options
-                .withRetentionMillis(extend(options.transactions().retentionMillis(),
-                        defaults.transactions().retentionMillis(), recorded.group(1)))
-                .withTrashMillis(extend(options.trashMillis(), defaults.trashMillis(), recorded.group(2)));
+        return extend(options, Long.parseLong(recorded.group(1)), Long.parseLong(recorded.group(2)));
+    }
+
+    /** Extends the default periods to the recorded ones, or to those of the directory's own configuration. A project may never have had a server. */
+    static DatabaseOptions extendDefaults(Path directory, DatabaseOptions options) {
+        DatabaseOptions recorded = extendDefaults(new RealVfs(directory), directory.toString(),
+                DatabaseOptions.defaults());
+        NokvConfig own = ConfigFile.ofDataDirectory(directory);
+        return extend(options, Math.max(recorded.transactions().retentionMillis(), own.retentionMillis()),
+                Math.max(recorded.trashMillis(), own.trashMillis()));
     }
 
     /**
-     * Adds the periods that the last server has recorded in {@code directory} to a configuration, unless that sets them.
+     * Adds the periods that are recorded or configured for {@code directory} to a configuration, unless that sets them.
      *
      * @throws NokvException CORRUPTION if the file is damaged
      */
     public static ConfigLayers addTo(ConfigLayers layers, Path directory) {
-        if (!Files.exists(directory.resolve(NAME))) {
+        DatabaseOptions recorded = extendDefaults(directory, DatabaseOptions.defaults());
+        if (!exceedsDefaults(recorded)) {
             return layers;
         }
-        DatabaseOptions recorded = extendDefaults(new RealVfs(directory), directory.toString(),
-                DatabaseOptions.defaults());
         return layers.fallback(NAME, "retentionMillis", recorded.transactions().retentionMillis()).fallback(NAME,
                 "trashMillis", recorded.trashMillis());
     }
 
-    private static long extend(long millis, long defaultMillis, String recorded) {
-        return millis == defaultMillis ? Math.max(millis, Long.parseLong(recorded)) : millis;
+    private static boolean exceedsDefaults(DatabaseOptions options) {
+        NokvConfig defaults = NokvConfig.defaults();
+        return options.transactions().retentionMillis() > defaults.retentionMillis()
+                || options.trashMillis() > defaults.trashMillis();
+    }
+
+    private static DatabaseOptions extend(DatabaseOptions options, long retentionMillis, long trashMillis) {
+        NokvConfig defaults = NokvConfig.defaults();
+        return options
+                .withRetentionMillis(
+                        extend(options.transactions().retentionMillis(), defaults.retentionMillis(), retentionMillis))
+                .withTrashMillis(extend(options.trashMillis(), defaults.trashMillis(), trashMillis));
+    }
+
+    private static long extend(long millis, long defaultMillis, long recorded) {
+        return millis == defaultMillis ? Math.max(millis, recorded) : millis;
     }
 }

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.AclMismatches;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
-import io.nokv.fsmeta.exec.snapshot.Snapshots;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -37,7 +37,8 @@ public record AclReport(List<String> inodes, @Nullable Position next) {
             return new AclReport(List.of(), null);
         }
         List<NamespaceReads> versions = Stream
-                .concat(Snapshots.versions(latest, mount.mount()).sorted().distinct().mapToObj(store::viewAt),
+                .concat(SettingsRows.snapshots(latest, mount.mount()).keySet().stream()
+                        .mapToLong(RowKey.Snapshot::version).sorted().distinct().mapToObj(store::viewAt),
                         Stream.of(latest))
                 .filter(view -> !SettingsRows.hasLegacyRights(view, mount.mount()))
                 .map(view -> new NamespaceReads(view, mount.mount(), mount.name())).toList();

@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** A quick check that a mount's blob store has the bytes of its files. */
-final class BlobSample {
+public final class BlobSample {
     private static final int MAX_BLOBS = 20;
     private static final int MAX_ENTRIES = 10_000;
 
     private BlobSample() {}
 
     /** Returns why files are unreadable, if the sample shows that. The store is not contacted for a mount without blobs. */
-    static Optional<String> problem(MountContents contents) {
+    public static Optional<String> problem(MountContents contents) {
         Namespace namespace = contents.namespace();
         Set<BlobId> blobs = new LinkedHashSet<>();
         Predicate<Content> isEnough = content -> {

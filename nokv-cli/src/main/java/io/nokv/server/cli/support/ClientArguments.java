@@ -61,7 +61,7 @@ public final class ClientArguments {
     private NokvConfig configOf(DatabaseChoice choice) {
         return choice.project() == null
                 ? NokvConfig.defaults()
-                : choice.layers(Terminal.of(command).environment()).config();
+                : choice.project().requireOwnData(choice.layers(Terminal.of(command).environment()).config());
     }
 
     /** Returns the mount of the option {@code --mount}, of the URL or of the project, or else the default one. */

@@ -21,7 +21,11 @@ import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
+import io.nokv.server.database.BlobDirectories;
+import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,7 +60,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "The maximum number of bytes to copy per second, such as 50M. Default: unlimited.")
     private Long rate;
 
-    @Option(names = "--hold-for", paramLabel = "TIME", converter = Millis.class, description = "On a running server: how long the database keeps the blobs of the backup, unless --keep deletes the backup earlier; "
+    @Option(names = "--hold-for", paramLabel = "TIME", converter = Millis.class, description = "How long the database keeps the blobs of the backup, unless --keep deletes the backup earlier; "
             + "0 for no hold. Default: 30d.")
     private long holdMillis = BackupJob.DEFAULT_HOLD_MILLIS;
 
@@ -103,18 +107,25 @@ public final class BackupCommand implements Callable<Integer> {
                     "--keep requires a directory, because backups cannot be deleted from a tar file; "
                             + "start a new file and delete the old one instead");
         }
-        boolean isRunning = where.address() != null;
+        // A stopped node is read from a copy, which cannot store a hold.
+        boolean canHold = where.address() != null || where.isElsewhere()
+                || DataDirectory.kindOf(where.dataDirectory()) != DataDirectory.Kind.NODE;
         try (OpenNamespace open = where.openExistingOrNode();
                 BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
             BackupJob.Result result = BackupJob.run(open.namespace(), backups,
-                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, isRunning ? holdMillis : 0),
+                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0),
                     new SystemClock(), new Pace(rate)::took);
             print(result);
-            if (!isRunning && holdMillis != 0) {
-                terminal.err().println("warning: a backup of a stopped server holds no blobs, so the bytes of its "
-                        + "files can be deleted once the server runs again; back up the running server instead");
+            if (!canHold && holdMillis != 0) {
+                terminal.err().println("warning: a backup of a stopped node holds no blobs, so the bytes of its "
+                        + "files can be deleted by the cluster; back up a running node instead");
             }
             result.warnings().forEach(this::warn);
+            Path blobs = BlobDirectories.beside(where.dataDirectory());
+            if (where.choice().project() != null && where.choice().url() == null && Files.isDirectory(blobs)) {
+                terminal.err().println(
+                        "note: a backup contains no blobs; to keep the bytes of the files, also copy " + blobs);
+            }
         } catch (NamespaceException e) {
             if (where.address() == null || e.reason() != Reason.IO_ERROR && e.reason() != Reason.CLOSED) {
                 throw e;

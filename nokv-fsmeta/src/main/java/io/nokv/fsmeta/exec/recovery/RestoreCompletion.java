@@ -70,6 +70,22 @@ public final class RestoreCompletion {
         }
     }
 
+    /** Stores a new {@link RestoreRecord#copyId}, unless a pending restore gives the database a new id anyway. */
+    public RestoreRecord markCopy() {
+        return attempts.run(txn -> {
+            RestoreRecord record = Restores.last(txn);
+            if (!Restores.isPending(txn)) {
+                record = record.ofCopy(newId());
+                txn.put(Keys.restore(), record.encode());
+            }
+            return record;
+        }).value();
+    }
+
+    private long newId() {
+        return (ports.entropy().nextLong() >>> 1) | 1;
+    }
+
     /** Returns the amount to add to a version to get a fencing token. Valid after {@link #run}. */
     public long tokenOffset() {
         return tokenOffset;
@@ -82,7 +98,7 @@ public final class RestoreCompletion {
         if (marker != null) {
             txn.delete(Keys.restoreMarker());
             RestoreRecord.Skip skip = SkippedNumbers.draw(ports.entropy());
-            record = new RestoreRecord((ports.entropy().nextLong() >>> 1) | 1, record.count() + 1,
+            record = new RestoreRecord(newId(), record.count() + 1,
                     expiry.startMillis(txn), skip, record.total().plus(skip),
                     new RestoreRecord.Progress(Keys.SYSTEM_MOUNT + 1, Keys.MOUNT_GROUP,
                             RestoreRecord.keepsBlobs(marker)));

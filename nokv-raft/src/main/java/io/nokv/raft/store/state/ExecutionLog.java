@@ -1,6 +1,7 @@
 package io.nokv.raft.store.state;
 
 import io.nokv.base.port.Clock;
+import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.ExecutionStatus;
 import io.nokv.raft.store.ExecutionStatus.Admission;
@@ -15,7 +16,9 @@ import io.nokv.raft.store.TopologyOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 
 /** Remembers what {@link ExecutionStatus} tells. Thread-safe. */
 public final class ExecutionLog {
@@ -64,7 +67,7 @@ public final class ExecutionLog {
         };
         guard.lock();
         try {
-            transitions.add(new Transition(++count, what, regionId, how, PublishState.NOT_REQUIRED, outcome.toString(),
+            transitions.add(new Transition(++count, what, regionId, how, PublishState.NOT_REQUIRED, describe(outcome),
                     clock.monotonicNanos()));
             if (transitions.size() > MOST_TRANSITIONS) {
                 transitions.poll();
@@ -72,6 +75,22 @@ public final class ExecutionLog {
         } finally {
             guard.unlock();
         }
+    }
+
+    private static String describe(TopologyOutcome outcome) {
+        return switch (outcome) {
+            case TopologyOutcome.Done done ->
+                done.regions().stream().map(ExecutionLog::describe).collect(Collectors.joining("; "));
+            case TopologyOutcome.Refused refused -> refused.why().describe();
+            case TopologyOutcome.Rejected rejected -> rejected.why();
+            case TopologyOutcome.Unknown unknown -> unknown.why();
+        };
+    }
+
+    private static String describe(RegionDescriptor region) {
+        return "region " + region.id() + " on " + region.peers().stream()
+                .map(peer -> "store " + peer.storeId() + " (" + peer.role().name().toLowerCase(Locale.ROOT) + ")")
+                .collect(Collectors.joining(", "));
     }
 
     /** The region does not run here, though it should. */

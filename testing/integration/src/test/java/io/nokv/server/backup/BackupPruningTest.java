@@ -72,7 +72,7 @@ class BackupPruningTest {
     @Tag(Tier.CLUSTER)
     void theRowsOfAClusterAreAttributedToo() throws IOException {
         String grown = newDatabase("grown");
-        assertEquals(1, keepOne("--data", grown).lines().filter(line -> line.contains("holds no blobs")).count());
+        assertEquals("", keepOne("--data", grown));
         String ofServer = names().getFirst();
         try (HeldPorts ports = new HeldPorts(1);
                 ClusterNode node = ClusterNode.start(Path.of(grown), LocalServer.config()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.vfs.VfsIo;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.store.BlobStore;
@@ -26,6 +27,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.SkippedNumbers;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
+import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.config.ConfigFile;
@@ -37,6 +39,7 @@ import io.nokv.server.database.PostgresStore;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -120,7 +123,13 @@ class RestoredDatabaseTest {
 
     @Test
     void markingExpiresTheCursorsAfterTheLastChange() {
-        assertMarkingExpiresCursors(() -> open("copy"), "--data", path("copy"));
+        assertMarkingExpiresCursors(() -> {
+            Database database = open("copy");
+            // The next opening notices a copy, and its commit must not count as the last change.
+            VfsIo.replace(new RealVfs(directory.resolve("copy")), "", "nokv.location",
+                    "0 /original".getBytes(StandardCharsets.UTF_8));
+            return database;
+        }, "--data", path("copy"));
     }
 
     /** The copy of a running server has reserved versions above its last change, at which the original went on to commit. */

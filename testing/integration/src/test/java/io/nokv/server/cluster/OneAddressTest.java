@@ -95,6 +95,9 @@ class OneAddressTest {
             server.kill();
         }
         assertContains("no server is running for the project", python(below, "nokv.Client()"));
+        Files.writeString(home.cd("clone").file("nokv.project"), "");
+        Files.writeString(home.file("clone/nokv.json"), "{\"data\": \"" + home.file("p/nokv-data") + "\"}");
+        assertContains("belongs to the project in", python(home.cd("clone"), "nokv.Client()"));
         Files.move(home.file("p"), home.file("moved"));
         doThreeJobs(home.cd("moved/a/b"), "moved");
         home.copy("moved", "copy");

@@ -20,6 +20,7 @@ import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cluster.SteppedClock;
 import io.nokv.server.config.ConfigFile;
+import io.nokv.server.config.ConfigLayers;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,5 +143,36 @@ class RetentionFileTest {
 
         runServer(LONG_PERIODS);
         assertEquals(Duration.ofDays(30).toMillis(), applied(DatabaseOptions.defaults()).trashMillis());
+    }
+
+    @Test
+    void theConfigurationOfADirectoryWithoutAServerApplies() throws IOException {
+        Files.createDirectory(data());
+        Files.writeString(directory.resolve("nokv.json"), LONG_PERIODS.replace("{", "{\"data\": \"data\", "));
+        long expired = removeTree(40);
+        removeTree(2);
+        try (Database database = Database.open(data(), DatabaseOptions.defaults())) {
+            Await.until("the expired tree to be deleted", () -> !exists(database.namespace(), expired));
+            assertEquals(1, trashEntries(database.namespace()));
+        }
+        assertEquals(DatabaseOptions.defaults().trashMillis(),
+                RetentionFile.addTo(new ConfigLayers(), directory.resolve("other")).config().trashMillis());
+    }
+
+    @Test
+    void aConfigurationInAPipeNeverTurnsIntoTheDefaults() throws Exception {
+        Path full = pipe("full", LONG_PERIODS);
+        for (int read = 0; read < 2; read++) {
+            assertEquals(Duration.ofDays(30).toMillis(), ConfigFile.find(full, directory).trashMillis());
+        }
+        assertTrue(CapturedRun.of("status", "--config", pipe("drained", "").toString(), "--data", data().toString())
+                .expect(2).err().contains("the pipe is empty"));
+    }
+
+    private Path pipe(String name, String content) throws Exception {
+        Path pipe = directory.resolve(name);
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Files.writeString(pipe, content)));
+        return pipe;
     }
 }
