@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The creations, renames and deletions of entries, with the semantics of HDFS. Thread-safe. */
 final class EntryChanges {
+    private static final int SETGID = 02000;
     private static final int DELETE_BATCH = 1_000;
     /** The rejections that {@code FileSystem.rename} reports as false. */
     private static final Set<Reason> RENAME_REJECTIONS = Set.of(Reason.NOT_FOUND, Reason.ALREADY_EXISTS,
@@ -133,7 +134,7 @@ final class EntryChanges {
             return typeOf(from) == FileType.FILE;
         }
         if (!to.isRoot()) {
-            Reason rejection = tryRename(List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));
+            Reason rejection = tryRename(from, List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));
             if (rejection != Reason.ALREADY_EXISTS) {
                 return rejection == null;
             }
@@ -144,15 +145,15 @@ final class EntryChanges {
         }
         Change moveInto = rename(mount, from, inside, RenameMode.NO_REPLACE).allowingFailure();
         // The destination may have been deleted since the first attempt, so one transaction tries both names.
-        return tryRename(to.isRoot()
+        return tryRename(from, to.isRoot()
                 ? List.of(moveInto)
                 : List.of(rename(mount, from, to, RenameMode.NO_REPLACE).allowingFailure(), moveInto)) == null;
     }
 
     /** Returns null if one of the alternatives has succeeded, and otherwise the reason for the last rejection. */
-    private @Nullable Reason tryRename(List<Change> alternatives) {
+    private @Nullable Reason tryRename(MountPath from, List<Change> alternatives) {
         try {
-            List<MutationResult> results = commitRename(alternatives);
+            List<MutationResult> results = commitRename(from, alternatives);
             if (results.stream().anyMatch(result -> result.refusal() == null)) {
                 return null;
             }
@@ -173,8 +174,29 @@ final class EntryChanges {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "a rename cannot move or replace a mount's root");
         }
         boolean isSamePath = from.inMount().equals(to.inMount());
-        commitRename(
-                List.of(rename(mount, from, to, replace && !isSamePath ? RenameMode.REPLACE : RenameMode.NO_REPLACE)));
+        if (!replace || isSamePath) {
+            commitRename(from, List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));
+            return;
+        }
+        try {
+            // Hadoop shows a symlink as its target, so a program cannot know that it would replace the only copy.
+            commitRename(from,
+                    List.of(rename(mount, from, to, RenameMode.REPLACE), new Query.LookupPath(mount, to.target())));
+        } catch (NamespaceException e) {
+            throw e.step() == 1 && (isMissing(e) || e.reason() == Reason.TOO_MANY_SYMLINKS)
+                    ? new NamespaceException(Reason.INVALID_ARGUMENT,
+                            "the symlink would lead to no file as " + to.inMount() + "; copy the file instead", e)
+                    : e;
+        }
+    }
+
+    /** Sets a mode. A directory keeps its setgid bit, which Hadoop's permissions cannot express. */
+    void setMode(MountPath path, int mode) {
+        String mount = path.writableMount();
+        Attributes old = namespace.stat(mount, path.target(), 0).entry().attributes();
+        int kept = old.isDirectory() ? old.mode() & SETGID : 0;
+        namespace.apply(Change.of(new Mutation.SetAttr(mount, 0, mode | kept, null, null, null, null, null, null))
+                .at(path.target()), null);
     }
 
     private static Change rename(String mount, MountPath from, MountPath to, RenameMode mode) {
@@ -194,13 +216,13 @@ final class EntryChanges {
      * @throws UncheckedIOException if the outcome is unknown. Iceberg takes an {@link IOException} for a failed commit, and would delete files to which
      *     the table may now refer
      */
-    private List<MutationResult> commitRename(List<Change> steps) {
+    private List<MutationResult> commitRename(MountPath from, List<? extends Operation> steps) {
         try {
             return namespace.transact(steps, null);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.UNKNOWN_OUTCOME) {
                 throw new UncheckedIOException(new IOException(
-                        "the rename of " + steps.get(0).path() + " may or may not have happened: " + e.getMessage(),
+                        "the rename of " + from.entry() + " may or may not have happened: " + e.getMessage(),
                         e));
             }
             throw e;

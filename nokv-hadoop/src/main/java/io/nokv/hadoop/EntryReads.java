@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -18,10 +19,12 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -114,6 +117,7 @@ final class EntryReads {
         private DirPage page;
         private Iterator<Entry> entries;
         private @Nullable Future<DirPage> nextPage;
+        private @Nullable Set<Long> ancestors;
 
         Listing(MountPath directory, DirPage first) {
             this.directory = directory;
@@ -168,10 +172,11 @@ final class EntryReads {
             return HadoopErrors.read(link.path(), () -> status(link.path(), follow(link, entry.attributes())));
         }
 
-        /** Returns the attributes of a symlink's target. A dangling symlink stays in the listing, so that a job fails instead of missing its data. */
+        /** Returns the attributes of a symlink's target. A dangling or cyclic one stays in the listing, so that a job fails instead of missing its data. */
         private Attributes follow(MountPath link, Attributes own) {
             try {
-                return namespace.stat(link.mount(), link.target(), page.version()).entry().attributes();
+                Attributes target = namespace.stat(link.mount(), link.target(), page.version()).entry().attributes();
+                return target.isDirectory() && ancestors().contains(target.inode()) ? own : target;
             } catch (NamespaceException e) {
                 if (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.NOT_A_DIRECTORY
                         || e.reason() == Reason.TOO_MANY_SYMLINKS) {
@@ -179,6 +184,26 @@ final class EntryReads {
                 }
                 throw e;
             }
+        }
+
+        /** Returns the listed directory and those on its path. A recursive listing must not enter them again. */
+        private Set<Long> ancestors() {
+            if (ancestors == null) {
+                Set<Long> found = new HashSet<>(Set.of(Namespace.ROOT_INODE));
+                for (String at = directory.inMount(); at.length() > 1; at = at.substring(0, at.lastIndexOf('/'))) {
+                    try {
+                        found.add(namespace.stat(directory.mount(), EntryPath.of(at).forListing(), page.version())
+                                .entry().inode());
+                    } catch (NamespaceException e) {
+                        // The directories above a grant can be hidden.
+                        if (e.reason() != Reason.NOT_FOUND) {
+                            throw e;
+                        }
+                    }
+                }
+                ancestors = found;
+            }
+            return ancestors;
         }
 
         private String decode(FileName name) throws IOException {

@@ -348,29 +348,33 @@ public final class NokvFileSystem extends FileSystem {
 
     @Override
     public void setPermission(Path path, FsPermission permission) throws IOException {
-        setAttributes(path, (int) permission.toShort(), null, null, null, null);
+        statistics.incrementWriteOps(1);
+        HadoopErrors.read(path, () -> {
+            changes.setMode(resolve(path), permission.toShort());
+            return true;
+        });
     }
 
     @Override
     public void setOwner(Path path, @Nullable String user, @Nullable String group) throws IOException {
-        setAttributes(path, null, user == null ? null : Accounts.USERS.id(user),
+        setAttributes(path, user == null ? null : Accounts.USERS.id(user),
                 group == null ? null : Accounts.GROUPS.id(group), null, null);
     }
 
     @Override
     public void setTimes(Path path, long mtimeMillis, long atimeMillis) throws IOException {
-        setAttributes(path, null, null, null, atimeMillis == -1 ? null : TimeUnit.MILLISECONDS.toNanos(atimeMillis),
+        setAttributes(path, null, null, atimeMillis == -1 ? null : TimeUnit.MILLISECONDS.toNanos(atimeMillis),
                 mtimeMillis == -1 ? null : TimeUnit.MILLISECONDS.toNanos(mtimeMillis));
     }
 
     /** Changes the attributes that are not null. */
-    private void setAttributes(Path path, @Nullable Integer mode, @Nullable Integer uid, @Nullable Integer gid,
+    private void setAttributes(Path path, @Nullable Integer uid, @Nullable Integer gid,
             @Nullable Long atimeNs, @Nullable Long mtimeNs) throws IOException {
         statistics.incrementWriteOps(1);
         HadoopErrors.read(path, () -> {
             MountPath entry = resolve(path);
             return connection.namespace().apply(Change
-                    .of(new Mutation.SetAttr(entry.writableMount(), 0, mode, uid, gid, null, atimeNs, mtimeNs, null))
+                    .of(new Mutation.SetAttr(entry.writableMount(), 0, null, uid, gid, null, atimeNs, mtimeNs, null))
                     .at(entry.target()), null);
         });
     }

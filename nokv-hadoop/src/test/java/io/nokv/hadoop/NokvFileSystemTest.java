@@ -526,4 +526,40 @@ class NokvFileSystemTest {
         files.create(path("/private"), new FsPermission("600"), true, 4_096, (short) 1, 1 << 20, null).close();
         assertEquals(new FsPermission("600"), files.getFileStatus(path("/private")).getPermission());
     }
+
+    private void link(String inMount, String target) {
+        namespace.apply(Change.create(mount, EntryPath.of(inMount), NewInode.symlink(target.getBytes(UTF_8))), null);
+    }
+
+    @Test
+    void aDirectoryKeepsTheSetgidBitThatHadoopCannotExpress() throws IOException {
+        namespace.apply(Change.create(mount, EntryPath.of("/team"), NewInode.directory(02775)), null);
+        files.setOwner(path("/team"), null, "4321");
+        FileSystem.mkdirs(files, path("/team/out"), new FsPermission((short) 0770));
+        write("/team/out/f", "x");
+        assertEquals(02770, attributes("/team/out").mode());
+        assertEquals(4321, attributes("/team/out/f").gid());
+    }
+
+    @Test
+    void aSymlinkCannotReplaceItsOwnTarget() throws IOException {
+        write("/v7", "only copy");
+        link("/latest", "v7");
+        assertThrows(IOException.class,
+                () -> ((NokvFileSystem) files).rename(path("/latest"), path("/v7"), Options.Rename.OVERWRITE));
+        assertEquals("only copy", text("/v7"));
+    }
+
+    @Test
+    void aRecursiveListingEntersNoCycle() throws IOException {
+        write("/a/f", "x");
+        write("/b/g", "x");
+        link("/a/next", "../b");
+        link("/b/previous", "../a");
+        List<String> listed = new ArrayList<>();
+        for (var all = files.listFiles(path("/a"), true); all.hasNext();) {
+            listed.add(all.next().getPath().getName());
+        }
+        assertEquals(List.of("f", "g", "previous"), listed);
+    }
 }

@@ -5,7 +5,8 @@ package io.nokv.fsmeta.api;
  *
  * @param times null: all times are the time of the commit; else {atime, mtime, ctime} in nanoseconds, as an import sets them
  * @param target required for a symlink (1 to 4,095 bytes), else null
- * @param inheritsGroup whether a parent with the setgid bit gives its group, and to a directory that bit, as in Linux
+ * @param inheritsGroup whether a parent with the setgid bit gives its group, and to a directory that bit, as in Linux. The default ACL of the
+ *        parent then applies too
  * @param number 0, or the number that a restored inode keeps; see {@link MountRestore.Begin}
  */
 public record NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,

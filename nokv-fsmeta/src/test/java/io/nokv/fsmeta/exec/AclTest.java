@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrName;
@@ -223,6 +225,25 @@ class AclTest {
         for (int uid : List.of(0, 5)) {
             assertEquals(uid == 0 ? 1 : 0, CallContext.of(new Identity(uid, uid, Set.of(), 0))
                     .call(() -> fs.namespace().listXattrs(MOUNT, d, 0)).size());
+        }
+    }
+
+    @Test
+    void aCallWithoutAnIdentityInheritsAsRootDoes() {
+        set(d, PosixAcl.DEFAULT, ModelAcls.granting(7, 0750));
+        for (NewInode inode : List.of(NewInode.file(0666), NewInode.directory(0777),
+                NewInode.symlink(new byte[]{'x'}))) {
+            List<Mutation.Create> steps = Stream.of("a", "b", "c", "d")
+                    .map(name -> new Mutation.Create(MOUNT, d, FileName.of(name + inode.type()),
+                            inode.inheritingGroup()))
+                    .toList();
+            Entry expected = CallContext.of(new Identity(0, 0, Set.of(), 0)).call(() -> fs.apply(steps.getFirst()))
+                    .entry();
+            for (MutationResult made : fs.namespace().transact(steps.subList(1, 4), null)) {
+                assertEquals(expected.attributes().mode(), made.entry().attributes().mode());
+                assertEquals(fs.namespace().listXattrs(MOUNT, expected.inode(), 0),
+                        fs.namespace().listXattrs(MOUNT, made.entry().inode(), 0));
+            }
         }
     }
 }

@@ -149,10 +149,12 @@ class PatchesTest {
         open(TestStore.KV);
         t.fs.namespace().setQuota(MOUNT, ds, 100, 0);
         assertEquals(Reason.QUOTA_EXCEEDED, refusal(() -> stage(drafts(), fileOf(101, t.upload()))));
-        Patch abandoned = stage(drafts(), fileOf(100, t.upload()));
+        BlobId discarded = t.upload();
+        Patch abandoned = stage(drafts(), fileOf(100, discarded));
         assertEquals(Reason.QUOTA_EXCEEDED, publish(drafts(), abandoned));
         Patch next = stage(drafts(), fileOf(99, t.upload()));
         assertEquals(Reason.NOT_FOUND, publish(drafts(), abandoned));
+        assertEquals(Set.of(discarded), t.drain());
         assertNull(publish(drafts(), next));
     }
 }

@@ -1,7 +1,7 @@
 package io.nokv.gateway.fuse;
 
-import io.nokv.gateway.GatewayMetric;
 import io.nokv.content.MissingBytesException;
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.GatewayMetrics;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -64,7 +64,7 @@ final class KernelMount implements AutoCloseable {
     private static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
             | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
             | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.HANDLE_KILLPRIV_V2
-            | Protocol.SETXATTR_EXT;
+            | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL;
     private static final int LOCKS = Protocol.POSIX_LOCKS | Protocol.FLOCK_LOCKS;
 
     private final String directory;

@@ -123,7 +123,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             case Protocol.GETXATTR -> xattrs.get(r);
             case Protocol.LISTXATTR -> xattrs.list(r);
             case Protocol.SETXATTR -> xattrs.set(r);
-            case Protocol.REMOVEXATTR -> inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), Xattrs.nextName(r)));
+            case Protocol.REMOVEXATTR -> xattrs.remove(r);
             case Protocol.FORGET, Protocol.BATCH_FORGET -> {
                 r.forEachForgotten(inodes::forget);
                 return false;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** An inode that the kernel knows: its latest attributes, with the size and times of the writes that are not committed yet. Thread-safe. */
 final class Node {
     private static final int SETUID = 04000;
-    private static final int SETGID = 02000;
+    static final int SETGID = 02000;
     private static final int GROUP_EXECUTES = 0010;
 
     /** The coarsest resolution of timestamps that POSIX allows. */
@@ -41,6 +41,7 @@ final class Node {
     /** Counts the events after which the extended attributes may differ. */
     private int xattrEpoch;
     private int epochWithoutXattrs = -1;
+    private int epochWithoutAcl = -1;
     /** The inodes that were listed with this one, until their extended attributes are read. */
     private long @Nullable [] siblings;
     /** Null until the file is first opened or changed. */
@@ -213,6 +214,15 @@ final class Node {
     /** Records the empty result of a call that began in this epoch. */
     synchronized void hadNoXattrs(int epoch) {
         epochWithoutXattrs = epoch;
+    }
+
+    /** Records that a call that began in this epoch has found no access ACL. */
+    synchronized void hadNoAcl(int epoch) {
+        epochWithoutAcl = epoch;
+    }
+
+    synchronized boolean hasNoAcl() {
+        return epochWithoutAcl == xattrEpoch;
     }
 
     synchronized boolean hasNoXattrs() {

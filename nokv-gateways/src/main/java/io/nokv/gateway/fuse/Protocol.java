@@ -56,6 +56,7 @@ final class Protocol {
     static final int READDIRPLUS_AUTO = 1 << 14;
     static final int ASYNC_DIO = 1 << 15;
     static final int PARALLEL_DIROPS = 1 << 18;
+    static final int POSIX_ACL = 1 << 20;
     static final int MAX_PAGES = 1 << 22;
     static final int CACHE_SYMLINKS = 1 << 23;
     static final int HANDLE_KILLPRIV_V2 = 1 << 28;
@@ -74,6 +75,7 @@ final class Protocol {
     static final int SET_CTIME = 1 << 10;
     static final int SET_KILL_SUIDGID = 1 << 11;
 
+    static final int SETXATTR_KILL_SGID = 1;
     static final int WRITE_CACHE = 1;
     static final int WRITE_KILL_SUIDGID = 1 << 2;
     static final int OPEN_KEEP_CACHE = 1 << 1;

@@ -2,6 +2,7 @@ package io.nokv.gateway.fuse;
 
 import io.nokv.content.ContentReader;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.gateway.ServedSnapshot;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -57,7 +59,8 @@ final class SnapshotFiles implements KernelMount.FileSystem {
         MountStorage storage = namespace.mount(snapshot.mount()).storage();
         this.isRemote = Stream.concat(Stream.of(storage.blobStore()), storage.locationPrefixes().stream())
                 .noneMatch(url -> url.startsWith("/") || url.startsWith("file:"));
-        inodes.add(namespace.stat(snapshot.mount(), snapshot.path().forListing(), snapshot.version()).entry(), null);
+        inodes.add(namespace.stat(snapshot.mount(), snapshot.path().forListing(), snapshot.version()).entry(), null,
+                null);
     }
 
     @Override
@@ -148,7 +151,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
             case Protocol.GETXATTR -> {
                 int room = r.nextInt();
                 r.skip(4);
-                Xattrs.put(r, room, namespace.getXattr(mount, r.inode(), Xattrs.nextName(r), version));
+                Xattrs.put(r, room, xattr(r.inode(), Xattrs.nextName(r)));
             }
             case Protocol.LISTXATTR -> Xattrs.putNames(r, namespace.listXattrs(mount, r.inode(), version));
             case Protocol.STATFS -> {
@@ -193,6 +196,18 @@ final class SnapshotFiles implements KernelMount.FileSystem {
         }
     }
 
+    private byte[] xattr(long inode, XattrName name) {
+        ListedAcls listed = inodes.get(inode).acls();
+        if (PosixAcl.isAcl(name) && listed != null && !listed.hasAcl(namespace, snapshot, inode)) {
+            throw Xattrs.missing(name);
+        }
+        try {
+            return namespace.getXattr(snapshot.mount(), inode, name, snapshot.version());
+        } catch (NamespaceException e) {
+            throw e.reason() == Reason.XATTR_NOT_FOUND ? Xattrs.missing(name) : e;
+        }
+    }
+
     private Attributes attributes(Request r) {
         return inodes.get(r.inode()).entry().attributes();
     }
@@ -221,7 +236,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
         if (found == null) {
             Request.putEntry(r.answer(), null, CACHE_TIME, CACHE_TIME);
         } else {
-            inodes.add(found.entry(), found.content());
+            inodes.add(found.entry(), found.content(), null);
             r.reply().ifAbandoned(() -> inodes.forget(found.entry().inode(), 1));
             r.answerEntry(found.entry().attributes(), CACHE_TIME, CACHE_TIME);
         }

@@ -19,8 +19,9 @@ final class SnapshotInodes {
      * An inode, with the number of times that the kernel has received it.
      *
      * @param content null unless it is a regular file whose references are cached
+     * @param acls null unless the inode was listed
      */
-    record Known(Entry entry, @Nullable ContentPage content, long lookups) {}
+    record Known(Entry entry, @Nullable ContentPage content, @Nullable ListedAcls acls, long lookups) {}
 
     private final Map<Long, Known> known = new ConcurrentHashMap<>();
     final InodeLimit<Known> limit = new InodeLimit<>(known, INODE_BYTES, Known::entry);
@@ -32,11 +33,11 @@ final class SnapshotInodes {
     }
 
     /** Counts one lookup of an inode. */
-    void add(Entry entry, @Nullable ContentPage content) {
+    void add(Entry entry, @Nullable ContentPage content, @Nullable ListedAcls acls) {
         known.compute(entry.inode(), (_, before) -> before == null
-                ? new Known(entry, reserve(content), 1)
+                ? new Known(entry, reserve(content), acls, 1)
                 : new Known(before.entry, before.content == null ? reserve(content) : before.content,
-                        before.lookups + 1));
+                        before.acls == null ? acls : before.acls, before.lookups + 1));
     }
 
     private @Nullable ContentPage reserve(@Nullable ContentPage content) {
@@ -61,7 +62,7 @@ final class SnapshotInodes {
     void forget(long inode, long lookups) {
         known.computeIfPresent(inode, (_, before) -> {
             if (before.lookups > lookups) {
-                return new Known(before.entry, before.content, before.lookups - lookups);
+                return new Known(before.entry, before.content, before.acls, before.lookups - lookups);
             }
             contentBytes.addAndGet(-bytesOf(before.content));
             return null;

@@ -20,6 +20,7 @@ final class SnapshotListing {
     private final SnapshotInodes inodes;
     private final long directory;
     private @Nullable ContentDirPage page;
+    private @Nullable ListedAcls acls;
     /** The offset of the page's first entry. */
     private long pageOffset;
 
@@ -47,7 +48,7 @@ final class SnapshotListing {
                 return;
             }
             if (plus) {
-                inodes.add(entry, current.contents().get(index));
+                inodes.add(entry, current.contents().get(index), acls);
                 Request.putEntry(out, entry.attributes(), SnapshotFiles.CACHE_TIME, SnapshotFiles.CACHE_TIME);
             }
             Listing.putItem(out, entry.inode(), next + 1, entry.attributes().type(), name);
@@ -70,6 +71,7 @@ final class SnapshotListing {
         ContentDirPage loaded = contents.readDirPlus(snapshot.mount(), directory, after, PAGE_ENTRIES,
                 snapshot.version());
         page = loaded;
+        acls = new ListedAcls(loaded.page().entries());
         pageOffset = offset;
         return loaded;
     }

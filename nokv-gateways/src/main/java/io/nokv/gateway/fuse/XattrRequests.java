@@ -1,6 +1,8 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -56,23 +58,45 @@ final class XattrRequests {
         XattrName name = Xattrs.nextName(r);
         Node node = inodes.get(r.inode());
         boolean ofCapability = name.equals(Inodes.CAPABILITY); // asked for before each file is written to
-        if ((ofCapability && !node.mayBeCapable()) || hasNone(node)) {
-            throw new Errno.Refusal(Errno.ENODATA);
+        boolean ofAcl = name.equals(PosixAcl.ACCESS); // The kernel requests it after each lookup, except for the owner.
+        if ((ofCapability && !node.mayBeCapable()) || (ofAcl && node.hasNoAcl()) || hasNone(node)) {
+            throw Xattrs.missing(name);
         }
+        int epoch = node.xattrEpoch();
         try {
             Xattrs.put(r, room, namespace.getXattr(mount, r.inode(), name, 0));
         } catch (NamespaceException e) {
-            if (ofCapability && e.reason() == Reason.XATTR_NOT_FOUND) {
+            if (ofAcl && e.reason() == Reason.NOT_FOUND) {
+                // Another client may have replaced the file. The open then fails with ESTALE, and the kernel looks the name up again.
+                throw Xattrs.missing(name);
+            } else if (e.reason() != Reason.XATTR_NOT_FOUND) {
+                throw e;
+            } else if (ofCapability) {
                 node.mayBeCapable(false);
+            } else if (ofAcl) {
+                node.hadNoAcl(epoch);
             }
-            throw e;
+            throw Xattrs.missing(name);
+        }
+    }
+
+    /** Removes an attribute. As on a local disk, removing a missing ACL succeeds. */
+    void remove(Request r) {
+        XattrName name = Xattrs.nextName(r);
+        try {
+            inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), name));
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.XATTR_NOT_FOUND || !PosixAcl.isAcl(name)) {
+                throw e;
+            }
         }
     }
 
     void set(Request r) {
         int size = r.nextInt();
         int flags = r.nextInt();
-        r.skip(8);
+        boolean clearsSetgid = (r.nextInt() & Protocol.SETXATTR_KILL_SGID) != 0;
+        r.skip(4);
         XattrName name = Xattrs.nextName(r);
         Mutation.XattrMode how = switch (flags) {
             case 0 -> Mutation.XattrMode.ANY;
@@ -81,8 +105,14 @@ final class XattrRequests {
             default -> throw new Errno.Refusal(Errno.EINVAL);
         };
         Node node = inodes.get(r.inode());
-        node.saw(inodes.apply(new Mutation.SetXattr(mount, r.inode(), name, r.nextBytes(size), how)).entry()
-                .attributes());
+        Mutation set = new Mutation.SetXattr(mount, r.inode(), name, r.nextBytes(size), how);
+        int mode = node.known().mode();
+        MutationResult result = clearsSetgid && name.equals(PosixAcl.ACCESS) && (mode & Node.SETGID) != 0
+                ? inodes.transact(List.of(
+                        new Mutation.SetAttr(mount, r.inode(), mode & ~Node.SETGID, null, null, null, null, null, null),
+                        set)).getLast()
+                : inodes.apply(set);
+        node.saw(result.entry().attributes());
         node.mayBeCapable(true);
     }
 }

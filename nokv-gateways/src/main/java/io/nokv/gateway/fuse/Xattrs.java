@@ -1,22 +1,29 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The encoding of the requests about extended attributes. */
 final class Xattrs {
+    private static final XattrName SELINUX = XattrName.of("security.selinux");
+
     private Xattrs() {}
 
-    /** Reads a name. Those of ACLs are rejected, because the file system does not enforce ACLs. */
+    /** Reads a name. Of the namespace "system", it accepts only the POSIX ACLs, because the kernel enforces no others. */
     static XattrName nextName(Request r) {
-        byte[] name = r.nextString();
-        if (new String(name, StandardCharsets.ISO_8859_1).startsWith("system.")) {
+        XattrName name = XattrName.of(r.nextString());
+        if (name.escaped().startsWith("system.") && !PosixAcl.isAcl(name)) {
             throw new Errno.Refusal(Errno.EOPNOTSUPP);
         }
-        return XattrName.of(name);
+        return name;
+    }
+
+    /** Returns the error for a missing attribute. The mount assigns no SELinux labels, and EOPNOTSUPP stops {@code ls -l} from requesting each. */
+    static Errno.Refusal missing(XattrName name) {
+        return new Errno.Refusal(name.equals(SELINUX) ? Errno.EOPNOTSUPP : Errno.ENODATA);
     }
 
     /** Replies to LISTXATTR. */

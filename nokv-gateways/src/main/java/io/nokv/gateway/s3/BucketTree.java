@@ -15,10 +15,12 @@ final class BucketTree {
     private final long directory;
     /** The part of each key that leads to the directory. */
     private final byte[] base;
+    private final String bucket;
 
     /** @throws S3Exception NO_SUCH_BUCKET or ACCESS_DENIED */
     BucketTree(Objects objects, String bucket, String prefix, long version) {
         this.objects = objects;
+        this.bucket = bucket;
         long found = objects.findBucket(bucket, version);
         int end = 0;
         if (found == 0 && objects.isConfined()) {
@@ -33,6 +35,21 @@ final class BucketTree {
 
     /** Returns a page of keys of the bucket. The range has the prefix of this tree, and no end. */
     TreePage list(TreeRange range, List<XattrName> xattrs, int limit, long version) {
+        TreePage page = list(directory, base, range, xattrs, limit, version);
+        if (!page.items().isEmpty() || page.next() != null) {
+            return page;
+        }
+        // Keys can be read through a symlink to a directory, so such a prefix must not appear empty.
+        String prefix = KeyText.of(range.prefix());
+        String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+        StoredObject target = ObjectKey.isValid(folder) ? objects.served(bucket, folder, page.version()) : null;
+        return target == null
+                ? page
+                : list(target.attributes().inode(), KeyText.bytes(folder), range, xattrs, limit, page.version());
+    }
+
+    private TreePage list(long directory, byte[] base, TreeRange range, List<XattrName> xattrs, int limit,
+            long version) {
         if (base.length == 0) {
             return objects.namespace.listSubtree(objects.mount, directory, range, xattrs, limit, version);
         }
@@ -41,7 +58,8 @@ final class BucketTree {
             return new TreePage(List.of(), null, version);
         }
         TreePage page = objects.namespace.listSubtree(objects.mount, directory,
-                new TreeRange(relative(range.prefix()), startsInside ? relative(range.start()) : Bytes.EMPTY,
+                new TreeRange(relative(base, range.prefix()),
+                        startsInside ? relative(base, range.start()) : Bytes.EMPTY,
                         Bytes.EMPTY, range.directories()),
                 xattrs, limit, version);
         return new TreePage(
@@ -51,7 +69,7 @@ final class BucketTree {
                 page.next() == null ? null : Bytes.concat(base, page.next()), page.version());
     }
 
-    private byte[] relative(byte[] key) {
+    private static byte[] relative(byte[] base, byte[] key) {
         return Arrays.copyOfRange(key, base.length, key.length);
     }
 }

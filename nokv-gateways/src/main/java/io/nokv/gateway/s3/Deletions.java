@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.RetryPolicy;
 import java.util.ArrayList;
@@ -83,13 +82,7 @@ final class Deletions {
 
     private List<XattrName> metadataOfFolder(EntryPath path) {
         StoredObject folder = objects.stat(path, 0);
-        if (folder == null) {
-            return List.of();
-        }
-        Set<String> headers = StoredObject.described(folder.xattrs()).keySet();
-        return folder.xattrs().stream()
-                .filter(xattr -> Tags.isTag(xattr) || headers.contains(StoredObject.nameOf(xattr))).map(Xattr::name)
-                .toList();
+        return folder == null ? List.of() : StoredObject.metadataNames(folder.xattrs());
     }
 
     /** Returns the steps that remove the empty, implied directories above keys, the deepest first. */

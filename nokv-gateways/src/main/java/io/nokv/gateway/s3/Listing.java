@@ -158,8 +158,8 @@ final class Listing {
         return request.query().getOrDefault("encoding-type", "").equalsIgnoreCase("url");
     }
 
-    static String name(Request request, byte[] key) {
-        return isEncoded(request) ? Uris.encode(KeyText.of(key), true) : KeyText.of(key);
+    static Xml.Key name(Request request, byte[] key) {
+        return new Xml.Key(isEncoded(request) ? Uris.encode(KeyText.of(key), true) : KeyText.of(key));
     }
 
     private static byte[] decode(String token) {

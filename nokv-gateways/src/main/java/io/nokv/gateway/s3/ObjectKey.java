@@ -35,6 +35,15 @@ record ObjectKey(List<FileName> names, boolean isFolder) {
         return new ObjectKey(names, isFolder);
     }
 
+    static boolean isValid(String key) {
+        try {
+            var _ = of(key);
+            return true;
+        } catch (S3Exception _) {
+            return false;
+        }
+    }
+
     /** Returns the path below the bucket, without a trailing slash. */
     byte[] relativePath() {
         ByteArrayOutputStream path = new ByteArrayOutputStream();

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.XattrMode;
 import io.nokv.fsmeta.api.MutationResult;
@@ -23,11 +24,11 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -363,9 +364,7 @@ final class Objects {
             }
             if (name.isFolder() && !described.isEmpty()) {
                 // Only now is it known that the entry is a directory.
-                List<Operation> steps = new ArrayList<>();
-                addXattrs(steps, last.entry().inode(), described);
-                namespace.transact(steps, null);
+                describeFolder(last.entry().inode(), described);
             }
             data.published();
             return last.entry().attributes();
@@ -419,9 +418,20 @@ final class Objects {
         };
     }
 
+    /** Replaces the metadata of a directory. Clients send a marker with only standard headers as their mkdir, so such a marker removes nothing. */
+    private void describeFolder(long inode, Map<String, String> described) {
+        List<Operation> steps = new ArrayList<>();
+        if (!described.keySet().stream().map(XattrName::ofEscaped).allMatch(UploadHeaders::isHeader)) {
+            StoredObject.metadataNames(namespace.listXattrs(mount, inode, 0))
+                    .forEach(old -> steps.add(new MayFail(new Mutation.RemoveXattr(mount, inode, old))));
+        }
+        addXattrs(steps, inode, described);
+        namespace.transact(steps, null);
+    }
+
     void addXattrs(List<Operation> steps, long inode, Map<String, String> xattrs) {
         xattrs.forEach((name, value) -> steps.add(new Mutation.SetXattr(mount, inode, XattrName.ofEscaped(name),
-                value.getBytes(StandardCharsets.UTF_8), XattrMode.ANY)));
+                KeyText.bytes(value), XattrMode.ANY)));
     }
 
     /** Returns whether an empty directory is implied, without removing it. */

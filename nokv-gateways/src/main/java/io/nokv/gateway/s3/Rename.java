@@ -62,7 +62,13 @@ final class Rename {
         return source.substring(top.length());
     }
 
-    void run() {
+    void run(Objects gateway) {
+        if (from.isFolder()
+                && new MovedSymlinks(objects, from.path(bucket), to.path(bucket)).anyIsRedirected(gateway)) {
+            throw S3Error.INVALID_REQUEST
+                    .because("cannot move " + sourceKey + ": it has a relative symlink that would lead elsewhere from "
+                            + request.key() + "; copy the objects instead");
+        }
         Preconditions ofSource = Preconditions.of(request, SOURCE + "-");
         Preconditions ofTarget = Preconditions.of(request, "");
         boolean mustBeNew = ofTarget.equals(IF_ABSENT);

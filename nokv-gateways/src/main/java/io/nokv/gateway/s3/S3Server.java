@@ -1,6 +1,5 @@
 package io.nokv.gateway.s3;
 
-import io.nokv.gateway.GatewayMetric;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.net.Watchdog;
 import io.nokv.content.BudgetExhaustedException;
@@ -11,6 +10,7 @@ import io.nokv.content.store.StoreFullException;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.ServedSnapshot;
 import io.nokv.gateway.http.Exchange;
 import io.nokv.gateway.http.HttpListener;
@@ -277,7 +277,7 @@ public final class S3Server implements AutoCloseable {
                 answer.empty(204);
             }
             case RENAME_OBJECT -> {
-                new Rename(objects, request).run();
+                new Rename(objects, request).run(gateway);
                 answer.empty(200);
             }
             case PUT_OBJECT -> objectCalls.put(answer, request, body);

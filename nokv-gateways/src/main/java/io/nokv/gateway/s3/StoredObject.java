@@ -14,6 +14,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -115,10 +116,17 @@ record StoredObject(Attributes attributes, List<Xattr> xattrs, ContentPage conte
         for (Xattr xattr : xattrs) {
             String name = nameOf(xattr);
             if (name.startsWith(USER) || name.startsWith(S3) && KEPT.contains(name.substring(S3.length()))) {
-                described.put(name, new String(xattr.value(), StandardCharsets.UTF_8));
+                described.put(name, KeyText.of(xattr.value()));
             }
         }
         return described;
+    }
+
+    /** Returns the names of the attributes that hold headers, metadata and tags. */
+    static List<XattrName> metadataNames(List<Xattr> xattrs) {
+        Set<String> headers = described(xattrs).keySet();
+        return xattrs.stream().filter(xattr -> Tags.isTag(xattr) || headers.contains(nameOf(xattr))).map(Xattr::name)
+                .toList();
     }
 
     /** Returns the extended attributes for the headers of an upload. Metadata becomes text for SQL, and other headers keep their bytes. */

@@ -34,7 +34,7 @@ final class Tags {
         SortedMap<String, String> tags = new TreeMap<>();
         for (Xattr xattr : xattrs) {
             if (isTag(xattr)) {
-                tags.putIfAbsent(StoredObject.nameOf(xattr), new String(xattr.value(), StandardCharsets.UTF_8));
+                tags.putIfAbsent(StoredObject.nameOf(xattr), KeyText.of(xattr.value()));
             }
         }
         return tags;

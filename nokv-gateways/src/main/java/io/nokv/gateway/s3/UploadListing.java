@@ -5,13 +5,12 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
-import io.nokv.fsmeta.api.Xattr;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** ListMultipartUploads. The uploads are stored by id, so each page reads all of them and keeps the first ones in the order of keys. */
 final class UploadListing {
@@ -74,28 +73,33 @@ final class UploadListing {
         return xml.close("ListMultipartUploadsResult");
     }
 
-    private String name(String key) {
+    private Xml.Key name(String key) {
         return Listing.name(request, KeyText.bytes(key));
     }
 
     private void read() {
         long version = gateway.namespace.readVersion();
+        long inode = gateway.findBucket(request.bucket(), version);
+        String bucket = "/" + request.bucket() + "/";
+        forEach(gateway, version, upload -> {
+            String path = StoredObject.text(upload.xattrs(), Uploads.TARGET.escaped());
+            if (path != null && path.startsWith(bucket + prefix) && UploadScope.of(upload.xattrs()).isIn(inode)) {
+                add(path.substring(bucket.length()), upload.entry());
+            }
+        });
+    }
+
+    /** Visits the directories of the mount's unfinished uploads, each with its target and its scope. */
+    static void forEach(Objects gateway, long version, Consumer<TreePage.Item> action) {
         long directory = gateway.directory(EntryPath.of("/" + Uploads.DIRECTORY).with(EntryPath.Symlinks.NONE),
                 version);
-        String bucket = "/" + request.bucket() + "/";
         byte[] next = directory == 0 ? null : Bytes.EMPTY;
         while (next != null) {
             TreePage page = gateway.namespace.listSubtree(gateway.mount, directory,
                     new TreeRange(Bytes.EMPTY, next, Bytes.EMPTY, TreeRange.Directories.GROUPS),
-                    List.of(Uploads.TARGET), MAX_UPLOADS, version);
-            for (TreePage.Item upload : page.items()) {
-                for (Xattr target : upload.xattrs()) {
-                    String path = new String(target.value(), StandardCharsets.UTF_8);
-                    if (path.startsWith(bucket + prefix)) {
-                        add(path.substring(bucket.length()), upload.entry());
-                    }
-                }
-            }
+                    List.of(Uploads.TARGET, UploadScope.XATTR), MAX_UPLOADS, version);
+            page.items().stream().filter(upload -> StoredObject.text(upload.xattrs(), Uploads.TARGET.escaped()) != null)
+                    .forEach(action);
             next = page.next();
         }
     }

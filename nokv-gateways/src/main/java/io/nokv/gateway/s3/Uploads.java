@@ -121,11 +121,13 @@ final class Uploads {
             xattrs.putAll(Map.of(ALGORITHM, algorithm.name(), TYPE, type));
             answer.header("x-amz-checksum-algorithm", algorithm.name()).header("x-amz-checksum-type", type);
         }
+        xattrs.put(UploadScope.XATTR.escaped(), UploadScope.describe(objects, request));
         String id = newId();
         List<Operation> steps = new ArrayList<>();
         steps.add(Change.create(mount, path(id), PRIVATE_DIRECTORY).creatingParents(PRIVATE_DIRECTORY));
         objects.addXattrs(steps, Mutation.resultOf(0), xattrs);
-        objects.addXattrs(steps, Mutation.resultOf(0), Map.of(TARGET.escaped(), request.path()));
+        steps.add(new Mutation.SetXattr(mount, Mutation.resultOf(0), TARGET,
+                request.path().getBytes(StandardCharsets.UTF_8), Mutation.XattrMode.ANY));
         namespace.transact(steps, null);
         return id;
     }
@@ -138,7 +140,8 @@ final class Uploads {
             if (ID.matcher(id).matches()) {
                 Stat stat = namespace.stat(mount, path(id), Set.of(Stat.Part.XATTRS), 0);
                 if (stat.xattrs().stream().anyMatch(xattr -> xattr.name().equals(TARGET)
-                        && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))) {
+                        && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))
+                        && UploadScope.of(stat.xattrs()).isIn(objects.findBucket(request.bucket(), 0))) {
                     return new Open(id, stat.entry().inode(), stat.xattrs(), stat.version());
                 }
             }
@@ -170,6 +173,11 @@ final class Uploads {
         steps.addAll(MountContents.replace(mount, Mutation.resultOf(1), data.content()));
         objects.addXattrs(steps, Mutation.resultOf(1), data.xattrs());
         try {
+            UploadScope scope = UploadScope.of(upload.xattrs);
+            if (!scope.quotas().isEmpty()) {
+                StoredObject replaced = objects.stat(EntryPath.below(upload.directory, name(number).bytes()), 0);
+                scope.requireRoom(objects, data.content().size() - (replaced == null ? 0 : replaced.size()));
+            }
             Attributes part = namespace.transact(steps, null).getLast().entry().attributes();
             data.published();
             return part;

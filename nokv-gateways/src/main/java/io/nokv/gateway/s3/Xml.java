@@ -4,6 +4,9 @@ import java.nio.charset.StandardCharsets;
 
 /** A builder of the XML body of a response. */
 final class Xml {
+    /** A key, whose control characters must not be replaced. As in S3, they become references, which a parser of XML 1.0 rejects. */
+    record Key(String text) {}
+
     private final StringBuilder text = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
 
     /** @param root has S3's namespace */
@@ -25,7 +28,7 @@ final class Xml {
 
     Xml put(String name, Object value) {
         open(name);
-        String raw = String.valueOf(value);
+        String raw = value instanceof Key key ? key.text : String.valueOf(value);
         for (int i = 0; i < raw.length(); i++) {
             char c = raw.charAt(i);
             switch (c) {
@@ -34,7 +37,13 @@ final class Xml {
                 case '&' -> text.append("&amp;");
                 case '"' -> text.append("&quot;");
                 case '\r' -> text.append("&#13;");
-                default -> text.append(c < ' ' && c != '\n' && c != '\t' ? (char) 0xfffd : c);
+                default -> {
+                    if (c >= ' ' || c == '\n' || c == '\t') {
+                        text.append(c);
+                    } else {
+                        text.append(value instanceof Key ? "&#" + (int) c + ";" : Character.toString(0xfffd));
+                    }
+                }
             }
         }
         return close(name);

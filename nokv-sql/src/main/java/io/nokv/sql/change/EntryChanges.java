@@ -121,8 +121,8 @@ final class EntryChanges {
         ParentDirectories.Target target = byPath
                 ? parents.create(mount, (String) rows.required(row, "path"),
                         orZero(owner("uid", rows.given(row, "uid"))),
-                        orZero(owner("gid", rows.given(row, "gid"))))
-                : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row));
+                        owner("gid", rows.given(row, "gid")))
+                : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row), false);
         if (!byPath) {
             rows.paths().add(mount, List.of(target.parent()));
         }
@@ -135,7 +135,7 @@ final class EntryChanges {
         } else {
             NewInode created = newInode(row);
             content = contents.ofInsert(row, created.type());
-            mutation = new Mutation.Create(mount, target.parent(), target.name(), created);
+            mutation = target.creation(mount, created);
         }
         Object xattrs = rows.given(row, "xattrs");
         if (xattrs == null && content.isEmpty() && !change.skipsConflicts()) {
@@ -343,7 +343,7 @@ final class EntryChanges {
         FileName toName = toText == null ? name : FileName.ofEscaped((String) toText);
         long target = toParent == null ? parent : toParent;
         if (rows.givenNotNull(row, "path") instanceof String path) {
-            ParentDirectories.Target moved = parents.create(mount, path, 0, 0);
+            ParentDirectories.Target moved = parents.create(mount, path, 0, null);
             target = moved.parent();
             toName = moved.name();
         }

@@ -20,21 +20,31 @@ import org.jspecify.annotations.Nullable;
 
 /** The directories that one statement writes paths into. Missing ones are created, as by {@code mkdir -p}. Symlinks are not followed. */
 final class ParentDirectories {
-    /** The place of an entry. */
-    record Target(long parent, FileName name) {}
+    /** The place of an entry, and whether a new one inherits from that directory. */
+    record Target(long parent, FileName name, boolean inherits) {
+        Mutation.Create creation(String mount, NewInode inode) {
+            return new Mutation.Create(mount, parent, name, inherits ? inode.inheritingGroup() : inode);
+        }
+    }
+
+    private record Directory(long inode, boolean isSetgid) {
+        Directory(Entry entry) {
+            this(entry.inode(), (entry.attributes().mode() & 02000) != 0);
+        }
+    }
 
     private static final int CACHE_BYTES = 4 << 20;
 
     private final Portions portions;
-    private final BoundedCache<NamespacePath, Long> known = new BoundedCache<>(CACHE_BYTES,
+    private final BoundedCache<NamespacePath, Directory> known = new BoundedCache<>(CACHE_BYTES,
             (path, _) -> 80 + path.path().length());
 
     ParentDirectories(Portions portions) {
         this.portions = portions;
     }
 
-    /** Returns the place of a path after creating its missing parents with this owner. */
-    Target create(String mount, String path, int uid, int gid) {
+    /** Returns the place of a path after creating its missing parents with this owner. Without a gid, a setgid directory gives its own. */
+    Target create(String mount, String path, int uid, @Nullable Integer gid) {
         if (!path.startsWith("/") || path.endsWith("/") || path.contains("//")) {
             throw SqlState.INVALID_NAME
                     .failure(
@@ -53,21 +63,32 @@ final class ParentDirectories {
         }
         int slash = path.lastIndexOf('/');
         FileName name = FileName.ofEscaped(path.substring(slash + 1));
-        return new Target(
-                slash == 0
-                        ? Namespace.ROOT_INODE
-                        : directory(new NamespacePath(mount, path.substring(0, slash)), uid, gid),
-                name);
+        Directory parent = slash == 0
+                ? root(mount)
+                : directory(new NamespacePath(mount, path.substring(0, slash)), uid, gid);
+        return new Target(parent.inode, name, gid == null && parent.isSetgid);
     }
 
-    private long directory(NamespacePath path, int uid, int gid) {
-        Long inode = known.get(path);
-        if (inode == null) {
+    private Directory root(String mount) {
+        NamespacePath path = new NamespacePath(mount, "/");
+        Directory root = known.get(path);
+        if (root == null) {
+            Entry entry = find(path); // The root is hidden from a user with grants only on directories.
+            root = entry == null ? new Directory(Namespace.ROOT_INODE, false) : new Directory(entry);
+            known.put(path, root);
+        }
+        return root;
+    }
+
+    private Directory directory(NamespacePath path, int uid, @Nullable Integer gid) {
+        Directory directory = known.get(path);
+        if (directory == null) {
             Entry entry = find(path);
             if (entry == null) {
                 Target target = create(path.mount(), path.path(), uid, gid);
-                entry = portions.current().createParent(new Mutation.Create(path.mount(), target.parent, target.name,
-                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid, 0, 0, null, null)))
+                entry = portions.current().createParent(target.creation(path.mount(),
+                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid == null ? 0 : gid, 0, 0,
+                                null, null)))
                         .entry();
             } else {
                 portions.current().dependOnPaths(path.mount(), List.of(entry.inode()));
@@ -75,10 +96,10 @@ final class ParentDirectories {
             if (!entry.attributes().isDirectory()) {
                 throw SqlState.NOT_A_DIRECTORY.failure("not a directory: " + path);
             }
-            inode = entry.inode();
-            known.put(path, inode);
+            directory = new Directory(entry);
+            known.put(path, directory);
         }
-        return inode;
+        return directory;
     }
 
     /** Returns null also for a path through a file or a symlink. The lookup of a shorter path then reports it. */

@@ -230,4 +230,13 @@ class ContentColumnsTest {
         sql.update("UPDATE files SET location = 's3://b/f' WHERE path = '/local'");
         assertEquals(List.of("NULL"), sql.lines("SELECT version_id FROM files WHERE path = '/local'"));
     }
+
+    @Test
+    void aFileWithoutAGidInheritsFromASetgidDirectory() {
+        sql.fs.apply(new Mutation.SetAttr(MOUNT, ROOT, 02775, null, 50, null, null, null, null));
+        sql.update("INSERT INTO files (path) VALUES ('/top'), ('/new/deep/f'), ('/d/plain')");
+        sql.update("INSERT INTO files (path, gid) VALUES ('/new/given', 7)");
+        assertEquals(List.of("0", "50", "7", "50"), sql.lines(
+                "SELECT gid FROM files WHERE name IN ('top', 'f', 'plain', 'given') ORDER BY path"));
+    }
 }

@@ -298,6 +298,11 @@ public final class ChangeSet {
             MutationChecks.check(mutation);
             return new PermittedChanges(this, on(mutation.mount()), who, subtree).apply(mutation);
         }
+        if (mutation instanceof Mutation.Create create && create.inode() != null && create.inode().inheritsGroup()) {
+            MutationChecks.check(create);
+            MountChanges m = on(create.mount());
+            return Creation.in(m, create.parent(), create.inode(), 0).apply(m, create);
+        }
         return apply(mutation, subtree);
     }
 

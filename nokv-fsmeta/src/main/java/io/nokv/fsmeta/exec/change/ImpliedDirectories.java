@@ -65,16 +65,16 @@ public final class ImpliedDirectories {
         return served.contains(directory);
     }
 
-    private static PermittedChanges.Creation recreation(MountChanges m, long parent, NewInode template) {
+    private static Creation recreation(MountChanges m, long parent, NewInode template) {
         Identity who = CallContext.current().identity();
         return who != null
                 ? new PermittedChanges(m.changes, m, who, false).creation(m.checkedAttributes(parent), template)
-                : new PermittedChanges.Creation(
-                        template.inheritsGroup() ? CreatePrimitive.inherited(m, parent, template) : template,
-                        List.of());
+                : template.inheritsGroup()
+                        ? Creation.in(m, parent, CreatePrimitive.inherited(m, parent, template), 0)
+                        : new Creation(template, List.of());
     }
 
-    private static boolean matches(MountChanges m, Attributes directory, PermittedChanges.Creation again) {
+    private static boolean matches(MountChanges m, Attributes directory, Creation again) {
         NewInode inode = again.inode();
         // S3 clients send a content type with every folder marker, so that header is no sign of intent.
         return directory.mode() == inode.mode() && directory.uid() == inode.uid() && directory.gid() == inode.gid()

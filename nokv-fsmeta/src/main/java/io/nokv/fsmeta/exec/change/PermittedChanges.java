@@ -11,15 +11,8 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
-import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.XattrRecord;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -174,58 +167,25 @@ final class PermittedChanges {
         if (directory == null) {
             return changes.apply(c);
         }
-        Creation made = creation(directory, n);
-        return together(() -> {
-            MutationResult result = changes.apply(new Mutation.Create(c.mount(), c.parent(), c.name(), made.inode));
-            long inode = result.entry().inode();
-            made.acls.forEach(acl -> changes
-                    .apply(new Mutation.SetXattr(c.mount(), inode, acl.name(), acl.value(), Mutation.XattrMode.ANY)));
-            return made.acls.isEmpty() ? result : new MutationResult(0, m.reads.entryOf(inode), null, false);
-        });
+        return creation(directory, n).apply(m, c);
     }
-
-    /** The attributes of a new inode, and its ACLs in the order of their names. */
-    record Creation(NewInode inode, List<Xattr> acls) {}
 
     /** Returns the result of creating {@code n} in a directory under this identity. */
     Creation creation(Attributes directory, NewInode n) {
         boolean isDirectory = n.type() == FileType.DIRECTORY;
         boolean inherits = (directory.mode() & Permissions.SETGID) != 0;
         int group = inherits ? directory.gid() : may.who.gid();
-        int mode = n.mode();
-        PosixAcl of = n.type() == FileType.SYMLINK ? null : acl(directory.inode(), PosixAcl.DEFAULT);
-        PosixAcl access = null;
-        if (of != null) {
-            PosixAcl.Inherited inherited = of.inherit(mode);
-            mode = inherited.mode();
-            access = inherited.access();
-        } else if (n.type() != FileType.SYMLINK) {
-            mode &= ~may.who.umask();
-        }
+        Creation masked = Creation.in(m, directory.inode(), n, may.who.umask());
+        int mode = masked.inode().mode();
         if (isDirectory && inherits) {
             mode |= Permissions.SETGID;
         } else if (!isDirectory && (mode & 02010) == 02010 && !may.maySetGroup(group)) {
             mode &= ~Permissions.SETGID;
         }
-        List<Xattr> acls = new ArrayList<>(0);
-        if (access != null) {
-            acls.add(new Xattr(PosixAcl.ACCESS, access.encode()));
-        }
-        if (isDirectory && of != null) {
-            acls.add(new Xattr(PosixAcl.DEFAULT, of.encode()));
-        }
         return new Creation(new NewInode(n.type(), mode,
                 may.who.uid(), group, n.size(), n.rdev(), n.times(), n.target())
                 .withNumber(n.number()).withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())),
-                acls);
-    }
-
-    private PosixAcl acl(long inode, XattrName name) {
-        byte[] key = Keys.xattr(m.mount, inode, name);
-        byte[] row = m.txn.get(key);
-        return row == null
-                ? null
-                : PosixAcl.stored(NamespaceReads.decoded(key, row, XattrRecord::decode).value());
+                masked.acls());
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------

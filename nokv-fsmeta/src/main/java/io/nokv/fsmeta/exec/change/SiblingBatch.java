@@ -121,6 +121,10 @@ public final class SiblingBatch {
         return tryApply(changes, () -> {
             if (batch.getFirst() instanceof Mutation.Create first) {
                 changes.requireOutsideTrash(first.mount(), first.parent());
+                if (batch.stream().anyMatch(step -> ((Mutation.Create) step).inode().inheritsGroup())
+                        && Creation.defaultAcl(changes.on(first.mount()), first.parent()) != null) {
+                    return batch.stream().map(step -> changes.applyOfClient((Mutation) step, false)).toList();
+                }
                 return create(changes, batch.stream().map(step -> NewFile.of((Mutation.Create) step)).toList());
             }
             return setXattrs(changes, batch.stream().map(Mutation.SetXattr.class::cast).toList());

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.exec.change.ContentChecks;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.content.UploadLeases;
@@ -28,10 +29,13 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * so an abandoned patch needs no cleanup. Thread-safe.
  */
 public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabels labels, UploadLeases uploads) {
+    /** The limit on the uploads of discarded patches that one call releases. Further ones expire. */
+    private static final int MAX_DISCARDED_BLOBS = 100_000;
+
     /** Implements {@link Drafts#stagePatch}, and returns the head of the patch. */
     public PatchRecord stage(String mount, Patch patch, int batch, List<PatchEdit> edits) {
         runner.requireFormat(7, "a push");
@@ -47,7 +54,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         byte[] row = PatchRecord.encodeEdits(edits);
         List<BlobId> blobs = edits.stream().flatMap(edit -> edit.content().extents().stream()).map(Extent::blob)
                 .distinct().toList();
-        return transactions.run(changes -> {
+        Set<BlobId> discarded = new HashSet<>();
+        PatchRecord result = transactions.run(changes -> {
+            discarded.clear();
             MountChanges m = changes.on(mount);
             m.reads.requireDirectory(patch.directory());
             PatchRecord head = head(m.reads, patch.id());
@@ -64,13 +73,16 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
                 staged = head.staged();
             }
             PatchRecord next = new PatchRecord(patch.directory(), patch.attempt(), batch + 1, plus(staged, edits));
-            requireRoom(m, patch.id(), next);
+            requireRoom(m, patch.id(), next, discarded);
             uploads.renew(m.txn, m.mount, blobs, Patch.LIFETIME_MILLIS);
             m.txn.addsData();
             m.txn.putExpiring(key(m.reads, batch + 1L, patch.id()), row, Patch.LIFETIME_MILLIS);
             m.txn.putExpiring(key(m.reads, 0, patch.id()), next.encode(), Patch.LIFETIME_MILLIS);
             return next;
         }).value();
+        blobs.forEach(discarded::remove);
+        discarded.stream().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS)).forEach(some -> uploads.abort(mount, some));
+        return result;
     }
 
     private static void validate(int batch, List<PatchEdit> edits) {
@@ -108,8 +120,10 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
     /**
      * Keeps the entries that one user has staged under a quota within its limits. The user's other patches give way, so that an abandoned one blocks no
      * push. The usage of the quota does not count here, because the patch may replace those files.
+     *
+     * @param discarded receives the blobs of the patches that give way
      */
-    private static void requireRoom(MountChanges m, long id, PatchRecord head) {
+    private static void requireRoom(MountChanges m, long id, PatchRecord head, Set<BlobId> discarded) {
         long user = CallContext.current().actorId();
         for (long scope : limitedScopes(m, head.directory())) {
             Usage limits = m.quotas().limits(scope);
@@ -132,9 +146,18 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
                 if (limits.max(with).equals(limits)) {
                     total = with;
                 } else {
+                    addBlobs(m.reads, other.getKey(), other.getValue().batches(), discarded);
                     deleteBatches(m, user, other.getKey(), other.getValue().batches());
                     m.txn.delete(key(m.reads, 0, other.getKey()));
                 }
+            }
+        }
+    }
+
+    private static void addBlobs(NamespaceReads reads, long id, int batches, Set<BlobId> blobs) {
+        for (int batch = 0; batch < batches && blobs.size() < MAX_DISCARDED_BLOBS; batch++) {
+            for (PatchEdit edit : Objects.requireNonNullElse(edits(reads, id, batch), List.<PatchEdit>of())) {
+                edit.content().extents().forEach(extent -> blobs.add(extent.blob()));
             }
         }
     }

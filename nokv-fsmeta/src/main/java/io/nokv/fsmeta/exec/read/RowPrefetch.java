@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.tree.Ancestors;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
@@ -134,6 +135,7 @@ public final class RowPrefetch {
         long mount = reads.mount;
         List<byte[]> keys = new ArrayList<>();
         names.forEach(name -> keys.add(Keys.dentry(mount, name.parent(), name.name())));
+        directories.forEach(directory -> keys.add(Keys.xattr(mount, directory, PosixAcl.DEFAULT)));
         remote.prefetch(withInodes(keys));
         for (EntryKey name : names) {
             NamespaceReads.Found found = reads.dentry(name.parent(), name.name());

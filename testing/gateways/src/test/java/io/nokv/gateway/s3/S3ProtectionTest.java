@@ -135,7 +135,7 @@ class S3ProtectionTest {
     @ParameterizedTest
     @CsvSource({"mode", "owner", "group", "acl", "label", "quota", "grant", "snapshot"})
     void anEmptiedDirectoryStaysIfItHasMoreThanItsName(String kind) {
-        put(admin, kind + "/plain/one");
+        put(admin, kind + "/");
         long inode = inode(kind);
         switch (kind) {
             case "mode" -> protect(kind, "700 0:0");
@@ -147,6 +147,7 @@ class S3ProtectionTest {
             case "grant" -> server.createUser("guest", "/" + BUCKET + "/" + kind, Privilege.READ);
             default -> namespace.snapshotSubtree(MOUNT, inode, "v1");
         }
+        put(admin, kind + "/plain/one");
         delete(admin, kind + "/plain/one");
         assertMissing(kind + "/plain");
         put(admin, kind + "/two");

@@ -1,0 +1,64 @@
+package io.nokv.fsmeta.exec.change;
+
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.XattrRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The attributes of a new inode after it has inherited from its directory, and its ACLs in the order of their names. */
+record Creation(NewInode inode, List<Xattr> acls) {
+    /** Applies the default ACL of a directory to a new inode, or the umask if there is none. */
+    static Creation in(MountChanges m, long directory, NewInode n, int umask) {
+        if (n.type() == FileType.SYMLINK) {
+            return new Creation(n, List.of());
+        }
+        PosixAcl acl = defaultAcl(m, directory);
+        int mode = n.mode() & ~umask;
+        List<Xattr> acls = new ArrayList<>(0);
+        if (acl != null) {
+            PosixAcl.Inherited inherited = acl.inherit(n.mode());
+            mode = inherited.mode();
+            if (inherited.access() != null) {
+                acls.add(new Xattr(PosixAcl.ACCESS, inherited.access().encode()));
+            }
+            if (n.type() == FileType.DIRECTORY) {
+                acls.add(new Xattr(PosixAcl.DEFAULT, acl.encode()));
+            }
+        }
+        return new Creation(new NewInode(n.type(), mode, n.uid(), n.gid(), n.size(), n.rdev(), n.times(), n.target(),
+                n.inheritsGroup(), n.facts(), n.number()), acls);
+    }
+
+    static @Nullable PosixAcl defaultAcl(MountChanges m, long directory) {
+        byte[] key = Keys.xattr(m.mount, directory, PosixAcl.DEFAULT);
+        byte[] row = m.txn.get(key);
+        return row == null ? null : PosixAcl.stored(NamespaceReads.decoded(key, row, XattrRecord::decode).value());
+    }
+
+    /** Creates the inode under the name of {@code at}. A rejection leaves the transaction unchanged. */
+    MutationResult apply(MountChanges m, Mutation.Create at) {
+        Mutation create = new Mutation.Create(at.mount(), at.parent(), at.name(), inode);
+        if (acls.isEmpty()) {
+            return m.changes.apply(create);
+        }
+        ChangeSet.Mark before = m.changes.mark();
+        try {
+            long created = m.changes.apply(create).entry().inode();
+            acls.forEach(acl -> m.changes
+                    .apply(new Mutation.SetXattr(at.mount(), created, acl.name(), acl.value(),
+                            Mutation.XattrMode.ANY)));
+            return new MutationResult(0, m.reads.entryOf(created), null, false);
+        } catch (RuntimeException | Error e) {
+            m.changes.rollbackTo(before);
+            throw e;
+        }
+    }
+}
