@@ -21,6 +21,8 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
         @Nullable NewInode parents, List<Condition> conditions, boolean mayFail,
         boolean replaces) implements Operation {
     public static final int MAX_CONDITIONS = 64;
+    /** The text in the error of {@link #ifImplied} that rules out a grant on the directory. Clients match it, so it must not change. */
+    public static final String WITHOUT_GRANT = "or something other than a grant is attached to it";
 
     /** @throws NamespaceException TOO_LARGE with more than {@link #MAX_CONDITIONS} */
     public Change {

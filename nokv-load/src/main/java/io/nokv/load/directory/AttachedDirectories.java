@@ -1,9 +1,11 @@
 package io.nokv.load.directory;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.TreeEdits;
@@ -50,6 +52,7 @@ final class AttachedDirectories {
     private static final System.Logger LOG = System.getLogger(AttachedDirectories.class.getName());
     /** The deferred paths that are looked up again for each step, on average. All of them would make a restore with many quotas quadratic. */
     private static final int LOOKUPS_PER_STEP = 64;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final TreeEdits edits;
     private final LocalEntries entries;
@@ -193,17 +196,17 @@ final class AttachedDirectories {
         outcomes.moved(moves);
     }
 
-    /** Releases an entry that does not move, unless its grants would pass to the directory of another owner. A restore keeps the owner. */
+    /** Releases an entry that does not move, unless its grants would pass to a directory that is no copy of its own. */
     private void releaseOrBlock(String path, Entry entry, Outcomes outcomes) {
         FileStatus successor = entry.attributes().facts().isMountPoint() ? null : calls.status(path);
         if (successor != null && successor.type() == FileType.DIRECTORY) {
-            if (successor.uid() != entry.attributes().uid() && edits.mayHaveGrants(entry)) {
+            if (!isRestored(path, entry.attributes(), successor) && edits.mayHaveGrants(entry)) {
                 blocked.add(new Gone(entry));
                 outcomes.blocked(path,
                         "the directory " + BytePaths.shown(path) + " was replaced by one of uid "
                                 + Integer.toUnsignedString(successor.uid())
-                                + ", and its entry may have grants for the former owner's files;"
-                                + " remove the entry in NoKV, or set its uid to keep the grants");
+                                + ", and its entry may have grants for the former files;"
+                                + " revoke them, or remove the entry in NoKV. Grants on its parent cover every successor");
                 return;
             }
             LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(path)
@@ -231,6 +234,23 @@ final class AttachedDirectories {
                     + " are dropped by --delete or --follow, so check the remaining ones");
         }
         return isPreferred;
+    }
+
+    /**
+    * Returns whether a directory is a restored copy of a stored one. A restore keeps the owner, and sets the mtime back, which tar does in whole seconds. A
+    * file system that numbers its inodes anew at each mount keeps the birth time instead.
+    */
+    private boolean isRestored(String path, Attributes stored, FileStatus successor) {
+        if (successor.uid() != stored.uid()) {
+            return false;
+        }
+        long mtimeNs = successor.mtimeNs();
+        long birthNs = successor.birthNs();
+        boolean hasStoredMtime = mtimeNs == stored.mtimeNs()
+                || mtimeNs == stored.mtimeNs() - Math.floorMod(stored.mtimeNs(), NANOS_PER_SECOND);
+        return (hasStoredMtime && mtimeNs < (birthNs != 0 ? birthNs : successor.ctimeNs()))
+                || (birthNs == stored.facts().birthNs() && calls.test(path,
+                        _ -> !FileSystems.hasStableInodes(entries.localPath(BytePaths.bytes(path)))));
     }
 
     private boolean isDirectory(String path) {

@@ -75,7 +75,7 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
 
     @Override
     public synchronized void moved(List<DirectoryMover.Move> moves) {
-        if (entries.options().delete()) {
+        if (entries.options().delete() && edits.canScan()) {
             new DirectoryMover(edits, entries, calls::status).apply(moves, _ -> {});
             return;
         }
@@ -83,7 +83,8 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
             if (edits.mayHaveGrants(move.stored())) {
                 fail("skipped " + shown(move.from())
                         + ", because its entry may have grants for the directory that is now "
-                        + shown(move.to()) + "; pass --delete to move the entry");
+                        + shown(move.to()) + "; pass --delete to move the entry"
+                        + (edits.canScan() ? "" : ", as a user without a uid"));
             } else {
                 attached.release(move.stored());
             }

@@ -40,6 +40,8 @@ final class ProtectedDirectories {
     /** Whether the owner, the mode and the extended attributes of a directory are ignored. */
     private final boolean onlyAttachments;
     private final Map<String, Entry> found = new HashMap<>();
+    /** The found directories for which the server has not ruled out a grant. */
+    private final Map<String, Entry> granted = new HashMap<>();
 
     private ProtectedDirectories(WriteContext context, long anchor, boolean onlyAttachments) {
         this.context = context;
@@ -59,6 +61,13 @@ final class ProtectedDirectories {
     static Map<String, Entry> findAttached(WriteContext context, long top, Map<String, Entry> directories,
             boolean withDescendants) {
         return new ProtectedDirectories(context, top, true).search(directories, withDescendants);
+    }
+
+    /** Returns those of the directories that may have a grant of their own. */
+    static Map<String, Entry> findGranted(WriteContext context, long top, Map<String, Entry> directories) {
+        ProtectedDirectories search = new ProtectedDirectories(context, top, true);
+        search.search(directories, false);
+        return search.granted;
     }
 
     private Map<String, Entry> search(Map<String, Entry> directories, boolean withDescendants) {
@@ -145,7 +154,11 @@ final class ProtectedDirectories {
             }
             int failed = directoryOfStep.get(e.step());
             if (e.reason() == Reason.CONDITION_FAILED) {
-                found.put(directories.get(failed).getKey(), directories.get(failed).getValue());
+                Map.Entry<String, Entry> directory = directories.get(failed);
+                found.put(directory.getKey(), directory.getValue());
+                if (!String.valueOf(e.getMessage()).endsWith(Change.WITHOUT_GRANT)) {
+                    granted.put(directory.getKey(), directory.getValue());
+                }
             }
             return failed + 1;
         }

@@ -121,12 +121,17 @@ public final class TreeEdits {
 
     /** Returns those of the directories, and optionally of their descendants, that are mount points or have an attached object such as a grant. */
     public Map<String, Entry> attached(Map<String, Entry> directories, boolean withDescendants) {
-        return directories.isEmpty() || !canScan()
-                ? Map.of()
-                : ProtectedDirectories.findAttached(context, top, directories, withDescendants);
+        if (directories.isEmpty()) {
+            return Map.of();
+        }
+        if (canScan()) {
+            return ProtectedDirectories.findAttached(context, top, directories, withDescendants);
+        }
+        // A user with a uid moves no entries. Only the reuse of a granted one matters, because a deletion exposes nothing.
+        return withDescendants ? Map.of() : ProtectedDirectories.findGranted(context, top, directories);
     }
 
-    /** Returns false if a stored tree has no grant, so that its reuse exposes nothing. Only a superuser can rule that out. */
+    /** Returns false if the reuse of a stored directory exposes nothing. For a superuser, the grants below it count too. */
     public boolean mayHaveGrants(Entry stored) {
         try {
             return context.namespace().ownedObjects(mount(), stored.inode(), 0).stream()
@@ -135,7 +140,7 @@ public final class TreeEdits {
             if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED) {
                 throw e;
             }
-            return true;
+            return !ProtectedDirectories.findGranted(context, top, Map.of("", stored)).isEmpty();
         }
     }
 

@@ -62,6 +62,8 @@ final class FollowedTree implements AutoCloseable {
     final Path top;
     final NamespaceUnderTest database;
     final Namespace namespace;
+    /** The namespace as the user of imports and followers has it. */
+    Namespace importer;
     final Queue<String> notices = new ConcurrentLinkedQueue<>();
     Hints hints;
     /** Runs before each read of a status, in the reading thread. */
@@ -95,6 +97,7 @@ final class FollowedTree implements AutoCloseable {
     FollowedTree(Path directory, NamespaceUnderTest database) throws IOException {
         this.database = database;
         namespace = database.namespace();
+        importer = namespace;
         top = Files.createDirectories(directory.resolve("source"));
         output = directory.resolve("output");
     }
@@ -130,7 +133,7 @@ final class FollowedTree implements AutoCloseable {
                         throw new CancellationException();
                     }
                     try {
-                        Object result = method.invoke(namespace, arguments);
+                        Object result = method.invoke(importer, arguments);
                         if (method.getName().equals("transact")) {
                             afterEachTransaction.run();
                         }

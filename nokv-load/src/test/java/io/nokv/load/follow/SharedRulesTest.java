@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportReport;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -96,11 +100,11 @@ class SharedRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"IMPORT", "COMPARISON"})
     void grantsFollowACycleAndStayIfTheirDirectoryIsGone(Way way) {
-        index(way, "mkdir a b c rebuilt deleted");
+        index(way, "mkdir a b c rebuilt deleted; touch -d 2020-01-01 rebuilt");
         List<Long> granted = Stream.of("a", "b", "c", "rebuilt").map(tree::grant).toList();
         tree.grant("deleted");
         try (CapturedLog log = new CapturedLog("io.nokv.load.directory.AttachedDirectories")) {
-            change(way, "mv c t; mv b c; mv a b; mv t a; mkdir new; mv -T new rebuilt; rmdir deleted");
+            change(way, "mv c t; mv b c; mv a b; mv t a; cp -a rebuilt new; mv -T new rebuilt; rmdir deleted");
             assertTrue(log.messages().toString().contains("rebuilt was replaced"));
         }
         assertEquals(granted, Stream.of("b", "c", "a", "rebuilt").map(path -> tree.stat(path).inode()).toList());
@@ -236,7 +240,7 @@ class SharedRulesTest {
     @EnumSource(names = {"IMPORT", "COMPARISON"})
     void aGrantDoesNotPassToTheDirectoryOfAnotherOwner(Way way) {
         assumeTrue(tree.run("mkdir home limited ../next; touch ../next/secret; chown 4711 ../next") == 0, "needs root");
-        index(way, "true");
+        index(way, "touch -d 2020-01-01 home ../next");
         long granted = tree.grant("home");
         tree.namespace.setQuota(MOUNT, tree.stat("limited").inode(), 0, 100);
         change(way, "mv limited ..; cp -a ../next limited");
@@ -276,5 +280,31 @@ class SharedRulesTest {
         }
         change(Way.EVENTS, "touch a/g");
         change(Way.EVENTS, "touch a/h");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IMPORT, root", "IMPORT, writer", "IMPORT, posix", "COMPARISON, root", "COMPARISON, writer"})
+    void aGrantDoesNotPassToANewDirectoryOfTheSameOwner(Way way, String user) {
+        // The importer with a uid must own the entries.
+        assumeTrue(tree.run("mkdir current limited; chown -R 4711:4711 .") == 0, "needs root");
+        tree.runImport();
+        long granted = tree.grant("current");
+        tree.namespace.setQuota(MOUNT, tree.stat("limited").inode(), 0, 100);
+        var users = tree.database.namespace().users();
+        for (String name : List.of("writer", "posix")) {
+            users.create(name, null, false);
+            users.grant(name, MOUNT, FollowedTree.ROOT, Privilege.WRITE);
+        }
+        users.setIdentity("posix", new Identity(4711, 4711, Set.of(), 0));
+        tree.importer = new AccessControl(tree.database.namespace(), false).as(user);
+        index(way, "true");
+        change(way, "mv limited ..; mkdir limited; touch limited/f; chown -R 4711:4711 limited");
+
+        tree.shell("mv current ..; mkdir current; touch current/secret; chown -R 4711:4711 current");
+        String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
+        assertFalse(tree.items().containsKey("current/secret"));
+        assertTrue(String.valueOf(failure).contains("revoke"), failure);
+        users.grant("ada", MOUNT, granted, null);
+        change(way, "true");
     }
 }

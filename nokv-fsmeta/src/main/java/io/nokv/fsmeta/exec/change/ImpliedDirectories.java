@@ -2,11 +2,13 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -47,11 +49,12 @@ public final class ImpliedDirectories {
                 && m.reads.requireDirectory(found.inode()).state().entries() != 0)) {
             return;
         }
+        Set<OwnedKind> attached = changes.shared.attachments.of(m.reads, found.inode());
         if (!matches(m, m.reads.attributes(found), recreation(m, parent, template))
-                || !changes.shared.attachments.of(m.reads, found.inode()).isEmpty() || isServed(m, found.inode())) {
+                || !attached.isEmpty() || isServed(m, found.inode())) {
             throw new NamespaceException(Reason.CONDITION_FAILED, "directory " + name + " of mount "
-                    + remove.mount() + " is not implied: it has its own owner, mode or extended attributes,"
-                    + " or something is attached to it");
+                    + remove.mount() + " is not implied: it has its own owner, mode or extended attributes, "
+                    + (attached.contains(OwnedKind.GRANT) ? "or something is attached to it" : Change.WITHOUT_GRANT));
         }
     }
 

@@ -347,10 +347,13 @@ public final class TreeMerges {
         checkPath(changes, now, directory);
         long count = write(changes, tops, edits, changed, changed, work);
         NamespaceReads result = changes.on(mount).reads;
-        return new RollbackResult(0, count, !TreeNode.isDirectory(source)
-                ? List.of()
-                : LostObjects.describe(source, new TreeNode.Reader(result)
-                        .inode(name == null ? directory : result.requireDentry(directory, name).inode()), now));
+        if (!TreeNode.isDirectory(source)) {
+            return new RollbackResult(0, count, List.of());
+        }
+        TreeNode top = new TreeNode.Reader(result)
+                .inode(name == null ? directory : result.requireDentry(directory, name).inode());
+        SuccessorGrants.requireNoExposure(source, top, now);
+        return new RollbackResult(0, count, LostObjects.describe(source, top, now));
     }
 
     /** Returns the number of changes. */
