@@ -99,6 +99,7 @@ final class DefinitionRun {
                 if (transaction.isDirty()) {
                     withExecution(execution -> txn().prepare(execution.cancellation()::tickOfWait));
                 }
+                context.advisoryLocks.requireNotLost();
                 transaction.end(true);
                 return new UpdateResult(count);
             } catch (RuntimeException e) {

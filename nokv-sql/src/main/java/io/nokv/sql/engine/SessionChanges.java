@@ -117,6 +117,7 @@ final class SessionChanges {
                     alone.readUnsynced();
                 }
                 result = attempts.run(run, alone, alone.mark(), escalation, each -> statement.apply(each, alone));
+                context.advisoryLocks.requireNotLost();
                 alone.commit();
                 return result;
             } catch (RuntimeException e) {

@@ -53,7 +53,8 @@ public final class PostgresEndpoint implements AutoCloseable {
     private final InProgress requests;
     private final SecureRandom random = new SecureRandom();
     private final ConcurrentHashMap<Integer, ClientHandler> clients = new ConcurrentHashMap<>();
-    private final AtomicInteger lastProcess = new AtomicInteger();
+    /** Starts at random, so that a process id of another node, or from before a restart, does not signal an unrelated connection. */
+    private final AtomicInteger lastProcess = new AtomicInteger(random.nextInt(1 << 30));
     private final AtomicInteger sessions = new AtomicInteger();
     private volatile boolean draining;
     private volatile Supplier<SqlFailure> loginRejection = () -> null;

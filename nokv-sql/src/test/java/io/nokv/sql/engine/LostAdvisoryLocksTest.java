@@ -2,16 +2,21 @@ package io.nokv.sql.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
+import java.lang.reflect.Proxy;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions whose server has not renewed their advisory locks in time. */
 class LostAdvisoryLocksTest {
@@ -55,5 +60,26 @@ class LostAdvisoryLocksTest {
         assertEquals("08006", sql.failure(session, "SELECT pg_advisory_lock(1)").sqlState());
         sql.update(session, "DISCARD ALL");
         assertEquals(List.of(List.of(true)), sql.rows(session, "SELECT pg_try_advisory_lock(1)"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO files (path) VALUES ('/unprotected')", "DELETE FROM t", "TRUNCATE t"})
+    void anAutocommitStatementDoesNotCommitIfTheLockIsLostWhileItRuns(String statement) {
+        sql.update(session, "CREATE TABLE t AS SELECT 1 AS k");
+        NamespaceExecutor node = sql.fs.node(sql.fs.spread.leader(RowLocks.leaderKey()));
+        LocalNamespace pausing = (LocalNamespace) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{LocalNamespace.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("begin")) {
+                        sql.fs.clock.passMillis(LEASE_MILLIS);
+                    }
+                    return method.invoke(node, arguments);
+                });
+        try (SqlSession holder = leader.forClients(_ -> pausing, _ -> true)
+                .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", "", ZoneOffset.UTC))) {
+            sql.rows(holder, "SELECT pg_advisory_lock(1)");
+            assertEquals("08006", sql.failure(holder, statement).sqlState());
+        }
+        assertEquals(List.of(), sql.rows(session, "SELECT path FROM files"));
+        assertEquals(1, sql.rows(session, "TABLE t").size());
     }
 }

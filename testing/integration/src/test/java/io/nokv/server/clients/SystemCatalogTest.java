@@ -5,9 +5,12 @@ import static io.nokv.server.clients.ClientServer.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The parts of the catalog and the session functions that depend on the user, the mount and the connection. */
 @Tag(Tier.SYSTEM)
@@ -125,5 +129,17 @@ class SystemCatalogTest {
         assertEquals("bob|default|idle in transaction|-- a statement about users", text(root, activity, ofBob));
         assertEquals("t", text(root, "SELECT pg_terminate_backend(?)", ofBob));
         Await.until("the connection to end", () -> rows(root, activity, ofBob).equals(List.of()));
+    }
+
+    @Test
+    void theProcessIdOfAnotherServerSignalsNoConnection(@TempDir Path directory) throws Exception {
+        try (LocalServer first = LocalServer.start(directory.resolve("first"));
+                LocalServer second = LocalServer.start(directory.resolve("second"));
+                Connection one = DriverManager
+                        .getConnection("jdbc:postgresql://" + first.postgresAddress() + "/default");
+                Connection other = DriverManager
+                        .getConnection("jdbc:postgresql://" + second.postgresAddress() + "/default")) {
+            assertEquals("f", text(other, "SELECT pg_terminate_backend(" + text(one, "SELECT pg_backend_pid()") + ")"));
+        }
     }
 }
