@@ -115,16 +115,22 @@ public final class TreeReader {
 
     /** Gives {@code next} the directory {@code root} as "/" and everything below. */
     public void read(long root, Consumer<Node> next) {
+        read(root, next, _ -> {});
+    }
+
+    /** Works like {@link #read(long, Consumer)}. {@code unreadable} also receives each file whose content the user may not read. */
+    void read(long root, Consumer<Node> next, Consumer<Node> unreadable) {
         DirectoryPages pages = new DirectoryPages(namespace, mount, version, hasXattrs);
         if (contents != null) {
             pages.whenListed(contents::expect);
         }
         Attributes top = namespace.getAttr(mount, root, version);
-        next.accept(node(new byte[]{'/'}, top, hasXattrs ? pages.xattrs(root) : List.of()));
+        next.accept(node(new byte[]{'/'}, top, hasXattrs ? pages.xattrs(root) : List.of(), unreadable));
         NameOrderWalk<Open> walk = new NameOrderWalk<>(mount, new Open(pages, root, new byte[0]), 0);
         for (Open at = walk.nextEntry(); at != null; at = walk.nextEntry()) {
             Entry entry = at.entry();
-            next.accept(node(at.entryPath(), entry.attributes(), hasXattrs ? pages.xattrs(entry.inode()) : List.of()));
+            next.accept(node(at.entryPath(), entry.attributes(), hasXattrs ? pages.xattrs(entry.inode()) : List.of(),
+                    unreadable));
         }
         // A content that the user may not read is omitted without an error, so this checks that the user still has the tree.
         namespace.getAttr(mount, root, version);
@@ -138,14 +144,18 @@ public final class TreeReader {
         return path;
     }
 
-    private Node node(byte[] path, Attributes attributes, List<Xattr> xattrs) {
+    private Node node(byte[] path, Attributes attributes, List<Xattr> xattrs, Consumer<Node> unreadable) {
         Quota quota = attributes.isDirectory() ? quotas.get(attributes.inode()) : null;
         Content content = contents == null || attributes.type() != FileType.FILE
                 ? null
                 : contents.of(attributes.inode());
-        return new Node(mount, path, attributes, xattrs,
+        Node node = new Node(mount, path, attributes, xattrs,
                 Content.none(attributes.size()).equals(content) ? null : content,
                 quota == null ? 0 : quota.limitBytes(),
                 quota == null ? 0 : quota.limitInodes());
+        if (contents != null && attributes.type() == FileType.FILE && content == null) {
+            unreadable.accept(node);
+        }
+        return node;
     }
 }

@@ -15,9 +15,16 @@ public final class Trees {
      */
     public static void export(Namespace namespace, List<String> mounts, byte[] path, long version,
             Consumer<Node> next) {
+        export(namespace, mounts, path, version, next, _ -> {});
+    }
+
+    /** Exports like the method above. {@code unreadable} also receives each file whose content the user may not read. */
+    public static void export(Namespace namespace, List<String> mounts, byte[] path, long version, Consumer<Node> next,
+            Consumer<Node> unreadable) {
         long at = version == 0 ? namespace.readVersion() : version;
         for (String mount : mounts) {
-            new TreeReader(namespace, mount, at).read(namespace.lookupPath(mount, path, true, at).inode(), next);
+            new TreeReader(namespace, mount, at).read(namespace.lookupPath(mount, path, true, at).inode(), next,
+                    unreadable);
         }
     }
 }

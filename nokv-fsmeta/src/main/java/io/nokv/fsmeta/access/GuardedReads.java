@@ -53,7 +53,7 @@ interface GuardedReads extends GuardedCalls {
     @Override
     default Stat stat(String mount, EntryPath path, long version) {
         return guard().read(mount, version, () -> all().stat(mount, path, version),
-                part -> new Stat(part.lookupPath(path, (_, _) -> true), part.version()));
+                part -> new Stat(part.open(path), part.version()));
     }
 
     @Override

@@ -80,6 +80,8 @@ final class SubtreeView {
     private SubtreeScans scans;
     /** The directories of the latest path, or null. */
     private CachedAncestors onPath;
+    /** The directory in which the latest path has looked up its last name. */
+    private long lastSearched;
 
     SubtreeView(NamespaceView all, String mount, Set<Long> granted, Rights rights) {
         this(all, mount, granted, rights.identity(), rights::owns);
@@ -309,6 +311,11 @@ final class SubtreeView {
             }
 
             @Override
+            public void searched(long directory) {
+                lastSearched = directory;
+            }
+
+            @Override
             public boolean accepts(long parent, long inode) {
                 return mayPass(parent, inode) && filter.accepts(parent, inode);
             }
@@ -321,6 +328,19 @@ final class SubtreeView {
         }
         Supplier<Entry> walk = () -> all.lookupPath(mount, path, passable(filter));
         return path.bytes().length == 0 ? withVisibleName(walk.get()) : endOf(path.bytes(), walk);
+    }
+
+    /** Resolves a path for a file system client. A visible directory that forbids the search gives PERMISSION_DENIED, because readers skip a missing file. */
+    Entry open(EntryPath path) {
+        lastSearched = 0;
+        try {
+            return lookupPath(path, (_, _) -> true);
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.NOT_FOUND && lastSearched != 0) {
+                requireSearch(lastSearched);
+            }
+            throw e;
+        }
     }
 
     private Entry endOf(byte[] path, Supplier<Entry> walk) {

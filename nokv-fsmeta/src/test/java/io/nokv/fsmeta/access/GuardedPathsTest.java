@@ -160,7 +160,12 @@ class GuardedPathsTest {
         assertEquals(Reason.NOT_FOUND, refusal(() -> ada.getAttr(MOUNT, made.inode(), 0)));
         assertEquals(Reason.PERMISSION_DENIED,
                 refusal(() -> ada.readDir(MOUNT, EntryPath.of("/searchable"), null, 10, 0)));
-        assertEquals(Reason.NOT_FOUND, refusal(() -> ada.readDir(MOUNT, EntryPath.of("/closed/open"), null, 10, 0)));
+        for (String path : List.of("/closed/open", "/closed/missing", "/closed/open/f")) {
+            assertEquals(Reason.PERMISSION_DENIED, refusal(() -> ada.stat(MOUNT, EntryPath.of(path), 0)), path);
+            assertEquals(Reason.PERMISSION_DENIED, refusal(() -> ada.readDir(MOUNT, EntryPath.of(path), null, 10, 0)),
+                    path);
+        }
+        assertEquals(Reason.NOT_FOUND, refusal(() -> ada.stat(MOUNT, EntryPath.of("/searchable/missing"), 0)));
         fs.namespace().apply(create("/searchable/private"), null);
         fs.namespace().apply(Change.of(new Mutation.SetAttr(MOUNT, 0, 0600, null, null, null, null, null, null))
                 .at(EntryPath.of("/searchable/private")), null);

@@ -36,19 +36,25 @@ public final class UserChanges {
         Users users = namespace.users();
         switch (statement) {
             case UserStatement.Create _,UserStatement.Alter _ -> change(statement).accept(users);
-            case UserStatement.WithIdentity s -> commit(users, List.of(change(s.rest()),
-                    all -> all.setIdentity(s.user(), s.identity())));
+            case UserStatement.WithIdentity s -> {
+                commit(users, List.of(change(s.rest()), all -> all.setIdentity(s.user(), s.identity())));
+                User changed = users.find(s.user());
+                if (s.identity() != null && changed != null && !changed.login()) {
+                    notices.accept("role " + s.user()
+                            + " cannot log in, and its members do not inherit its uid; to enforce POSIX permissions, give each member a uid");
+                }
+            }
             case UserStatement.Configure s -> configure(users, s.user(), s.assignment());
             case UserStatement.AddAccessKey s -> users.addAccessKey(s.user(), s.id(), s.verifier());
             case UserStatement.DropAccessKey s -> users.dropAccessKey(s.user(), s.id());
             case UserStatement.Drop s -> commit(users,
                     s.users().stream().distinct().filter(name -> !s.ifExists() || users.find(name) != null)
                             .<Consumer<Users>>map(name -> all -> ofRoles(() -> all.drop(name))).toList());
-            case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s));
+            case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s, notices));
             case UserStatement.GrantRemoved s -> commit(users, grantRemoved(s, namespace, mount));
             case UserStatement.Revoke s when s.places().areDirectories() ->
                 revokeDirectories(s, namespace, mount, notices);
-            case UserStatement.Revoke s -> commit(users, revoke(users, places(s.places(), namespace, mount), s));
+            case UserStatement.Revoke s -> revokeMounts(users, places(s.places(), namespace, mount), s, notices);
             case UserStatement.Membership s -> users.atomically(List.of(all -> s.users().forEach(
                     name -> s.roles().forEach(role -> ofRoles(() -> all.setMember(name, role, s.member()))))));
             case UserStatement.DropOwned s -> commit(users,
@@ -112,13 +118,18 @@ public final class UserChanges {
     }
 
     /** Who may do more already keeps it. */
-    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement) {
+    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement,
+            Consumer<String> notices) {
         List<Consumer<Users>> steps = new ArrayList<>();
         for (String name : statement.users()) {
             User user = require(users, name);
             for (Place place : places) {
                 boolean changes = statement.privilege() == Privilege.WRITE
                         || user.grants().stream().anyMatch(g -> place.isOf(g) && g.privilege() == Privilege.WRITE);
+                if (changes && statement.privilege() == Privilege.READ) {
+                    notices.accept(name
+                            + " keeps write access, because a grant only adds privileges; revoke the earlier grant first");
+                }
                 steps.add(granting(name, place.mount, place.directory, changes ? Privilege.WRITE : Privilege.READ));
             }
         }
@@ -158,6 +169,17 @@ public final class UserChanges {
             }
         }
         return steps;
+    }
+
+    private static void revokeMounts(Users users, List<Place> places, UserStatement.Revoke statement,
+            Consumer<String> notices) {
+        List<User> before = statement.users().stream().map(name -> require(users, name)).toList();
+        commit(users, revoke(users, places, statement));
+        for (User user : before) {
+            places.stream().filter(place -> user.grants().stream().noneMatch(place::has))
+                    .forEach(place -> notices.accept(user.name() + " has no grant of their own in mount " + place.mount
+                            + ", so nothing was revoked there; USERS() lists their other mounts and their roles"));
+        }
     }
 
     /** Revokes the grants on the directories at some paths, and on the removed directories that had those paths. */

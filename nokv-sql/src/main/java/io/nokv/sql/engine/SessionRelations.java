@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
@@ -44,7 +45,11 @@ final class SessionRelations implements StoredRelations {
 
     @Override
     public @Nullable ViewDefinition view(String name) {
-        return new SessionViews(context).definitions().find(name);
+        ViewDefinition view = new SessionViews(context).definitions().find(name);
+        if (view == null && Catalog.isShareable(name) && searchPath() == SearchPath.PUBLIC_FIRST) {
+            context.sharedNames.checkHidden(name);
+        }
+        return view;
     }
 
     @Override

@@ -1,9 +1,13 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.relation.MountRelations;
 import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.setting.SettingRules;
@@ -18,6 +22,7 @@ import java.util.Set;
 final class SharedNames {
     private final SessionContext context;
     private final Set<String> announced = new HashSet<>();
+    private final Set<String> announcedAsHidden = new HashSet<>();
 
     SharedNames(SessionContext context) {
         this.context = context;
@@ -29,8 +34,7 @@ final class SharedNames {
         String reader = Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
         User user = reader.isEmpty() ? null : users.find(reader);
         if ((user != null && user.id() == owner) || MountRelations.isTrusted(users, owner)
-                || SettingRules.names(context.state().values().getOrDefault(SettingRegistry.ACCEPTED_NAMES, ""))
-                        .contains(name)) {
+                || isListed(name)) {
             return true;
         }
         if (user == null || user.administrator()) {
@@ -49,5 +53,39 @@ final class SharedNames {
                             + SettingRegistry.ACCEPTED_NAMES + " = '" + name + "'");
         }
         return isOfApplication;
+    }
+
+    private boolean isListed(String name) {
+        return SettingRules.names(context.state().values().getOrDefault(SettingRegistry.ACCEPTED_NAMES, ""))
+                .contains(name);
+    }
+
+    /** Warns if a name means a built-in table only because a user's table is hidden. Fails with 42501 if the reader has said that it means the latter. */
+    void checkHidden(String name) {
+        if (context.administers.getAsBoolean() || !hasTable(context.engine.unrestricted(), name)
+                || hasTable(context.namespace, name)) {
+            return;
+        }
+        if (context.namespace.mounts().stream().noneMatch(mount -> mount.name().equals(context.options().mount()))) {
+            // The user must not learn that the mount exists.
+            return;
+        }
+        if (isListed(name)) {
+            throw SqlState.NOT_PERMITTED.failure("permission denied for table " + name)
+                    .withHint("write nokv." + name + " for the built-in table");
+        }
+        if (!announcedAsHidden.contains(name)) {
+            WaitFree.refuse();
+            announcedAsHidden.add(name);
+            context.state().warn("\"" + name + "\" means the built-in nokv." + name
+                    + ", because you have no privilege on public." + name + "; write the schema");
+        }
+    }
+
+    private boolean hasTable(LocalNamespace namespace, String name) {
+        String mount = context.options().mount();
+        try (NamespaceView view = namespace.view(0)) {
+            return StoredTables.find(view, mount, name) != null;
+        }
     }
 }

@@ -38,7 +38,6 @@ import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
 import io.nokv.sql.avatica.TransactionCookie;
 import java.net.InetSocketAddress;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -50,7 +49,7 @@ import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
  */
 final class HttpFront extends ChannelInboundHandlerAdapter {
     private static final String CANCEL_PATH = "/-/cancel";
-    private static final int MAX_NOTICE_CHARS = 800;
+
     private static final String LOGIN_PATH = "/-/login";
     private static final String PROBE_PATH = "/-/probe";
     /** Of one connection that sends on without waiting for answers. */
@@ -77,8 +76,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     private boolean closedForIdleness;
     /** The cookie of the request whose response is written next, or null. */
     private TransactionCookie cookie;
-    /** The last notice of that request. A batch can cause any number, and the headers of a response are limited. */
-    private volatile String notice;
+    /** The notices of that request. */
+    private final NoticeHeaders notices = new NoticeHeaders();
 
     /** The id of the request that is being received or executed, or null. */
     private volatile String requestId;
@@ -356,7 +355,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         cookie = new TransactionCookie(headers.get(HttpHeaderNames.COOKIE));
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
                 number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie,
-                text -> notice = text.substring(0, Math.min(text.length(), MAX_NOTICE_CHARS)));
+                notices::add);
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;
@@ -450,10 +449,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         cookie = null;
         requestId = null;
-        if (notice != null) {
-            response.headers().set("X-Nokv-Notice", URLEncoder.encode(notice, StandardCharsets.UTF_8));
-            notice = null;
-        }
+        notices.moveTo(response.headers());
         HttpUtil.setContentLength(response, body.length);
         if (keepAlive && !endpoint.draining()) {
             return transfers.sending(ctx.writeAndFlush(response));

@@ -1,5 +1,7 @@
 package io.nokv.sql.engine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,5 +98,26 @@ final class IntendedObjectsTest extends DefinitionFixture {
         check("1", "TABLE v");
         login("bob");
         fails("42P01", "TABLE v");
+    }
+
+    @Test
+    void aBuiltInTableDoesNotSilentlyStandInForAHiddenOne() {
+        enable();
+        createUsers();
+        execute("CREATE TABLE sessions AS SELECT 1 AS n");
+        for (String reader : List.of("ada", "bob")) {
+            login(reader);
+            check("0", "SELECT count(*) FROM nokv.sessions");
+            assertEquals(List.of(), notices);
+            check("0", "SELECT count(*) FROM sessions");
+            noticed("no privilege on public.sessions");
+        }
+        execute("SET nokv.accepted_names = 'sessions'");
+        fails("42501", "SELECT count(*) FROM sessions");
+        login("root");
+        execute("GRANT SELECT ON sessions TO bob");
+        login("bob");
+        check("1", "SELECT count(*) FROM sessions");
+        assertEquals(List.of(), notices);
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every grant can be listed and revoked, and nothing that was attached to a removed directory ends without a trace. */
@@ -282,5 +283,31 @@ final class RevocationTest {
         assertEquals("b", run(ada, attach));
         assertEquals("42501", run(ada, "SELECT changes FROM MERGE_DRAFT('/home/work')"));
         assertEquals("2", run(root, "SELECT changes FROM MERGE_DRAFT('/home/work')"));
+    }
+
+    @Test
+    void aRollbackDoesNotCopyAMovedDirectoryToTheGranteesOfItsSuccessor() {
+        admin("INSERT INTO files (path) VALUES ('/ds/current/secret')");
+        fixV1();
+        admin("UPDATE files SET path = '/archived' WHERE path = '/ds/current'",
+                "INSERT INTO files (path) VALUES ('/ds/current/own')",
+                "GRANT SELECT ON DIRECTORY '/ds/current' TO ada");
+        String rollback = "SELECT changes FROM ROLLBACK_PATH('/ds', 'v1')";
+        String read = "SELECT name FROM files WHERE path LIKE '/ds/%'";
+        assertEquals("42501", run(root, rollback));
+        assertEquals("own", run(ada, read));
+        admin("GRANT SELECT ON DIRECTORY '/archived' TO ada");
+        assertEquals("2", run(root, rollback));
+        assertEquals("secret", run(ada, read));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GRANT SELECT ON DIRECTORY '/home' TO ada, ada keeps write access",
+            "REVOKE ALL ON MOUNT other FROM ada, ada has no grant of their own in mount other",
+            "CREATE ROLE team UID 7 GID 7, members do not inherit"})
+    void aStatementThatRestrictsNobodySendsANotice(String statement, String notice) {
+        sql.fs.namespace().registerMount("other");
+        admin(statement);
+        assertTrue(notices.toString().contains(notice), notices::toString);
     }
 }

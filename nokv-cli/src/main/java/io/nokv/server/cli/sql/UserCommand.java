@@ -10,6 +10,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
+import io.nokv.sqlline.ControlCharacters;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.UUID;
@@ -90,11 +92,28 @@ public final class UserCommand implements Runnable {
                     Connection connection = DriverManager.getConnection(at);
                     Statement statement = connection.createStatement()) {
                 run(statement);
+                for (SQLWarning notice = statement.getWarnings(); notice != null; notice = notice.getNextWarning()) {
+                    warn(notice.getMessage());
+                }
                 return ExitCode.OK;
             } catch (SQLException e) {
                 throw new CommandFailure(String.valueOf(e.getSQLState()).startsWith("08")
                         ? ExitCode.UNAVAILABLE
                         : ExitCode.FAILED, e.getMessage());
+            }
+        }
+
+        private void warn(String message) {
+            terminal.err().println("warning: " + ControlCharacters.escape(message));
+        }
+
+        /** Warns if a JDBC URL names another mount than the one that {@link #place} uses by default. */
+        final void checkDefaultMount(Statement statement) throws SQLException {
+            try (ResultSet row = statement.executeQuery("SELECT current_database()")) {
+                if (row.next() && !row.getString(1).equals(defaultMount())) {
+                    warn("this command applies to mount " + defaultMount()
+                            + ", not to that of the JDBC URL; for that one, pass --mount " + row.getString(1));
+                }
             }
         }
 
@@ -245,6 +264,9 @@ public final class UserCommand implements Runnable {
 
         @Override
         void run(Statement statement) throws SQLException {
+            if (mount == null && role == null) {
+                checkDefaultMount(statement);
+            }
             statement.execute("GRANT " + what(role, mount != null || path != null || readOnly,
                     (readOnly ? "SELECT" : "ALL") + place(mount, path)) + " TO " + name(name));
         }
@@ -272,6 +294,9 @@ public final class UserCommand implements Runnable {
 
         @Override
         void run(Statement statement) throws SQLException {
+            if (mount == null && role == null) {
+                checkDefaultMount(statement);
+            }
             statement.execute(
                     "REVOKE " + what(role, mount != null || path != null, "ALL" + place(mount, path)) + " FROM "
                             + name(name));

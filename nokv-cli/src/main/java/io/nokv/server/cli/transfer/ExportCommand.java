@@ -9,7 +9,6 @@ import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.server.cli.namespace.SnapshotVersion;
 import io.nokv.server.cli.support.Destination;
-import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
@@ -53,6 +52,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private final Terminal terminal;
+    private final UnreadableFiles unreadable = new UnreadableFiles();
 
     @Parameters(paramLabel = "FILE", description = "The output file, s3://BUCKET/KEY, or - for standard output. JSON Lines output is compressed if the name "
             + "ends in .gz.")
@@ -108,7 +108,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (!file.equals("-")) {
             printSummary(names, Files.size(Path.of(file)));
         }
-        return ExitCode.OK;
+        return unreadable.report(terminal);
     }
 
     private int upload(byte[] directory, boolean parquet) throws IOException {
@@ -122,7 +122,7 @@ public final class ExportCommand implements Callable<Integer> {
                 object.abort();
             }
         }
-        return ExitCode.OK;
+        return unreadable.report(terminal);
     }
 
     private void printSummary(long names, long bytes) {
@@ -158,7 +158,7 @@ public final class ExportCommand implements Callable<Integer> {
         Trees.export(namespace, mounts, from.path().bytes(), from.version(), node -> {
             next.accept(node);
             names[0]++;
-        });
+        }, file -> unreadable.add(namespace, file));
         return names[0];
     }
 

@@ -117,4 +117,22 @@ class UserCommandTest {
         String list = CapturedRun.of("user", "list", "--json", "--data", data.toString()).expect(0).out();
         assertTrue(list.contains("\"mount\":\"m\",\"path\":\"" + inode + "\""), list);
     }
+
+    @Test
+    void theCommandPrintsEveryNoticeOfTheServer() throws IOException {
+        String password = file("admin", "secret");
+        try (LocalServer server = LocalServer.start(directory.resolve("data"),
+                LocalServer.config().withAdminPasswordFile(password))) {
+            String url = "jdbc:nokv://" + server.jdbcAddress() + "/default?user=admin&passwordFile=" + password;
+            CapturedRun.of("sql", url, "-e", """
+                    CREATE USER ada; INSERT INTO files (path) VALUES ('/ds/a'); GRANT ALL ON DIRECTORY '/ds' TO ada;
+                    SELECT * FROM SNAPSHOT_SUBTREE('/ds'); UPDATE files SET path = '/old' WHERE path = '/ds';
+                    INSERT INTO files (path) VALUES ('/ds/b'); INSERT INTO nokv.mounts (mount) VALUES ('ml')""")
+                    .expect(0);
+            String err = CapturedRun.of("user", "revoke", "ada", "--path", "/ds", "--url", url).expect(0).err();
+            assertTrue(err.contains("nothing was revoked") && err.contains("keeps a grant on /old"), err);
+            err = CapturedRun.of("user", "grant", "ada", "--url", url.replace("/default?", "/ml?")).expect(0).err();
+            assertTrue(err.contains("--mount ml"), err);
+        }
+    }
 }

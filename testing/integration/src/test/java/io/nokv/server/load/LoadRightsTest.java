@@ -103,4 +103,24 @@ class LoadRightsTest {
             }
         }
     }
+
+    @Test
+    void anExportWithoutTheBytesOfAnUnreadableFileFails() throws Exception {
+        String password = Files.writeString(directory.resolve("password"), "secret").toString();
+        try (LocalServer server = LocalServer.start(directory.resolve("data"),
+                LocalServer.config().withAdminPasswordFile(password));
+                Connection root = DriverManager
+                        .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default", "admin", "secret");
+                Statement admin = root.createStatement()) {
+            admin.execute("CREATE USER ada PASSWORD 'secret' UID 1000 GID 100");
+            admin.execute("GRANT SELECT ON DIRECTORY '/' TO ada");
+            admin.execute("INSERT INTO files (path, size, mode) VALUES ('/open', 1, 420), ('/private', 0, 384)");
+            String[] export = {"export", "-", "--addr", server.grpcAddress(), "--user", "ada", "--password-file",
+                    password};
+            String err = CapturedRun.of(export).expect(0).err();
+            assertTrue(err.contains("may not read: 1, such as default:/private"), err);
+            admin.execute("UPDATE files SET size = 1 WHERE path = '/private'");
+            assertTrue(CapturedRun.of(export).expect(1).out().contains("/open"));
+        }
+    }
 }
