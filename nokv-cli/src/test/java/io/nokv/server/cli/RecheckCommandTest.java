@@ -77,7 +77,7 @@ class RecheckCommandTest {
         assertEquals(tree.resolve(AWKWARD) + "\0" + tree.resolve("unused") + "\0", run.out());
         for (String report : List.of("read: it was accessed", "written: its size, mtime or ctime",
                 "replaced: it was replaced",
-                "removed: it no longer", "linked/f: the path has a symlink", "was created after the cutoff",
+                "removed: it no longer", "linked/f: the path has a symlink", "unused was created after the cutoff",
                 "2 unchanged, 6 kept")) {
             assertTrue(run.err().contains(report), run::err);
         }

@@ -216,8 +216,7 @@ final class AttachedDirectories {
     }
 
     /**
-     * Returns whether a directory has a second attached entry at its new path, which stays. It yields only to an older entry that would otherwise stand for
-     * another directory. A mount point always yields to an older entry, because it is attached from its creation.
+     * Returns whether a directory has a second attached entry at its new path, which stays. A mount point yields to an older entry, because it is attached from its creation.
      */
     private boolean hasPreferredEntry(PathReader.Found found, String path, Entry entry) {
         Entry other = edits.find(List.of(found.path())).get(found.path());
@@ -225,15 +224,15 @@ final class AttachedDirectories {
                 || edits.attached(Map.of(found.path(), other), false).isEmpty()) {
             return false;
         }
-        boolean isPreferred = other.attributes().createdNs() <= entry.attributes().createdNs()
-                || (!found.isMountPoint() && !isDirectory(path));
-        if (!found.isMountPoint()) {
+        if (found.isMountPoint()) {
+            return other.attributes().createdNs() <= entry.attributes().createdNs();
+        }
+        if (!isDirectory(path)) {
             LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(found.path())
                     + " has a second entry at " + BytePaths.shown(path) + "; the grants, quotas and snapshots of "
-                    + BytePaths.shown(isPreferred ? path : found.path())
-                    + " are dropped by --delete or --follow, so check the remaining ones");
+                    + BytePaths.shown(path) + " are dropped by --delete or --follow, so check the remaining ones");
         }
-        return isPreferred;
+        return true;
     }
 
     /**

@@ -62,6 +62,8 @@ final class DirectorySource implements TreeSource {
             status = top.status();
             entry = entries.entry(path, status, top, SELF, top.parentDevice());
         }
+        ClampedTimes clamped = new ClampedTimes(entries, tally::warn);
+        clamped.check(entry);
         tally.bytes(status.size());
         tally.at(entries.localPath(path));
         try (TreeScan scan = new TreeScan(options, entries, posix, threads, status.device())) {
@@ -72,7 +74,10 @@ final class DirectorySource implements TreeSource {
             writer.accept(entry);
             for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
                 switch (item) {
-                    case TreeScan.Found found -> write(found, writer, firstNames);
+                    case TreeScan.Found found -> {
+                        clamped.check(found.entry());
+                        write(found, writer, firstNames);
+                    }
                     case TreeScan.Skipped skipped -> skip(skipped, writer);
                 }
                 if (skippedStates.size() >= options.stepsPerTransaction()) {

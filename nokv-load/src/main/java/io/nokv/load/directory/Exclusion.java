@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +32,31 @@ public interface Exclusion {
      * @throws IllegalArgumentException if the pattern is invalid
      */
     static Exclusion ofPattern(String glob) {
-        String relative = glob.replaceAll("^\\.?/+|/+$", "");
+        List<Exclusion> rules = BraceExpansion.of(glob).stream().map(Exclusion::ofAlternative).toList();
+        if (rules.size() == 1) {
+            return rules.getFirst();
+        }
+        Exclusion any = (path, directory) -> rules.stream().anyMatch(rule -> rule.matches(path, directory));
+        return rules.stream().anyMatch(Anchored.class::isInstance) ? (Anchored) any::matches : any;
+    }
+
+    /** Returns whether a pattern has a list in braces that is not expanded. */
+    static boolean hasLiteralBraces(String glob) {
+        return BraceExpansion.of(glob).getLast().matches("(?s).*(?<!\\\\)\\{.*,.*}.*");
+    }
+
+    private static Exclusion ofAlternative(String glob) {
+        String relative = glob.replaceAll("/(\\.?/)*(\\.\\z)?", "/").replaceAll("^\\.?/|/\\z", "");
         StringBuilder regex = new StringBuilder();
-        Matcher token = Pattern.compile("(?s)\\*+|\\[([!^]?)(]?+(?:\\[:\\w+:]|\\\\.|[^]])*+)]|\\\\?(.)")
+        Matcher token = Pattern
+                .compile("(?s)(?<![^/])\\*{2,}/|\\*+|\\[([!^]?)(]?+(?:\\[:\\w+:]|\\\\.|[^]])*+)]|\\\\?(.)")
                 .matcher(relative);
         while (token.find()) {
             regex.append(switch (token.group()) {
                 case "[" -> throw new IllegalArgumentException("a bracket is not closed; write \\[ for the character");
                 case "?" -> "[^/]";
                 case "*" -> "[^/]*";
-                case String text when text.startsWith("**") -> ".*";
+                case String text when text.startsWith("**") -> text.endsWith("/") ? "(?:.*/)?" : ".*";
                 case String _ when token.group(2) != null ->
                     (token.group(1).isEmpty() ? "(?!/)[" : "(?!/)[^") + members(token.group(2)) + "]";
                 default -> Pattern.quote(token.group(3));
@@ -48,11 +64,13 @@ public interface Exclusion {
         }
         if (relative.isEmpty()) {
             throw new IllegalArgumentException("it has no name");
+        } else if (("/" + relative + "/").contains("/../")) {
+            throw new IllegalArgumentException("no path contains \"..\"; write the path below the source");
         }
-        Pattern pattern = Pattern.compile(regex.toString().replace(".*" + Pattern.quote("/"), "(?:.*/)?"),
+        Pattern pattern = Pattern.compile(regex.toString(),
                 Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
         boolean isAnchored = glob.replaceFirst("/+$", "").contains("/");
-        boolean needsDirectory = glob.endsWith("/");
+        boolean needsDirectory = glob.endsWith("/") || glob.endsWith("/.");
         Exclusion rule = (path, directory) -> (directory != null || !needsDirectory)
                 && pattern
                         .matcher(new String(

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class MirrorWriter implements TreeSource {
     /** A few new directories are created at once, so that a wait can name them. */
     private static final int MIN_POSTPONED = 8;
+    private static final System.Logger LOG = System.getLogger(MirrorWriter.class.getName());
 
     /** The callbacks into the mirror. */
     interface Owner extends PathReader.Failures {
@@ -71,6 +72,7 @@ final class MirrorWriter implements TreeSource {
     private final Owner owner;
     private final Problems problems;
     private final MissingMounts missingMounts;
+    private final ClampedTimes clamped;
     /** The directories without their file systems that the current write has met. */
     private final Set<String> unmounted = new HashSet<>();
     /** The comparison that makes the current write, and the entries of that write. */
@@ -94,6 +96,7 @@ final class MirrorWriter implements TreeSource {
         this.unsettled = unsettled;
         this.owner = owner;
         this.problems = context.problems();
+        this.clamped = new ClampedTimes(entries, warning -> LOG.log(System.Logger.Level.WARNING, warning));
         this.missingMounts = new MissingMounts(context.namespace(), entries,
                 entry -> calls.call(call -> MissingMounts.isEmpty(call.at(BytePaths.of(entry.path)), entries, entry)));
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
@@ -192,6 +195,7 @@ final class MirrorWriter implements TreeSource {
 
     private void prepare(Found found, State state) {
         PathEntry entry = found.entry();
+        clamped.check(entry);
         identities.add(entry);
         if (entry.isDirectory() && state.unscanned().containsKey(found.path())) {
             entry.scanState = state.unscanned().remove(found.path());

@@ -77,6 +77,10 @@ public final class ListLoad {
         effective = gap == null ? effective : effective.withoutDelete();
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
+            if (effective.sync() && !effective.dryRun()) {
+                list.setSuccessorCheck(
+                        new SuccessorCheck(list, listed, new TreeEdits(namespace, target, effective, list, counters)));
+            }
             try {
                 // An export owns all attributes, and an object store cannot move a key.
                 if (options.delete() && !effective.dryRun() && !list.hasAllXattrs() && !list.impliesDirectories()) {
@@ -89,6 +93,8 @@ public final class ListLoad {
                     target.abandon(e, visitor -> list.scan(listed, visitor));
                 }
                 throw e;
+            } finally {
+                list.setSuccessorCheck(null);
             }
             if (list.gaps().hasLinkCounts && gap == null && !effective.dryRun()) {
                 new PrunedDirectories(namespace, target).update(list.gaps(),

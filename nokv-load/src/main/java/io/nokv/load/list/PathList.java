@@ -41,6 +41,7 @@ public final class PathList implements TreeSource, AutoCloseable {
     private final ListGaps gaps = new ListGaps();
     private final TemporarySpace scratch;
     private volatile @Nullable MovedLabels labels;
+    private volatile @Nullable SuccessorCheck successors;
     private boolean hasAllXattrs;
     private boolean hasObjectKeys;
     private boolean hasUnreadRows;
@@ -221,6 +222,18 @@ public final class PathList implements TreeSource, AutoCloseable {
         MovedLabels moved = labels;
         if (moved != null) {
             moved.flush();
+        }
+    }
+
+    void setSuccessorCheck(@Nullable SuccessorCheck check) {
+        successors = check;
+    }
+
+    @Override
+    public void checkSuccessor(PathEntry successor, Entry stored) {
+        SuccessorCheck check = successors;
+        if (check != null) {
+            check.run(successor, stored);
         }
     }
 

@@ -31,7 +31,6 @@ public final class PurgeCheck implements AutoCloseable {
     private final boolean allowsNoatime;
     private final Consumer<String> warnings;
     private final Set<Long> unknownDevices = new HashSet<>();
-    private boolean hasListedNewFile;
 
     public PurgeCheck(Instant cutoff, boolean allowsNoatime, Consumer<String> warnings) {
         this.warnings = warnings;
@@ -85,10 +84,9 @@ public final class PurgeCheck implements AutoCloseable {
         }
     }
 
-    /** Warns about the first recent copy with old times. It is still listed, because all files of a migrated file system are such copies. */
+    /** Warns about a recent copy with old times. It is still listed, because all files of a migrated file system are such copies. */
     private void warnIfNew(Candidate file, FileStatus status) {
-        if (!hasListedNewFile && !Instant.ofEpochSecond(0, status.birthNs()).isBefore(cutoff)) {
-            hasListedNewFile = true;
+        if (!Instant.ofEpochSecond(0, status.birthNs()).isBefore(cutoff)) {
             warnings.accept(file.path + " was created after the cutoff with older times, as by tar or cp -a;"
                     + " to keep such files, also test source_birth_time in the query");
         }

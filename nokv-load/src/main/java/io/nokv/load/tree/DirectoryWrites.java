@@ -75,8 +75,9 @@ final class DirectoryWrites {
         Map<String, Entry> displaced = new HashMap<>();
         for (Directory each : level) {
             if (each.entry != null && each.stored != null && each.entry.hasOtherIdentityThan(each.stored)) {
-                displaced.put(BytePaths.of(each.path),
-                        new Entry(requireNonNull(each.parent).inode, TreePaths.lastName(each.path), each.stored));
+                Entry stored = new Entry(requireNonNull(each.parent).inode, TreePaths.lastName(each.path), each.stored);
+                context.source().checkSuccessor(each.entry, stored);
+                displaced.put(BytePaths.of(each.path), stored);
             }
         }
         Set<String> deferred = context.source().defer(displaced, false);

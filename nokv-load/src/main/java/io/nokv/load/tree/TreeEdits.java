@@ -140,8 +140,13 @@ public final class TreeEdits {
             if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED) {
                 throw e;
             }
-            return !ProtectedDirectories.findGranted(context, top, Map.of("", stored)).isEmpty();
+            return mayHaveOwnGrant(stored);
         }
+    }
+
+    /** Returns false if the server rules out a grant on the directory itself. */
+    public boolean mayHaveOwnGrant(Entry stored) {
+        return !ProtectedDirectories.findGranted(context, top, Map.of("", stored)).isEmpty();
     }
 
     public LoadCounters counters() {

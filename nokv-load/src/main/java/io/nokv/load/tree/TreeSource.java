@@ -63,6 +63,9 @@ public interface TreeSource {
         return Set.of();
     }
 
+    /** Receives a directory whose stored entry has another identity, before anything is written there. It may throw to end the work. */
+    default void checkSuccessor(PathEntry successor, Entry stored) {}
+
     /** Returns whether a path is in a result of {@link #defer}, so that its entry stands for another file. */
     default boolean isDeferred(String path) {
         return false;

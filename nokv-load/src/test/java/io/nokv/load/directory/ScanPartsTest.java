@@ -12,6 +12,9 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -72,5 +75,37 @@ class ScanPartsTest {
                 Stream.of(matched, other)
                         .filter(path -> Exclusion.ofPattern(pattern).matches(BytePaths.of(path.getBytes(UTF_8)), null))
                         .toList());
+    }
+
+    /** Compares every pattern of up to three tokens with the JDK's glob, in each spelling of its slashes. */
+    @Test
+    void generatedPatternsMatchAsTheGlobsOfTheJdk() {
+        List<String> paths = sequences(List.of("a", "b", "/a", "/b"), 3);
+        for (String tokens : sequences(List.of("b", "/b", "?", "a*", "a**", "{a,b/a}"), 3)) {
+            String glob = "/a" + tokens + "*";
+            PathMatcher expected = FileSystems.getDefault().getPathMatcher("glob:" + glob);
+            for (String slash : List.of("/", "//", "/./")) {
+                Exclusion rule = Exclusion.ofPattern(glob.replace("/", slash));
+                for (String path : paths) {
+                    assertEquals(expected.matches(Path.of("/a" + path)), rule.matches("a" + path, null),
+                            () -> glob.replace("/", slash) + " on a" + path);
+                }
+            }
+        }
+    }
+
+    private static List<String> sequences(List<String> tokens, int maxLength) {
+        return maxLength == 0
+                ? List.of("")
+                : Stream.concat(Stream.of(""),
+                        sequences(tokens, maxLength - 1).stream().flatMap(start -> tokens.stream().map(start::concat)))
+                        .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ' ', value = {"*.{a,b} x.{a,b} x.c", "{a,b} {a,b} a", "*{*,*}* {a,b} a", "*\\{a,b} {a,b} a",
+            "*[{a,b}] , c", "a/**/b a/b ab", "**/b b ab"})
+    void literalBracesAndEmptyLevelsMatch(String pattern, String matched, String other) {
+        bracketsMatchAsInAShell(pattern, matched, other);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.base.system.LocalFile;
+import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.list.ListFiles;
 import io.nokv.load.list.ListLoad;
@@ -104,5 +105,31 @@ class MatchesByAttributesTest {
         tree.label("a", "kept");
         load("a,f,5,8,22,2\nb,f,5,8,22,2\n", format);
         assertEquals(Map.of("a", "kept", "b", "kept"), tree.labels());
+    }
+
+    @Test
+    void aLoadGivesNoGrantToAnotherDirectory() {
+        Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
+        for (int bits = 0; bits < 16; bits++) {
+            boolean isGranted = (bits & 1) != 0;
+            boolean hasOtherOwner = (bits & 2) != 0;
+            boolean hasOtherMtime = (bits & 4) != 0;
+            boolean hasMoved = (bits & 8) != 0;
+            String path = "d" + bits;
+            load(path + ",d,1,7,11\n", format);
+            if (isGranted) {
+                tree.grant(path);
+            }
+            String next = path + ",d," + (hasOtherOwner ? 2 : 1) + "," + (hasOtherMtime ? 8 : 7) + ",22\n" + path
+                    + "/secret,f,1,7,33\n"
+                    + (hasMoved ? "old,d,1,7,11\n" : "");
+            boolean fails = isGranted && (hasOtherOwner || (hasOtherMtime && hasMoved));
+            if (fails) {
+                assertThrows(InputException.class, () -> load(next, format), next);
+            } else {
+                load(next, format);
+            }
+            assertEquals(!fails, tree.items().containsKey(path + "/secret"), next);
+        }
     }
 }

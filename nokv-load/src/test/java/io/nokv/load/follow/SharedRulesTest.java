@@ -307,4 +307,43 @@ class SharedRulesTest {
         users.grant("ada", MOUNT, granted, null);
         change(way, "true");
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"IMPORT", "COMPARISON"})
+    void aRestoredTreeKeepsItsGrants(Way way) {
+        index(way, "mkdir -p p/ada; touch p/ada/f; touch -d '2020-01-01 00:00:00.5' p/ada p");
+        List<Long> granted = Stream.of("p", "p/ada").map(tree::grant).toList();
+        for (String restore : List.of("mv p ../old; cp -a ../old p", "tar cf ../p.tar p; rm -r p; tar xf ../p.tar")) {
+            change(way, restore);
+            assertEquals(granted, List.of(tree.stat("p").inode(), tree.stat("p/ada").inode()), restore);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"IMPORT", "COMPARISON"})
+    void twoEntriesOfADirectoryKeepTheirObjectsWhileBothPathsExist(Way way) {
+        index(Way.IMPORT, "mkdir old");
+        long limited = tree.stat("old").inode();
+        tree.namespace.setQuota(MOUNT, limited, 0, 100);
+        tree.shell("mv old new");
+        tree.runImport(false);
+        long granted = tree.grant("new");
+        index(way, "mkdir old");
+        assertEquals(List.of(limited, granted), List.of(tree.stat("old").inode(), tree.stat("new").inode()));
+    }
+
+    @Test
+    void aClampedTimeIsReported() {
+        assumeTrue(tree.shell("touch now; touch -d 2300-06-01 late; date -r late +%Y").strip().equals("2300"),
+                "the file system clamps times");
+        ImportReport report = tree.runImport();
+        assertTrue(report.complete() && report.warnings().toString().contains("late has a time outside"),
+                report::toString);
+        try (CapturedLog log = new CapturedLog("io.nokv.load.directory.MirrorWriter")) {
+            index(Way.COMPARISON, "true");
+            tree.catchUp(true);
+            assertEquals(report.warnings().size(), log.messages().size());
+        }
+    }
+
 }

@@ -54,7 +54,8 @@ final class SubtreeArguments {
             try {
                 rules.add(Exclusion.ofPattern(pattern));
                 warnIfAbsolute(source, pattern, warnings);
-                if (pattern.matches("(?s).*(?<!\\\\)\\{.*,.*}.*")) {
+                warnIfOutside(source, pattern, warnings);
+                if (Exclusion.hasLiteralBraces(pattern)) {
                     warnings.accept("--exclude-pattern " + pattern
                             + " matches its braces literally; repeat the option for each alternative");
                 }
@@ -67,6 +68,19 @@ final class SubtreeArguments {
             rules.add(identify(dataDirectory.toString()));
         }
         return rules;
+    }
+
+    /** Warns about a pattern that starts at the home directory, or with the name of the source, as those of tar do. */
+    private static void warnIfOutside(String source, String pattern, Consumer<String> warnings) {
+        List<String> names = List.of(pattern.replaceFirst("^\\./", "").split("/", 2));
+        String first = names.getFirst();
+        if (names.size() == 2 && !first.isEmpty() && !names.getLast().isEmpty()
+                && (first.equals("~") || ("/" + source + "/").contains("/" + first + "/"))
+                && !Files.exists(Path.of(source, first))) {
+            warnings.accept("--exclude-pattern " + pattern
+                    + " is matched against the path below the source, which has no " + first
+                    + "; omit the path of the source");
+        }
     }
 
     /** Warns about a pattern that looks like an absolute path. */

@@ -298,7 +298,11 @@ class ImportSafetyTest {
     }
 
     @Test
-    void bracesInAPatternCauseAWarning() {
-        assertTrue(target.importTree(source, "--exclude-pattern", "*.{a,b}").expect(0).err().contains("literally"));
+    void aPatternThatCannotWorkAsMeantIsReported() {
+        String warnings = target.importTree(source, "--exclude-pattern", "{a,b}", "--exclude-pattern", "*.{c,d}",
+                "--exclude-pattern", source.getFileName() + "/logs").expect(0).err();
+        assertTrue(warnings.contains("literally") && warnings.contains("omit the path") && !warnings.contains("{c,d}"),
+                warnings);
+        target.importTree(source, "--exclude-pattern", "../logs").expect(2);
     }
 }

@@ -1,0 +1,57 @@
+package io.nokv.load.list;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.load.input.InputException;
+import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.TreeEdits;
+import java.util.Arrays;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The check that a load gives no granted entry to another directory. A new inode number alone is no evidence, because a list does not show whether
+ * its file system keeps them. The directory must also have another owner, or another mtime while the former number is listed elsewhere.
+ */
+final class SuccessorCheck {
+    private final PathList list;
+    private final String mount;
+    private final TreeEdits edits;
+    /** The sorted inode numbers of the listed directories. They are read only if a granted directory has a new number. */
+    private long @Nullable [] directories;
+
+    SuccessorCheck(PathList list, String mount, TreeEdits edits) {
+        this.list = list;
+        this.mount = mount;
+        this.edits = edits;
+    }
+
+    /** Throws an {@link InputException} if a directory with a new inode number would inherit the grants of another. */
+    synchronized void run(PathEntry successor, Entry stored) {
+        Attributes former = stored.attributes();
+        boolean hasOtherOwner = (int) successor.get(EntryField.UID, former.uid()) != former.uid();
+        boolean hasSameMtime = successor.has(EntryField.MTIME)
+                && successor.get(EntryField.MTIME, 0) == former.mtimeNs();
+        if ((hasOtherOwner || !hasSameMtime) && edits.mayHaveOwnGrant(stored)
+                && (hasOtherOwner || isListed(former.facts().inode()))) {
+            throw new InputException("the load has stopped, because another directory has taken the path "
+                    + successor.shownPath()
+                    + ", whose entry may have grants for the former files; revoke them, or remove the entry in NoKV, and repeat the load");
+        }
+    }
+
+    private boolean isListed(long inode) {
+        if (directories == null) {
+            LongStream.Builder numbers = LongStream.builder();
+            list.scan(mount, entry -> {
+                if (entry.isDirectory()) {
+                    numbers.add(entry.get(EntryField.SOURCE_INODE, 0));
+                }
+                return true;
+            });
+            directories = numbers.build().sorted().toArray();
+        }
+        return Arrays.binarySearch(directories, inode) >= 0;
+    }
+}
