@@ -89,3 +89,40 @@ CREATE TABLE people ("firstName" text, age int, UNIQUE ("firstName", age))
 !INSERT INTO people VALUES ('Ada', 3), ('Ada', 3)
 SET default_with_oids = false
 !SET default_with_oids = true
+
+-- Padding in sort keys and in whole arrays
+CREATE TABLE uneven (i int PRIMARY KEY, a char(2), b char(4))
+INSERT INTO uneven VALUES (1, NULL, 'a'), (2, 'a', NULL), (3, NULL, 'a')
+SELECT i FROM uneven ORDER BY coalesce(a, b), i
+SELECT i FROM uneven ORDER BY coalesce(a, b), i LIMIT 1 FOR UPDATE
+SELECT DISTINCT ON (coalesce(a, b)) i FROM uneven ORDER BY coalesce(a, b), i
+SELECT count(*) FROM (SELECT i FROM uneven ORDER BY coalesce(a, b) FETCH FIRST 1 ROW WITH TIES) t
+SELECT array_agg(a) = '{a}', array_agg(a) IN ('{a}', '{b}'), array_agg(a) IS DISTINCT FROM NULL FROM uneven WHERE i = 2
+SELECT '{a,NULL}'::char(2)[] = '{a,NULL}'::char(3)[], ARRAY(SELECT a FROM uneven WHERE i = 2) > '{a}'
+SELECT '{a}'::char(2)[] IN (SELECT array_agg(b) FROM uneven GROUP BY i)
+
+-- The types and precisions of the clock functions
+SELECT pg_typeof(localtimestamp), localtimestamp = now()::timestamp, extract(epoch FROM localtimestamp) > extract(epoch FROM now())
+SELECT current_timestamp(0) = now()::timestamptz(0), localtime(0) = now()::time(0), localtimestamp(1) = now()::timestamp(1)
+SELECT t.localtimestamp = v.x FROM (SELECT localtimestamp, count(*) FROM uneven) t, (VALUES (localtimestamp)) v (x)
+CREATE TABLE stamps (a timestamp DEFAULT localtimestamp, b timestamptz DEFAULT localtimestamp, c timestamptz DEFAULT current_timestamp(0))
+INSERT INTO stamps DEFAULT VALUES RETURNING a = localtimestamp, a = b, c = date_trunc('second', c)
+CREATE VIEW recent_stamps AS SELECT localtimestamp AS t, localtimestamp(0) AS s FROM stamps WHERE b > localtimestamp - interval '1 day'
+SELECT pg_typeof(t), t = localtimestamp, s = localtimestamp(0) FROM recent_stamps
+
+-- Separators in SIMILAR TO, and patterns of to_char
+SELECT 'ab' SIMILAR TO 'a\"b\"', 'a' SIMILAR TO 'a|b#"c#"' ESCAPE '#', '"' SIMILAR TO '[\"]', '"' SIMILAR TO '"'
+SELECT to_char(timestamp '2021-01-03 14:05:06.007', 'FXFMDDth A.M. SSSS FMMS'), to_char(interval '30 hours', 'SSSS')
+
+-- Columns that round intervals, or numbers outside their digits
+CREATE TABLE rounded (n numeric(5, -2) PRIMARY KEY, f numeric(2, 4)[], i interval(0) DEFAULT '1.7 s', a interval(1)[])
+INSERT INTO rounded VALUES (1250, '{0.00125,NULL}', '-2.5 s', '{0.26 s}') RETURNING *
+INSERT INTO rounded (n) VALUES (1301), (49) ON CONFLICT (n) DO UPDATE SET i = excluded.i
+!INSERT INTO rounded (n) VALUES (10000000)
+ALTER TABLE rounded ADD m numeric(3, -1) DEFAULT 149
+SELECT * FROM rounded ORDER BY n
+SELECT n FROM rounded WHERE n IN (1300, 49)
+ALTER TABLE rounded ALTER m TYPE numeric(3, -2), ALTER a TYPE interval(0)[]
+UPDATE rounded SET n = n + 51, i = i / 3 WHERE n > 0 RETURNING *
+CREATE TEMP TABLE rounded_copy (LIKE rounded)
+SELECT format_type(atttypid, atttypmod), atttypmod FROM pg_attribute WHERE attrelid = 'rounded_copy'::regclass AND attnum > 0 ORDER BY attnum

@@ -8,6 +8,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Calendar;
@@ -22,6 +23,8 @@ import java.util.TimeZone;
  * @param zone of the session
  */
 record SessionTimes(ZoneId zone) {
+    /** Before this year, a Calendar uses standard time where java.time uses local mean time. */
+    private static final int FIRST_YEAR_OF_ZONE_HISTORY = 1900;
     private static final long MICROS_BIAS = 1L << 62;
     private static final DateTimeFormatter TEXT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
@@ -62,6 +65,11 @@ record SessionTimes(ZoneId zone) {
     }
 
     static Date date(LocalDate date, Calendar calendar) {
+        if (calendar != null && date.getYear() < FIRST_YEAR_OF_ZONE_HISTORY) {
+            long midnight = instant(date.atStartOfDay(), ZoneOffset.UTC);
+            TimeZone zone = calendar.getTimeZone();
+            return new Date(midnight - zone.getOffset(midnight - zone.getOffset(midnight)));
+        }
         return calendar == null ? Date.valueOf(date) : new Date(instant(date.atStartOfDay(), javaZone(calendar)));
     }
 
@@ -75,7 +83,8 @@ record SessionTimes(ZoneId zone) {
     static LocalDate date(Date date, Calendar calendar) {
         return calendar == null
                 ? date.toLocalDate()
-                : LocalDate.ofInstant(Instant.ofEpochMilli(date.getTime()), javaZone(calendar));
+                : LocalDate.ofInstant(Instant.ofEpochMilli(date.getTime())
+                        .plusMillis(calendar.getTimeZone().getOffset(date.getTime())), ZoneOffset.UTC);
     }
 
     static LocalTime time(Time time, Calendar calendar) {

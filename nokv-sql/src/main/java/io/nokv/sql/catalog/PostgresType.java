@@ -116,8 +116,18 @@ public enum PostgresType {
     public static int modifier(Column.Type type, int precision, int scale) {
         return switch (type) {
             case VARCHAR -> precision > 0 ? precision + 4 : -1;
-            case DECIMAL -> precision > 0 ? (precision << 16 | scale) + 4 : -1;
+            case DECIMAL -> precision > 0 ? (precision << 16 | (scale & 0x7FF)) + 4 : -1;
             default -> -1;
         };
+    }
+
+    /** Returns the scale of a NUMERIC from its modifier minus 4. The lowest 11 bits hold it with its sign. */
+    public static int numericScale(int packed) {
+        return packed << 21 >> 21;
+    }
+
+    /** Returns the modifier of {@code interval(digits)}. Its upper half is the mask of all fields. */
+    public static int intervalModifier(int digits) {
+        return 0x7FFF << 16 | digits;
     }
 }

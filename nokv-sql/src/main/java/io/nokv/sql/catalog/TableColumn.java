@@ -164,7 +164,7 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
         return hasExactTimes()
                 ? new Column(name, table, id, timeDigits(), 0, nullable, remarks)
                 : new Column(name, table, isPadded() && precision > 0 ? Column.Type.CHAR : id.external(), precision,
-                        hasElementModifier() ? 0 : scale, nullable,
+                        hasPackedModifier() ? 0 : scale, nullable,
                         remarks);
     }
 
@@ -187,22 +187,31 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
         return !hasExactTimes() ? 3 : modifier() < 0 ? 6 : modifier();
     }
 
-    /** Returns whether the column is an array whose elements have a length or a precision. Its {@code scale} is then their {@link #modifier}. */
-    public boolean hasElementModifier() {
-        return scale > 0 && (id == Column.Type.VARCHAR_ARRAY || id == Column.Type.DECIMAL_ARRAY);
+    /**
+     * Returns whether {@code scale} holds the {@link #modifier}, because the planner's type cannot express it. This applies to the elements of an array, to
+     * {@code interval(p)}, and to a NUMERIC whose scale is negative or exceeds its precision.
+     */
+    public boolean hasPackedModifier() {
+        return switch (id) {
+            case VARCHAR_ARRAY, DECIMAL_ARRAY -> scale > 0;
+            case DECIMAL, INTERVAL, INTERVAL_ARRAY -> scale > 0xFFFF;
+            default -> false;
+        };
     }
 
-    /** Returns a column for the elements of an array that {@link #hasElementModifier}. */
-    public TableColumn element() {
+    /** Returns a scalar column with the precision and scale of one that {@link #hasPackedModifier}. */
+    public TableColumn unpacked() {
         int packed = scale - Integer.BYTES;
-        return id == Column.Type.VARCHAR_ARRAY
-                ? of(name, Column.Type.VARCHAR, packed, 0, true)
-                : of(name, Column.Type.DECIMAL, packed >> Short.SIZE, packed & 0xFFFF, true);
+        return switch (id) {
+            case VARCHAR_ARRAY -> of(name, Column.Type.VARCHAR, packed, 0, true);
+            case INTERVAL, INTERVAL_ARRAY -> of(name, Column.Type.INTERVAL, scale & 0xFFFF, 0, true);
+            default -> of(name, Column.Type.DECIMAL, packed >> Short.SIZE, PostgresType.numericScale(packed), true);
+        };
     }
 
     /** Returns PostgreSQL's type modifier, or -1. */
     public int modifier() {
-        if (hasElementModifier()) {
+        if (hasPackedModifier()) {
             return scale;
         }
         return hasExactTimes() ? scale - timeScale(0) : PostgresType.modifier(id, precision, scale);

@@ -1,16 +1,17 @@
 package io.nokv.sql.engine;
 
-import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.TimeValues;
+import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.typing.Coercions;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** The rules for the types, defaults and checks of columns that depend on PostgreSQL mode. */
@@ -40,8 +41,7 @@ record ColumnRules(SessionContext context) {
 
     /** Returns whether a new CHAR(n) column has that type. Otherwise it becomes VARCHAR(n), as in earlier releases. */
     boolean keepsChar(boolean isTemporary) {
-        if (isPostgresMode() && !isTemporary
-                && !context.transaction.begin().tables(context.options().mount()).hasFormat(7)) {
+        if (isPostgresMode() && !hasFormat7(isTemporary)) {
             context.state().warn(
                     "char(n) becomes varchar(n) until all nodes are upgraded; convert the column afterwards with ALTER COLUMN ... TYPE");
             return false;
@@ -49,23 +49,39 @@ record ColumnRules(SessionContext context) {
         return isPostgresMode();
     }
 
-    /** Warns if a column's declared type has a modifier that tables do not apply. */
-    void checkModifiers(String column, String declared) {
+    private boolean hasFormat7(boolean isTemporary) {
+        return isTemporary || context.transaction.begin().tables(context.options().mount()).hasFormat(7);
+    }
+
+    /**
+     * Returns the {@linkplain TableColumn#hasPackedModifier packed modifier} of an interval, or of a NUMERIC whose scale is negative or exceeds its precision.
+     * Returns nothing for other types, and with a warning if the table cannot apply the modifier.
+     */
+    OptionalInt roundingModifier(String column, Column.Type id, String declared, boolean isTemporary) {
         if (declared.isEmpty()) {
-            return;
+            return OptionalInt.empty();
         }
         TypeName type = StatementParser.type(declared);
         List<Integer> numbers = type.modifiers();
         if (type.name().equals("interval")
                 && (type.fields() != null || (!numbers.isEmpty() && numbers.getFirst() < TimeValues.MAX_DIGITS))) {
+            if (type.fields() == null && numbers.getFirst() >= 0 && id.array() == Column.Type.INTERVAL_ARRAY
+                    && isPostgresMode() && hasFormat7(isTemporary)) {
+                return OptionalInt.of(PostgresType.intervalModifier(numbers.getFirst()));
+            }
             context.state().warn("column \"" + column
                     + "\" becomes a plain interval, which is not rounded, and reads a number without a unit as seconds; cast its values to "
                     + declared);
         } else if (type.name().equals("numeric") && numbers.size() == 2
                 && (numbers.getLast() < 0 || numbers.getLast() > numbers.getFirst())) {
+            if (isPostgresMode() && hasFormat7(isTemporary)) {
+                return OptionalInt
+                        .of(PostgresType.modifier(Column.Type.DECIMAL, numbers.getFirst(), numbers.getLast()));
+            }
             context.state().warn("column \"" + column
                     + "\" becomes a plain numeric, which is not rounded; cast its values to " + declared);
         }
+        return OptionalInt.empty();
     }
 
     /** Warns that the copy of a serial column does not share the original's sequence, as it would in PostgreSQL. */

@@ -1,7 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.sql.parse.TypeName;
-import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
@@ -13,7 +11,9 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.syntax.ExpressionText;
+import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.relation.StatementRelations;
@@ -204,7 +204,7 @@ final class TableDraft {
         for (int i = 0; i < model.fields().size(); i++) {
             TableDefinition.Field original = model.fields().get(i);
             Field field = fields.get(i);
-            if (model.columns().get(i).hasExactTimes() || model.columns().get(i).hasElementModifier()
+            if (model.columns().get(i).hasExactTimes() || model.columns().get(i).hasPackedModifier()
                     || model.columns().get(i).isChar()) {
                 field.column = model.columns().get(i);
             }
@@ -275,10 +275,10 @@ final class TableDraft {
     }
 
     private void setType(Field field, Column type, String declared) {
-        plans.columnRules().checkModifiers(field.label, declared);
+        int scale = plans.columnRules().roundingModifier(field.label, type.type(), declared, temporary)
+                .orElseGet(() -> plans.columnRules().scale(type.type(), type.scale(), declared));
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
-        field.setColumn(storable(type), bounded ? type.precision() : 0,
-                plans.columnRules().scale(type.type(), type.scale(), declared), field.column.nullable());
+        field.setColumn(storable(type), bounded ? type.precision() : 0, scale, field.column.nullable());
         field.column = field.column.withChar(isChar(declared) && plans.columnRules().keepsChar(temporary));
         EnumType labels = type.enumName().isEmpty() ? null : plans.enumType(type.enumName());
         if (labels != null && type.type().element() != null) {
@@ -512,7 +512,7 @@ final class TableDraft {
                 && (now.precision() <= 0
                         || (old.precision() > 0 && now.precision() >= old.precision() && now.scale() == old.scale()));
         convertsRows |= set.using() != null || !keepsValues || now.hasExactTimes() != old.hasExactTimes()
-                || now.timeDigits() < old.timeDigits() || (now.hasElementModifier() && now.scale() != old.scale());
+                || now.timeDigits() < old.timeDigits() || (now.hasPackedModifier() && now.scale() != old.scale());
         convertsRows |= now.isChar() != old.isChar() || (now.isChar() && now.precision() != old.precision());
         if (!Objects.equals(old.enumType(), now.enumType())) {
             convertsRows = true;
@@ -521,7 +521,7 @@ final class TableDraft {
             }
         }
         field.source = converted(Objects.requireNonNullElse(set.using(), field.source),
-                now.hasElementModifier() ? storedType(set.type(), now) : set.type(), now.id());
+                now.hasPackedModifier() ? storedType(set.type(), now) : set.type(), now.id());
         SequenceDefinition sequence = field.sequence;
         if (sequence != null && (field.identity != Identity.NONE || (SequenceDefinition.TYPES.contains(old.id())
                 && SequenceDefinition.TYPES.indexOf(now.id()) > SequenceDefinition.TYPES.indexOf(old.id())))) {
@@ -611,7 +611,7 @@ final class TableDraft {
         for (Field field : fields) {
             if (!convertsRows && field.needsDefault) {
                 Prepared value = plans.prepare("SELECT " + field.source, List.of());
-                convertsRows = value.plan().isVolatile() || field.column.hasElementModifier() || field.column.isChar();
+                convertsRows = value.plan().isVolatile() || field.column.hasPackedModifier() || field.column.isChar();
                 String text = convertsRows ? null : constant.apply(value);
                 // The rewrite rejects a text that is too long, unless there are no rows.
                 convertsRows |= text != null && field.column.id() == Column.Type.VARCHAR && field.column.precision() > 0

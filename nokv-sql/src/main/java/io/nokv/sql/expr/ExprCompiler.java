@@ -8,6 +8,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -159,6 +160,10 @@ public final class ExprCompiler {
         RelDataType type = call.getType();
         switch (name) {
             case "CURRENT_TIMESTAMP", "LOCALTIMESTAMP" -> {
+                if (NamedType.idOf(type) == Column.Type.LOCAL_TIMESTAMP) {
+                    return (_, frame) -> frame.nowMillis() + 1_000L * frame.zone().getRules()
+                            .getOffset(Instant.ofEpochMilli(frame.nowMillis())).getTotalSeconds();
+                }
                 return (_, frame) -> frame.nowMillis();
             }
             case "PI" -> {

@@ -4,6 +4,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
 
 /**
  * Regular expressions, matched in time that is linear in the text whatever the pattern is. Their syntax is that of RE2,
@@ -188,16 +189,27 @@ public final class Patterns {
     }
 
     /** The regular expression of a pattern of SIMILAR TO, which must match the whole text. */
-    public static String ofSimilar(String pattern, String escape) {
+    public static String ofSimilar(String pattern, String escape, Dialect dialect) {
         int mark = escape.isEmpty() ? -1 : escape.codePointAt(0);
         StringBuilder out = new StringBuilder("^(?:");
         int classEnd = -1;
+        int separators = 0;
         for (int i = 0; i < pattern.length();) {
             int c = pattern.codePointAt(i);
             i += Character.charCount(c);
             if (c == mark && i < pattern.length()) {
                 int literal = pattern.codePointAt(i);
                 i += Character.charCount(literal);
+                if (literal == '"' && i > classEnd && dialect == Dialect.POSTGRESQL) {
+                    if (++separators > 2) {
+                        throw SqlState.INVALID_REGULAR_EXPRESSION
+                                .failure("pattern '" + pattern
+                                        + "' has more than two escaped double quotes, which separate its parts")
+                                .withHint("to match a double quote, do not escape it");
+                    }
+                    out.append(")(?:");
+                    continue;
+                }
                 out.append(ESCAPES.indexOf(literal) >= 0
                         ? "\\" + (char) literal
                         : Pattern.quote(Character.toString(literal)));

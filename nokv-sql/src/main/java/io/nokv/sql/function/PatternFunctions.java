@@ -33,7 +33,7 @@ final class PatternFunctions {
             for (int arity = 2; arity <= 3; arity++) {
                 add(table, negated ? "NOT SIMILAR TO" : "SIMILAR TO", BOOLEAN, arity,
                         (cache, v) -> Patterns.isFound(cache, v[0],
-                                Patterns.ofSimilar(v[1], v.length > 2 ? v[2] : "\\"), "") != negated);
+                                Patterns.ofSimilar(v[1], v.length > 2 ? v[2] : "\\", table.dialect()), "") != negated);
             }
         }
         for (int flags = 0; flags <= 1; flags++) {

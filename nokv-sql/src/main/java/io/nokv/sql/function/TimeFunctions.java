@@ -68,7 +68,7 @@ final class TimeFunctions {
         add(table, "JUSTIFY_HOURS", INTERVAL, List.of(INTERVAL), (v, _) -> ((Interval) v[0]).justifyHours());
         add(table, "JUSTIFY_INTERVAL", INTERVAL, List.of(INTERVAL), (v, _) -> ((Interval) v[0]).justify());
         table.add("TO_CHAR", VARCHAR, List.of(INTERVAL, VARCHAR),
-                v -> emptyAsNull(v[1], TimeFormat.format((Interval) v[0], (String) v[1])));
+                v -> emptyAsNull(v[1], TimeFormat.format((Interval) v[0], (String) v[1], table.dialect())));
         for (Column.Type type : List.of(DECIMAL, DOUBLE, BIGINT, INTEGER)) {
             table.addTotal("TO_CHAR", VARCHAR, List.of(type, VARCHAR),
                     v -> NumberFormat.format((Number) v[0], (String) v[1]));
@@ -105,7 +105,8 @@ final class TimeFunctions {
                 (v, frame) -> Infinity.is(TimeValues.millis(v[0]))
                         ? null
                         : emptyAsNull(v[1],
-                                TimeFormat.format(v[0], (String) v[1], instant ? frame.zone() : null)))));
+                                TimeFormat.format(v[0], (String) v[1], instant ? frame.zone() : null,
+                                        table.dialect())))));
     }
 
     private static void fields(FunctionTable table) {

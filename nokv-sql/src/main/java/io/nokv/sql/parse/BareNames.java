@@ -47,6 +47,11 @@ public final class BareNames {
         return CONSTANTS.get(word(name));
     }
 
+    /** Returns whether a name is the keyword LOCALTIMESTAMP, whose type depends on the dialect. */
+    public static boolean isLocalTimestamp(SqlIdentifier name) {
+        return word(name).equals("localtimestamp");
+    }
+
     /** Returns whether Calcite may take a name for a function. */
     static boolean mayBeFunction(SqlIdentifier name) {
         return !word(name).isEmpty();

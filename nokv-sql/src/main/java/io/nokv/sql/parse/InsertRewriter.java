@@ -274,7 +274,7 @@ final class InsertRewriter {
     private SqlNode asStored(TableColumn column) {
         SqlNode value = field(SOURCE, column.name());
         return target.definition() == null
-                || (column.precision() <= 0 && !column.id().hasTimes() && !column.hasElementModifier()
+                || (column.precision() <= 0 && !column.id().hasTimes() && !column.hasPackedModifier()
                         && !column.isChar())
                                 ? value
                                 : Assignments.converted(value,

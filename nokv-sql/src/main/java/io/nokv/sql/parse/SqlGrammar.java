@@ -110,6 +110,9 @@ public final class SqlGrammar {
 
         @Override
         public SqlCall makeNullaryCall(SqlIdentifier name) {
+            if (BareNames.isLocalTimestamp(name) && Dialect.of(typeFactory) == Dialect.POSTGRESQL) {
+                return LocalTimestampFunction.INSTANCE.createCall(name.getParserPosition());
+            }
             SqlCall unknown = BareNames.unknown(name);
             return unknown == null && BareNames.mayBeFunction(name) ? super.makeNullaryCall(name) : unknown;
         }

@@ -100,7 +100,11 @@ record CatalogType(long oid, String name, String sqlName, int size, char categor
         int length = modifier - MODIFIER_OFFSET;
         return switch (name) {
             case "varchar", "bpchar" -> length < 0 ? sqlName : sqlName + "(" + length + ")";
-            case "numeric" -> length < 0 ? sqlName : "numeric(" + (length >> 16) + "," + (length & 0xFFFF) + ")";
+            case "numeric" ->
+                length < 0 ? sqlName : "numeric(" + (length >> 16) + "," + PostgresType.numericScale(length) + ")";
+            case "interval" -> modifier == PostgresType.intervalModifier(modifier & 0xFFFF)
+                    ? "interval(" + (modifier & 0xFFFF) + ")"
+                    : sqlName;
             case "time", "timestamp", "timestamptz" ->
                 modifier < 0 ? sqlName : sqlName.replaceFirst(" ", "(" + modifier + ") ");
             default -> sqlName;

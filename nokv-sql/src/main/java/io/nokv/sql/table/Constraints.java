@@ -9,6 +9,7 @@ import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.Interval;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -54,9 +55,12 @@ public final class Constraints {
                             array.map(array.elementType(), each -> column.padded((String) each)))
                     : column.padded(column.precision() > 0 ? fit((String) value, column) : (String) value);
         }
-        if (column.hasElementModifier() && value instanceof ArrayValue array) {
-            TableColumn element = column.element();
-            return array.map(array.elementType(), each -> conform(element, each));
+        if (column.hasPackedModifier()) {
+            return switch (value) {
+                case ArrayValue array -> array.map(array.elementType(), each -> conform(column, each));
+                case Interval interval -> interval.roundSeconds(column.unpacked().precision());
+                default -> conform(column.unpacked(), value);
+            };
         }
         if (value instanceof Number number) {
             return switch (column.id()) {

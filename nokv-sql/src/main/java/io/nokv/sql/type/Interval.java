@@ -2,6 +2,8 @@ package io.nokv.sql.type;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 
 /**
  * A value of type INTERVAL. The three fields are independent, because months and days have no fixed length. For order and equality a month
@@ -184,5 +186,11 @@ public record Interval(int months, int days, long micros) implements Datum, Comp
 
     private static StringBuilder twoDigits(StringBuilder out, long value) {
         return out.append(Math.abs(value) < 10 ? "0" : "").append(Math.abs(value));
+    }
+
+    /** Rounds the seconds half away from zero to 0 to 6 fraction digits. */
+    public Interval roundSeconds(int digits) {
+        return new Interval(months, days,
+                BigDecimal.valueOf(micros).setScale(digits - 6, RoundingMode.HALF_UP).longValue());
     }
 }

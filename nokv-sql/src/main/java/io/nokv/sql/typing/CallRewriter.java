@@ -59,6 +59,11 @@ final class CallRewriter extends SqlShuttle {
     private static final Map<SqlOperator, SqlOperator> MEMBERSHIPS = Map.of(SqlStdOperatorTable.SOME_EQ,
             SqlStdOperatorTable.IN, SqlStdOperatorTable.ALL_NE, SqlStdOperatorTable.NOT_IN);
 
+    /** The result types of the clock functions that take a precision. */
+    private static final Map<String, Column.Type> CLOCKS = Map.of("CURRENT_TIMESTAMP", Column.Type.TIMESTAMP,
+            "LOCALTIMESTAMP", Column.Type.LOCAL_TIMESTAMP, "CURRENT_TIME", Column.Type.TIME, "LOCALTIME",
+            Column.Type.TIME);
+
     private final FunctionTable table;
     private final Function<String, @Nullable EnumType> enums;
 
@@ -98,6 +103,12 @@ final class CallRewriter extends SqlShuttle {
         SqlParserPos pos = call.getParserPosition();
         List<SqlNode> operands = call.getOperandList();
         String name = call.getOperator().getName().toUpperCase(Locale.ROOT);
+        if (CLOCKS.containsKey(name) && table.dialect() == Dialect.POSTGRESQL && operands.size() == 1
+                && operands.getFirst() instanceof SqlNumericLiteral digits && digits.isInteger()
+                && digits.intValue(false) >= 0) {
+            return TypedCall.cast(typed("NOW", pos, List.of()),
+                    new CastTarget(CLOCKS.get(name), digits.intValue(false), 0, false, List.of()), pos);
+        }
         if (name.equals("TIMESTAMPDIFF") && operands.size() == 3 && operands.get(0) instanceof SqlIntervalQualifier unit
                 && unitName(unit).equals("NANOSECOND")) {
             return nanosecondsBetween(operands.get(1), operands.get(2), pos);

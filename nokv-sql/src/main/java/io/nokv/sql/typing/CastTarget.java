@@ -12,8 +12,6 @@ import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.IntervalParser;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.TimeField;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -216,12 +214,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         }
         return precision < 0 || precision >= 6
                 ? value
-                : new Interval(value.months(), value.days(), round(value.micros(), 6 - precision));
-    }
-
-    /** Rounds half away from zero to a multiple of ten to the power of {@code digits}. */
-    private static long round(long value, int digits) {
-        return BigDecimal.valueOf(value).setScale(-digits, RoundingMode.HALF_UP).longValue();
+                : value.roundSeconds(precision);
     }
 
     /** Returns the function that enforces the length or precision, or null if there is nothing to enforce. */

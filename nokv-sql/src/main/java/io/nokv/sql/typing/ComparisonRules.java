@@ -1,6 +1,7 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.Like;
@@ -42,6 +43,12 @@ public final class ComparisonRules {
     private static final String UNPAD = "RTRIM";
     static final Resolution.Builder TRIM_PADDING = Computed.strict(UNPAD,
             arguments -> Texts.trim((String) arguments[0], " ", false, true));
+
+    private static final Resolution.Builder TRIM_ELEMENTS = Computed.strict("UNPAD_ELEMENTS",
+            arguments -> arguments[0] instanceof ArrayValue array
+                    ? array.map(array.elementType(),
+                            each -> each instanceof String text ? Texts.trim(text, " ", false, true) : each)
+                    : arguments[0]);
 
     private static final Resolution.Builder LIKE_PATTERN = Computed.strict("NOKV_LIKE_PATTERN",
             arguments -> Like.quoteLoneBackslashes((String) arguments[0]));
@@ -94,12 +101,16 @@ public final class ComparisonRules {
                                 comparable(rex,
                                         values.stream().map(value -> Coercions.cast(rex, value, wide)).toList())));
             }
+            boolean hasPaddedArray = operands.stream().anyMatch(operand -> isPaddedArray(operand.type()));
             return types == null
                     ? null
                     : new Resolution(types, resolver.nullable(resolver.type(Column.Type.BOOLEAN),
                             !neverNull && Operand.anyNullable(operands)),
                             (rex, type, values) -> builder.build(rex, type,
-                                    comparable(rex, list ? trimmedList(rex, operands, values) : values)));
+                                    comparable(rex,
+                                            hasPaddedArray
+                                                    ? trimElements(rex, values)
+                                                    : list ? trimmedList(rex, operands, values) : values)));
         };
     }
 
@@ -118,6 +129,18 @@ public final class ComparisonRules {
         List<RexNode> trimmed = new ArrayList<>(values);
         together.forEach(i -> trimmed.set(i, trim(rex, values.get(i))));
         return trimmed;
+    }
+
+    /** Returns whether a type is an array of CHAR(n). */
+    public static boolean isPaddedArray(@Nullable RelDataType type) {
+        RelDataType element = type == null ? null : type.getComponentType();
+        return element != null
+                && NamedType.variantOf(element) == NamedType.Variant.PADDED;
+    }
+
+    /** Returns arrays without the trailing blanks of their elements. */
+    public static List<RexNode> trimElements(RexBuilder rex, List<RexNode> arrays) {
+        return arrays.stream().map(array -> TRIM_ELEMENTS.build(rex, array.getType(), List.of(array))).toList();
     }
 
     /** Returns a text without its trailing blanks. */

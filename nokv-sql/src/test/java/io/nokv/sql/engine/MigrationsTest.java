@@ -88,13 +88,13 @@ final class MigrationsTest extends DefinitionFixture {
 
     @Test
     void aDefinitionThatChangesItsMeaningCausesAWarning() {
-        execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2)");
+        execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2), ADD c interval(0), ADD d numeric(5, -2)");
         assertEquals(List.of(), notices);
         execute("ALTER TABLE t ALTER n TYPE text");
         noticed("t_n_check");
         execute("CREATE TABLE u (LIKE t INCLUDING DEFAULTS)");
         noticed("its own sequence");
-        for (String type : List.of("interval day", "interval(0)", "numeric(5, -2)", "numeric(2, 4)[]")) {
+        for (String type : List.of("interval day", "interval hour to minute")) {
             execute("CREATE TABLE m (v " + type + ")", "DROP TABLE m");
             noticed("is not rounded");
         }

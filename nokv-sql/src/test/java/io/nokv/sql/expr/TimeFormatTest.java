@@ -2,6 +2,7 @@ package io.nokv.sql.expr;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.sql.type.Dialect;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,13 @@ final class TimeFormatTest {
             1800-01-15T00:00:00Z, Europe/London, OF, -00:01
             """)
     void printsTheZone(Instant instant, ZoneId zone, String format, String expected) {
-        assertEquals(expected, TimeFormat.format(instant.toEpochMilli(), format, zone));
+        assertEquals(expected, TimeFormat.format(instant.toEpochMilli(), format, zone, Dialect.NOKV));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOKV, IYYY-WIW, 1970-W01", "NOKV, DDTHH24, 01T00", "POSTGRESQL, DDTHH24, 01T00",
+            "POSTGRESQL, DDTHHH24, 01ST00"})
+    void keepsUnquotedSeparators(Dialect dialect, String format, String expected) {
+        assertEquals(expected, TimeFormat.format(0L, format, ZoneId.of("UTC"), dialect));
     }
 }

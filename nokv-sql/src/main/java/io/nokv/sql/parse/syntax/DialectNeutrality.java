@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.BareNames;
 import io.nokv.sql.row.Trees;
 import java.util.Set;
 import org.apache.calcite.sql.SqlCall;
@@ -34,7 +35,8 @@ final class DialectNeutrality {
     static boolean holdsFor(@Nullable SqlNode node) {
         return switch (node) {
             case null -> true;
-            case SqlIdentifier _,SqlCharStringLiteral _ -> true;
+            case SqlIdentifier name -> !BareNames.isLocalTimestamp(name);
+            case SqlCharStringLiteral _ -> true;
             case SqlNumericLiteral number -> number.isExact();
             case SqlLiteral other ->
                 Set.of(SqlTypeName.BOOLEAN, SqlTypeName.NULL, SqlTypeName.SYMBOL).contains(other.getTypeName());

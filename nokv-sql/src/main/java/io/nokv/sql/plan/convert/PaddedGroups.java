@@ -6,20 +6,20 @@ import io.nokv.sql.typing.Computed;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.SetOp;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.logical.LogicalSort;
-import org.apache.calcite.rel.core.SetOp;
-import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexWindow;
+import org.apache.calcite.sql.SqlKind;
 
-/** Removes the padding of {@linkplain NamedType#unevenlyPadded unevenly padded} values before aggregates, windows and set operations compare them. */
+/** Removes the padding of {@linkplain NamedType#unevenlyPadded unevenly padded} values before aggregates, sorts, windows and set operations compare them. */
 final class PaddedGroups {
     private PaddedGroups() {}
 
@@ -29,6 +29,9 @@ final class PaddedGroups {
             case SetOp set when !set.all || set.kind != SqlKind.UNION ->
                 set.getInputs().stream().map(PaddedGroups::trimmed).toList();
             case LogicalAggregate aggregate -> List.of(trimmed(rewrite(aggregate.getInput())));
+            case LogicalSort sort when sort.getSortExps().stream()
+                    .anyMatch(key -> NamedType.isUnevenlyPadded(key.getType())) ->
+                List.of(trimmed(rewrite(sort.getInput())));
             case LogicalProject _,LogicalFilter _,LogicalSort _ -> List.of(rewrite(rel.getInput(0)));
             default -> rel.getInputs();
         };

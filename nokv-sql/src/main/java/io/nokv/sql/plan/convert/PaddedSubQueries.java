@@ -28,6 +28,8 @@ final class PaddedSubQueries extends RexShuttle {
             List<RexNode> pair = List.of(value, rex.makeInputRef(query.rel, columns.size()));
             if (pair.stream().anyMatch(side -> NamedType.variantOf(side.getType()) == NamedType.Variant.PADDED)) {
                 pair = ComparisonRules.comparable(rex, pair);
+            } else if (pair.stream().anyMatch(side -> ComparisonRules.isPaddedArray(side.getType()))) {
+                pair = ComparisonRules.trimElements(rex, pair);
             }
             values.add(pair.get(0));
             columns.add(pair.get(1));

@@ -19,8 +19,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -113,6 +115,26 @@ final class RandomComparisonsTest {
             }
         }
         assertEquals(List.of(), differences);
+    }
+
+    @Test
+    void everyPatternOfToCharGivesPostgresText() {
+        List<String> patterns = List.of(
+                ("HH HH12 HH24 MI SS MS US FF1 FF2 FF3 FF4 FF5 FF6 SSSS SSSSS AM P.M. Y,YYY YYYY YYY YY Y IYYY IYY IY I BC A.D."
+                        + " MONTH Month MON MM DAY Dy DDD IDDD DD D ID W WW IW CC J Q RM TZH TZM DDTH DDDTH YYYYTH")
+                        .split(" ", -1));
+        TestSeed.check(RandomComparisonsTest.class, random -> {
+            for (int i = 0; i < Tier.size(20, 2_000); i++) {
+                String format = patterns.stream().map(each -> List.of("", "FM", "TM").get(random.nextInt(3)) + each)
+                        .map(each -> random.nextBoolean() ? each : each.toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining("|"));
+                Instant time = Instant.ofEpochSecond(random.nextInt(Integer.MAX_VALUE),
+                        1_000L * random.nextInt(1_000_000));
+                String sql = "SELECT to_char(timestamptz '" + time + "', '" + format + "')";
+                compare(sql, List.of(), run(postgres, sql, List.of()), "");
+            }
+            assertEquals(List.of(), differences);
+        });
     }
 
     @Test

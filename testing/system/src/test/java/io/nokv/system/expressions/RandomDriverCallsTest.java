@@ -34,10 +34,12 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +118,26 @@ final class RandomDriverCallsTest {
             } while (System.nanoTime() - end < 0);
             System.out.println(compared + " calls compared");
             assertEquals("", String.join("\n", differences.values()));
+        }));
+    }
+
+    @Test
+    void aDateKeepsItsDayInTheZoneOfACalendar() {
+        TestSeed.check(RandomDriverCallsTest.class, random -> assertDoesNotThrow(() -> {
+            for (String zone : List.of("America/New_York", "Europe/Berlin", "Asia/Tokyo")) {
+                for (int year : List.of(1753, random.nextInt(1583, 2100))) {
+                    Calendar calendar = new Calendar.Builder().setTimeZone(TimeZone.getTimeZone(zone))
+                            .setDate(year, Calendar.FEBRUARY, 1).build();
+                    Date date = new Date(calendar.getTimeInMillis());
+                    try (PreparedStatement echo = nokv.prepareStatement("SELECT ?::date")) {
+                        echo.setDate(1, date, calendar);
+                        ResultSet row = echo.executeQuery();
+                        assertTrue(row.next());
+                        assertEquals(year + "-02-01", row.getString(1), zone);
+                        assertEquals(date, row.getDate(1, calendar), zone);
+                    }
+                }
+            }
         }));
     }
 
