@@ -4,9 +4,15 @@ import contextlib
 import io
 import itertools
 import os
-import socket
+import pathlib
+import random
+import shutil
+from unittest import mock
 
-from support import CLIENT, FileSystemCase
+import fsspec
+
+from nokv import _url_servers, _writing
+from support import CLIENT, SERVERS, FileSystemCase, MountCase
 
 
 class CopiesTest(FileSystemCase):
@@ -42,19 +48,69 @@ class CopiesTest(FileSystemCase):
                 self.assertEqual({"a/x": "a/x", "b/x": "b/x"}, self.tree(target))
         a, b, c = (f"{self.root}/s/{name}/x" for name in "abc")
         self.assertRaises(ValueError, self.fs.mv, [a, b], [b, c])
+        self.assertRaises(ValueError, self.fs.copy, [a, b], [b, c])
         self.fs.mv([b, a], [c, b])
         self.assertEqual({"one": "one", "b/x": "a/x", "c/x": "b/x"}, self.tree(self.root + "/s"))
 
-    def test_a_symlink_to_a_directory_is_reported(self):
-        CLIENT.symlink("a", self.top + "/s/latest")
-        (self.local / "s/latest").symlink_to("a")
-        for copy, source, target in self.directions:
-            self.assertWarnsRegex(RuntimeWarning, "s/latest", copy, source, target, recursive=True)
+    def link(self, name, target):
+        CLIENT.symlink(target, f"{self.top}/s/{name}")
+        (self.local / "s" / name).symlink_to(target)
 
-    def test_a_url_of_another_server_is_reported(self):
-        with socket.create_server(("127.0.0.1", 0)) as other:
-            url = f"nokv://127.0.0.1:{other.getsockname()[1]}{self.root}/copy"
-            self.assertWarnsRegex(RuntimeWarning, "ignores the server", self.fs.copy, self.root + "/s/one", url)
+    def test_random_symlinks_are_copied_as_by_copytree_for_every_form_of_source(self):
+        seed = int(os.environ.get("NOKV_SEED", "1"))
+        choices = random.Random(seed)
+        self.link("a/next", "../b")
+        for index in range(2):
+            parent, target = choices.choice([("", "a"), ("", "a/next"), ("a/", "../b"), ("b/", "../one")])
+            self.link(f"{parent}link{index}", target)
+        expected = self.tree(shutil.copytree(self.local / "s", f"{self.local}/model"))
+        forms = [(str, None), (pathlib.Path, None), (lambda top: top + "/*", None), (str, choices.randint(2, 3))]
+        for (copy, source, target), (index, (form, depth)) in itertools.product(self.directions, enumerate(forms)):
+            with self.subTest(seed=seed, call=copy.__name__, form=index):
+                copy(form(source), f"{target}{index}", recursive=True, **({"maxdepth": depth} if depth else {}))
+                self.assertEqual({name: text for name, text in expected.items() if not depth or name.count("/") < depth},
+                                 self.tree(f"{target}{index}"))
+
+    def test_a_symlink_to_an_ancestor_is_not_followed(self):
+        self.link("a/up", "../..")
+        for copy, source, target in self.directions:
+            self.assertWarnsRegex(RuntimeWarning, "a/up", copy, source + "/a", target, recursive=True)
+            self.assertEqual({"x": "a/x"}, self.tree(target))
+
+    def test_a_path_object_is_copied_to_a_file_of_its_name(self):
+        for copy, source, target in self.directions:
+            copy(pathlib.Path(source, "one"), pathlib.Path(target, "one"))
+            self.assertEqual({"one": "one"}, self.tree(target))
+
+    def test_a_pattern_that_ends_with_a_slash_moves_and_removes_only_directories(self):
+        self.fs.mv(self.root + "/s/[ao]*/", self.root + "/moved/")
+        self.fs.rm(self.root + "/s/*/", recursive=True)
+        self.assertEqual({"moved/a/x": "a/x", "s/one": "one"}, self.tree(self.root))
+
+    def test_a_url_of_another_database_is_rejected(self):
+        url = f"nokv://{os.environ['NOKV_OPEN_SERVER']}{self.root}/s/one"
+        with mock.patch.object(_url_servers, "_fingerprint", lambda servers, _: servers[0].encode()):
+            self.assertRaisesRegex(ValueError, "another database", self.fs.copy, self.root + "/s/a/x", url)
+            self.assertRaisesRegex(ValueError, "another database", self.fs.rm, url)
+        with mock.patch.object(_url_servers, "open_wire") as slow:
+            slow().call.side_effect = _url_servers.Failure("DEADLINE_EXCEEDED", "")
+            self.assertReason("TIMEOUT", self.fs.rm, url)
+        with self.assertWarnsRegex(RuntimeWarning, "cannot identify"):  # Like an earlier release, that server has no fingerprint.
+            self.assertEqual(b"one", self.fs.cat_file(url))
+
+    def test_a_url_of_another_node_is_accepted(self):
+        first, _, others = SERVERS.partition(",")
+        fs = fsspec.filesystem("nokv", servers=first, **self.options)
+        with mock.patch.object(_url_servers, "_PROBE_SECONDS", 120), mock.patch.object(_url_servers, "warnings") as warnings:
+            self.assertEqual(b"one", fs.cat_file(f"nokv://{others}{self.root}/s/one"))
+        warnings.warn.assert_not_called()
+
+    def test_a_slow_writer_renews_its_uploads(self):
+        with self.fs.open(self.root + "/log", "wb", block_size=100) as file:
+            file.write(bytes(100))
+            with mock.patch.object(_writing, "_RENEW_SECONDS", -1), mock.patch.object(file._client, "renew_uploads") as renew:
+                file.write(b"1")
+        renew.assert_called_once()
 
     def test_appended_text_has_one_byte_order_mark(self):
         for _ in range(2):
@@ -83,3 +139,12 @@ class CopiesTest(FileSystemCase):
         target.chmod(0o640)
         self.fs.get_file(self.root + "/s/a/x", target)
         self.assertEqual((group, 0o640, "a/x"), (target.stat().st_gid, target.stat().st_mode & 0o777, target.read_text()))
+
+
+class CopiesBetweenMountsTest(MountCase):
+    def test_a_small_file_is_part_of_the_transaction(self):
+        self.fs.pipe_file(f"/default{self.top}/small", b"1")
+        with self.fs.transaction:
+            self.fs.copy(f"/default{self.top}/small", self.root + "/small")
+            self.assertFalse(self.fs.exists(self.root + "/small"))
+        self.assertEqual(b"1", self.fs.cat_file(self.root + "/small"))

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import inspect
+import os
 import posixpath
 import re
-import warnings
 from glob import has_magic
-from typing import Any
+from typing import Any, Callable
 
 from fsspec.spec import AbstractFileSystem
 from fsspec.utils import other_paths
 
+from nokv._symlinks import LinkedTrees
 from nokv.errors import NokvError
 
 # Older releases of fsspec keep the paths of listed sources below their common directory.
@@ -60,15 +61,53 @@ class Subtree(AbstractFileSystem):
         return {name[len(self._top):] or "/": details for name, details in found.items()}
 
 
-def tree(filesystem: AbstractFileSystem, top: str, maxdepth: int | None) -> dict[str, Any]:
-    """Lists the entries of a recursive operation. Warns of a symlink to a directory, whose copy is empty."""
-    found: dict[str, Any] = filesystem.find(top, maxdepth=maxdepth, withdirs=True, detail=True)
-    for name, details in found.items():
-        if name != top and (details["type"] == "link" or details.get("islink")) and filesystem.isdir(name):
-            warnings.warn(f"skipping the files behind symlinks to directories, such as {name}; name such a symlink itself to include them",
-                          RuntimeWarning)
-            break
-    return found
+def plan(origin: AbstractFileSystem, source: Any, destination: AbstractFileSystem, target: Any, recursive: bool,
+         maxdepth: int | None, fsspec_copy: Callable[..., None]) -> list[tuple[str, str]]:
+    """Returns the source and target of each entry of a copy. `fsspec_copy` adds the pairs that fsspec chooses to `_planned`."""
+    target = os.fspath(target) if isinstance(target, os.PathLike) else target
+    copies = _literal_copies(origin, source, destination, target, recursive, maxdepth)
+    if copies is not None:
+        return copies
+    # fsspec takes a path object for a list, and puts all files directly into the directory `target`.
+    if isinstance(source, os.PathLike) and isinstance(target, str):
+        source_name = os.fspath(source)
+        if recursive and origin.isdir(source_name):
+            return _with_trees(origin, [(origin._strip_protocol(source_name), destination._strip_protocol(target))], maxdepth, set())
+        if (recursive and is_pattern(origin, source_name)) or os.path.basename(source_name) == posixpath.basename(target):
+            source = source_name
+    copies = []
+    fsspec_copy(source, target, recursive=recursive, _planned=copies)
+    return copies + _behind_symlinks(origin, source, dict(copies), maxdepth) if recursive else copies
+
+
+def _behind_symlinks(origin: AbstractFileSystem, source: Any, planned: dict[str, str], maxdepth: int | None) -> list[tuple[str, str]]:
+    """Returns the copies that fsspec's plan lacks, because its listings do not follow symlinks."""
+    trees = LinkedTrees(origin)
+    links: dict[str, int | None] = {}
+    parents = {posixpath.dirname(name) for name in planned}
+    for one in source if isinstance(source, (list, tuple, set)) else [source]:
+        path = origin._strip_protocol(str(one))
+        tops, depth = (origin.glob(path), maxdepth and maxdepth - 1) if is_pattern(origin, path) else ([path], maxdepth)
+        for top in tops:
+            if top in parents if depth is None else depth > 0:
+                links.update(trees.links(top, depth))
+    copies = {}
+    for link, depth in links.items():
+        for name in trees.behind(link, depth):
+            if name not in planned:
+                if link not in planned:
+                    raise ValueError(f"cannot copy the files behind the symlink {link} by a pattern with maxdepth; name its directory")
+                copies[name] = planned[link] + name[len(link):]
+    return list(copies.items())
+
+
+def require_intact_sources(filesystem: AbstractFileSystem, pairs: list[tuple[str, str]]) -> None:
+    """Rejects copies within a file system if one would overwrite the source of a later one."""
+    positions = {source: index for index, (source, _) in enumerate(pairs)}
+    for index, (source, target) in enumerate(pairs):
+        path = filesystem._strip_protocol(target)
+        if path != source and positions.get(path, index) > index and filesystem.isfile(path):
+            raise ValueError(f"cannot overwrite {target} with {source}, because it is a later source; reorder the lists")
 
 
 def _require_distinct_names(origin: AbstractFileSystem, sources: list[str]) -> None:
@@ -79,8 +118,8 @@ def _require_distinct_names(origin: AbstractFileSystem, sources: list[str]) -> N
             raise ValueError(f"cannot copy both {other} and {path} into one directory; pass a list of targets")
 
 
-def literal_copies(origin: AbstractFileSystem, source: Any, destination: AbstractFileSystem, target: Any, recursive: bool,
-                   maxdepth: int | None) -> list[tuple[str, str]] | None:
+def _literal_copies(origin: AbstractFileSystem, source: Any, destination: AbstractFileSystem, target: Any, recursive: bool,
+                    maxdepth: int | None) -> list[tuple[str, str]] | None:
     """Returns the source and target of each entry of a copy that fsspec would get wrong, or None for any other copy.
 
     fsspec expands names that look like patterns. It flattens or skips the trees of listed directories, and drops levels with `maxdepth`.
@@ -121,6 +160,5 @@ def _with_trees(origin: AbstractFileSystem, pairs: list[tuple[str, str]], maxdep
     for top, copy in pairs:
         copies.append((top, copy))
         if top not in expanded and origin.isdir(top):
-            copies += [(name, copy + name[len(top):]) for name, details in tree(origin, top, maxdepth).items()
-                       if name != top and (maxdepth is None or details["type"] != "directory")]
+            copies += [(name, copy + name[len(top):]) for name in LinkedTrees(origin).entries(top, maxdepth)]
     return copies

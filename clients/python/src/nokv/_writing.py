@@ -55,6 +55,7 @@ class WrittenFile(AbstractBufferedFile):
                  exclusive: bool, block_size: int | None, autocommit: bool, sha256: bool = False) -> None:
         self._digest = hashlib.sha256() if sha256 else None
         self.transaction: FileTransaction | None = None
+        self.copied_content: Content | None = None  # A reference without blobs, which takes the place of written bytes.
         self._client = client
         self._inner = inner
         self._stores = stores
@@ -72,6 +73,11 @@ class WrittenFile(AbstractBufferedFile):
     def _is_inactive(self) -> bool:
         # A forked child must neither commit nor discard its parent's file.
         return self._ended or os.getpid() != self._pid
+
+    def write(self, data: Any) -> int:
+        if not self.closed:
+            (self.transaction or self).renew()  # A slow writer can need more than a lease to fill a block.
+        return int(super().write(data))
 
     def _upload_chunk(self, final: bool = False) -> bool:
         if self._is_inactive() or self._upload_failed:
@@ -112,6 +118,8 @@ class WrittenFile(AbstractBufferedFile):
             raise NokvError("IO_ERROR", f"cannot commit {self.path}: it is still open; close it first")
 
     def _content(self) -> Content:
+        if self.copied_content is not None:
+            return self.copied_content
         checksum = "" if self._digest is None else "sha256:" + self._digest.hexdigest()
         return Content.of_extents(self._extents, checksum=checksum) if self._extents else Content.inline(self._inline, checksum)
 
@@ -224,6 +232,8 @@ class AppendedFile(WrittenFile):
             joined = Content.inline(base.data.ljust(base.size, b"\0") + self._inline)
         else:
             # Inline data and locations cannot be extended by extents, so their bytes move to blobs.
+            if stored is None and base.kind == "location":
+                raise NokvError("UNSUPPORTED", f"cannot append to {self.path} in the transaction that copies it; commit the copy first")
             copied: list[Extent] = []
             for start in range(0, base.size, MAX_DATA_BYTES):
                 self._upload(self._reader.read(stored, start, start + MAX_DATA_BYTES) if stored else base.data, copied)

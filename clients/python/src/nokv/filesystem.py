@@ -8,7 +8,6 @@ import functools
 import os
 import re
 import threading
-import warnings
 from glob import has_magic
 from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
@@ -20,12 +19,11 @@ from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
 from nokv import _batches, _discovery, _local, _patterns, steps
 from nokv._calls import batches
-from nokv._connection import _parse_servers
 from nokv._listing import TreeListings
 from nokv._mapping import Mapper
 from nokv._snapshot_cache import DEFAULT_CACHE_BYTES, SnapshotCache
 from nokv._transactions import OpenTransactions, SharedTransaction
-from nokv._wire import is_loopback
+from nokv._url_servers import UrlServers
 from nokv._writing import AppendedFile, CompressedFile, WrittenFile, already_exists
 from nokv.blobs import BlobStore, BlobStores, ContentReader, FsspecBlobStore
 from nokv.client import Client
@@ -111,7 +109,7 @@ class NokvFileSystem(AbstractFileSystem):
         self._locations = locations
         self._transactions = OpenTransactions()
         # fsspec also calls this method on the class, which has no servers.
-        self.__dict__["_strip_protocol"] = functools.partial(_strip_servers, type(self), self._client._connection.servers)
+        self.__dict__["_strip_protocol"] = functools.partial(_strip_servers, type(self), UrlServers(self._client._connection))
 
     def _reader(self, client: Client) -> ContentReader:
         return ContentReader(client, self._blobs, self._locations, blob_options=self._blob_options)
@@ -331,7 +329,7 @@ class NokvFileSystem(AbstractFileSystem):
             matched = _patterns.is_pattern(self, one)
             depth = maxdepth - 1 if matched and maxdepth is not None else maxdepth
             for name in self.glob(self._strip_protocol(one), maxdepth) if matched else [self._strip_protocol(one)]:
-                found.update(_patterns.tree(self, name, depth) if recursive and depth != 0 else (), [name])
+                found.update(self.find(name, depth, withdirs=True) if recursive and depth != 0 else (), [name])
         if not found:
             raise NotFound("NOT_FOUND", f"nothing matches {path}")
         return sorted(found)
@@ -447,7 +445,9 @@ class NokvFileSystem(AbstractFileSystem):
         if isinstance(paths, (list, tuple)):
             return [path for one in paths for path in self._expand(one)]
         path = self._strip_protocol(paths)
-        matches: list[str] = self.glob(path) if _patterns.is_pattern(self, path) else [path]
+        if not _patterns.is_pattern(self, path):
+            return [path]
+        matches = [name for name in self.glob(path) if not str(paths).endswith("/") or self.isdir(name)]
         if not matches:
             raise NotFound("NOT_FOUND", f"nothing matches {path}")
         return matches
@@ -507,34 +507,28 @@ class NokvFileSystem(AbstractFileSystem):
     def copy(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None, on_error: str | None = None,
              **options: Any) -> None:
         """Copies files. Unlike fsspec's default, a recursive copy skips a missing file only with `on_error="ignore"`."""
-        copies = _patterns.literal_copies(self, path1, self, path2, recursive, maxdepth)
-        if copies is None:
-            super().copy(path1, path2, recursive=recursive, maxdepth=maxdepth, on_error=on_error or "raise", **options)
-        for source, target in copies or ():
+        copies = _patterns.plan(self, path1, self, path2, recursive, maxdepth, functools.partial(super().copy, maxdepth=maxdepth, **options))
+        if isinstance(path1, (list, tuple)):
+            _patterns.require_intact_sources(self, copies)
+        for source, target in copies:
             with contextlib.suppress(*([] if on_error in (None, "raise") else [FileNotFoundError])):
-                self.cp_file(source, target)
+                self.cp_file(source, target, **options)
 
     def get(self, rpath: Any, lpath: Any, recursive: bool = False, callback: Any = None, batch_size: int | None = None,
             **options: Any) -> None:
         """Downloads files concurrently."""
         _require_local(lpath)
         callback = callback or NoOpCallback()
-        copies = _patterns.literal_copies(self, rpath, LocalFileSystem(), lpath, recursive, options.get("maxdepth"))
-        if copies is None:
-            copies = []
-            super().get(rpath, lpath, recursive=recursive, _planned=copies, **options)
+        copies = _patterns.plan(self, rpath, LocalFileSystem(), lpath, recursive, options.get("maxdepth"),
+                                functools.partial(super().get, **options))
         options.pop("maxdepth", None)
         callback.set_size(len(copies))
         progress = threading.Lock()
 
         def download(names: tuple[str, Any]) -> None:
             with contextlib.ExitStack() as stack:
-                own = dict(options)
                 with progress:
-                    if hasattr(type(callback), "branched"):
-                        own["callback"] = stack.enter_context(callback.branched(*names))
-                    else:
-                        callback.branch(*names, own)  # The form of fsspec before 2024.
+                    own = _branched(callback, names, options, stack)
                 self.get_file(*names, **own)
             with progress:
                 callback.relative_update(1)
@@ -545,18 +539,19 @@ class NokvFileSystem(AbstractFileSystem):
     def put(self, lpath: Any, rpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
         _require_local(lpath)
         callback = callback or NoOpCallback()
-        copies = _patterns.literal_copies(LocalFileSystem(), lpath, self, rpath, recursive, options.get("maxdepth"))
-        if copies is None:
-            for top in LocalFileSystem().expand_path(lpath if isinstance(lpath, (list, tuple)) else str(lpath)) if recursive else ():
-                _patterns.tree(LocalFileSystem(), top, options.get("maxdepth"))  # Warns of the symlinks that fsspec skips.
-            super().put(lpath, rpath, recursive=recursive, callback=callback, **options)
-            return
+        copies = _patterns.plan(LocalFileSystem(), lpath, self, rpath, recursive, options.get("maxdepth"),
+                                functools.partial(super().put, **options))
         options.pop("maxdepth", None)
         callback.set_size(len(copies))
         for names in callback.wrap(copies):
-            self.put_file(*names, **options)
+            with contextlib.ExitStack() as stack:
+                self.put_file(*names, **_branched(callback, names, options, stack))
 
-    def put_file(self, lpath: Any, rpath: str, callback: Any = None, mode: str = "overwrite", **options: Any) -> None:
+    def put_file(self, lpath: Any, rpath: str, callback: Any = None, mode: str = "overwrite",
+                 _planned: list[tuple[str, str]] | None = None, **options: Any) -> None:
+        if _planned is not None:
+            _planned.append((lpath, rpath))
+            return
         callback = callback or NoOpCallback()
         if os.path.isdir(lpath):
             os.scandir(lpath).close()  # fsspec lists a local directory that it cannot read as empty.
@@ -598,8 +593,11 @@ class NokvFileSystem(AbstractFileSystem):
         with _local.replacing(os.path.realpath(lpath)) as file:
             download(file)
 
-    def cp_file(self, path1: str, path2: str, **_: Any) -> None:
+    def cp_file(self, path1: str, path2: str, _planned: list[tuple[str, str]] | None = None, **_: Any) -> None:
         """Copies the references of a file. Only between mounts are the bytes of blobs copied."""
+        if _planned is not None:
+            _planned.append((path1, path2))
+            return
         client, entry = self._stat(path1, content=True)
         target, inner = self._writable(path2)
         if entry.is_directory:
@@ -608,6 +606,9 @@ class NokvFileSystem(AbstractFileSystem):
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: it is a {entry.type}")
         elif entry.content.kind == "none" and entry.size > 0:
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: NoKV has no reference to its {entry.size} bytes")
+        elif entry.content.kind != "extents" and client.mount != target.mount:
+            with self.open(path2, "wb") as file:
+                file.copied_content = entry.content
         elif entry.content.kind != "extents":
             target.put(inner, entry.content, parents=True)
         elif client.mount == target.mount:
@@ -619,17 +620,21 @@ class NokvFileSystem(AbstractFileSystem):
                     file.write(reader.read(entry, start, start + file.blocksize))
 
 
-def _addresses(servers: list[str]) -> set[str]:
-    return {server.rpartition(":")[2] if is_loopback(server) else server.lower() for server in servers}
+def _branched(callback: Any, names: tuple[str, str], options: Mapping[str, Any], stack: contextlib.ExitStack) -> dict[str, Any]:
+    """Returns the options for the transfer of one file, with its own progress callback."""
+    own = dict(options)
+    if hasattr(type(callback), "branched"):
+        own["callback"] = stack.enter_context(callback.branched(*names))
+    else:
+        callback.branch(*names, own)  # The form of fsspec before 2024.
+    return own
 
 
-def _strip_servers(kind: type[NokvFileSystem], own: list[str], path: Any) -> Any:
-    """Returns the path of a URL, and warns if it names other servers. That is no error, because they may serve the same database."""
+def _strip_servers(kind: type[NokvFileSystem], servers: UrlServers, path: Any) -> Any:
+    """Returns the path of a URL, after checking its servers."""
     for one in path if isinstance(path, list) else [path]:
-        named = kind._get_kwargs_from_urls(str(one)).get("servers")
-        if named and _addresses(own).isdisjoint(_addresses(_parse_servers(named))):
-            warnings.warn(f"this file system uses {','.join(own)}, and ignores the server {named} of a URL; "
-                          "for another database, create one with fsspec.core.url_to_fs", RuntimeWarning)
+        if named := kind._get_kwargs_from_urls(str(one)).get("servers"):
+            servers.check(named)
     return kind._strip_protocol(path)
 
 

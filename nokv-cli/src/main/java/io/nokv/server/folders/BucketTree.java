@@ -3,8 +3,10 @@ package io.nokv.server.folders;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.load.bucket.BucketListing;
 import io.nokv.load.bucket.S3Address;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +19,7 @@ public final class BucketTree extends FileTree {
     private final BucketListing listing;
     private final Function<String, InputStream> downloads;
     private final S3Address prefix;
+    private final IgnoreRules rules = new IgnoreRules();
 
     private BucketTree(BucketListing listing, Function<String, InputStream> downloads, S3Address prefix) {
         super(new TreeMap<>());
@@ -45,7 +48,22 @@ public final class BucketTree extends FileTree {
         if (tree.items.isEmpty()) {
             throw new IOException(prefix + " has no objects; check the prefix");
         }
+        tree.skipIgnored();
         return tree;
+    }
+
+    private void skipIgnored() throws IOException {
+        for (String file : paths((path, item) -> item.isFile() && RelativePaths.hasName(path, IgnoreRules.FILE))) {
+            ByteArrayOutputStream text = new ByteArrayOutputStream();
+            copy(file, text, _ -> {});
+            rules.add(RelativePaths.parent(file), text.toString(StandardCharsets.UTF_8));
+        }
+        paths((path, item) -> ignores(path, Item.isDirectory(item))).forEach(this::skip);
+    }
+
+    @Override
+    boolean ignores(String path, boolean isDirectory) {
+        return rules.matches(path, isDirectory);
     }
 
     private void visit(BucketListing.Item object, FolderRecord known) throws IOException {

@@ -49,7 +49,7 @@ final class DatabasePorts implements ConsoleHost {
 
     private ClientServers listen(ServedDatabase served, NokvConfig config) {
         DiscoveryService discovery = new DiscoveryService(ServerFile.idOf(directory), httpAddress,
-                database::clusterAddress);
+                database::clusterAddress, new DatabaseFingerprint(served));
         ClientServers servers = ClientServers.start(served, config, tls, this::reasonNotReady,
                 grpc -> grpc.addService(discovery).intercept(discovery));
         discovery.announce(ClientAddresses.of(servers));

@@ -7,6 +7,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.nokv.proto.fsmeta.v1.DiscoveryGrpc;
+import io.nokv.proto.fsmeta.v1.Fingerprint;
+import io.nokv.proto.fsmeta.v1.GetFingerprintRequest;
 import io.nokv.proto.fsmeta.v1.GetPortsRequest;
 import io.nokv.proto.fsmeta.v1.ServerPorts;
 import io.nokv.server.database.ServerFile;
@@ -20,9 +22,12 @@ final class DiscoveryService extends DiscoveryGrpc.DiscoveryImplBase implements 
     private final String directoryId;
     private final Supplier<String> httpAddress;
     private final Supplier<String> clusterAddress;
+    private final DatabaseFingerprint fingerprint;
     private volatile ClientAddresses clients = ClientAddresses.NONE;
 
-    DiscoveryService(String directoryId, Supplier<String> httpAddress, Supplier<String> clusterAddress) {
+    DiscoveryService(String directoryId, Supplier<String> httpAddress, Supplier<String> clusterAddress,
+            DatabaseFingerprint fingerprint) {
+        this.fingerprint = fingerprint;
         this.directoryId = directoryId;
         this.httpAddress = httpAddress;
         this.clusterAddress = clusterAddress;
@@ -44,6 +49,18 @@ final class DiscoveryService extends DiscoveryGrpc.DiscoveryImplBase implements 
                 .setPostgres(ClientAddresses.port(open.postgres())).setHttp(ClientAddresses.port(httpAddress.get()))
                 .setCluster(ClientAddresses.port(clusterAddress.get())).build());
         response.onCompleted();
+    }
+
+    @Override
+    public void getFingerprint(GetFingerprintRequest request, StreamObserver<Fingerprint> response) {
+        var _ = fingerprint.get().whenComplete((found, failure) -> {
+            if (failure == null) {
+                response.onNext(found);
+                response.onCompleted();
+            } else {
+                response.onError(Status.ABORTED.withDescription("cannot read the database").asException());
+            }
+        });
     }
 
     /** Rejects a call as unavailable, so that a long-running client waits for its own server to return to the port. */

@@ -245,6 +245,9 @@ class FolderCommandsTest {
             assertHas("1 changed, 0 removed; 1 bytes", run(push + "v2").expect(0).out());
             run("pull /ds@v1 ~/copy").expect(0);
             assertEquals(Map.of("d/a b", "a+5000", "c", "c", "empty", ""), read(top.resolve("copy")));
+            Map.of("raw/.nokvignore", "*.key\ntmp/", "raw/d/.nokvignore", "!public.key", "raw/d/public.key", "p",
+                    "raw/d/secret.key", "s", "raw/tmp/x", "x").forEach(put);
+            assertHas("3 created, 0 changed, 0 removed", run(push + "v3").expect(0).out());
         }
     }
 }

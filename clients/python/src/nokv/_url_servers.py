@@ -1,0 +1,65 @@
+"""The check that a URL names the database of the file system that receives it."""
+
+from __future__ import annotations
+
+import contextlib
+import warnings
+
+from nokv._connection import Connection, Repeat, _parse_servers, as_error
+from nokv._wire import Failure, Tls, is_loopback, open_wire
+from nokv.errors import NokvError
+
+_METHOD = "/nokv.fsmeta.v1.Discovery/GetFingerprint"
+# Longer than gRPC's 20 s for connecting, so that only a reachable server times out.
+_PROBE_SECONDS = 30.0
+
+
+def _addresses(servers: list[str]) -> set[str]:
+    return {server.rpartition(":")[2] if is_loopback(server) else server.lower() for server in servers}
+
+
+def _fingerprint(servers: list[str], tls: Tls | None) -> bytes | None:
+    """Returns the fingerprint of the servers' database, or None if they are unreachable or too old. The requests carry no login."""
+    error = None
+    with contextlib.closing(open_wire(tls)) as wire:
+        for server in servers:
+            try:
+                return wire.call(server, _METHOD, b"", (), _PROBE_SECONDS)
+            except Failure as failure:
+                if failure.code in ("DEADLINE_EXCEEDED", "ABORTED"):
+                    error = as_error(failure, server)
+    if error is not None:
+        raise error
+    return None
+
+
+class UrlServers:
+    """The servers that URLs have named. Another address can be an alias or another node, so only a fingerprint proves a mismatch."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection = connection
+        self._accepted: set[str] = set()
+
+    def _own_fingerprint(self) -> bytes | None:
+        try:
+            return self._connection.call(_METHOD, b"", Repeat.ALWAYS)
+        except NokvError as error:
+            if error.reason != "UNSUPPORTED":
+                raise
+            return None
+
+    def check(self, named: str) -> None:
+        """Raises ValueError if the servers have another database, and warns if that is unknown."""
+        if named in self._accepted:
+            return
+        own, others, tls = self._connection.servers, _parse_servers(named), self._connection._tls
+        if _addresses(own).isdisjoint(_addresses(others)):
+            expected = self._own_fingerprint()
+            actual = expected and (_fingerprint(others, tls) or _fingerprint(others, None if tls else Tls(None)))
+            if not actual:
+                warnings.warn(f"this file system uses {','.join(own)}, and ignores the server {named} of a URL, which it cannot "
+                              "identify; for another database, create one with fsspec.core.url_to_fs", RuntimeWarning)
+            elif actual != expected:
+                raise ValueError(f"cannot use a URL of {named} with the file system of {','.join(own)}, which has another database; "
+                                 "create one for the URL with fsspec.core.url_to_fs, or pass only the path")
+        self._accepted.add(named)
