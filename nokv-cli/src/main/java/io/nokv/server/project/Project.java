@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param url the project's server, or null if its database is local
  */
 public record Project(Path directory, @Nullable ServerUrl url) {
-    public static final String FILE = "nokv.project";
+    public static final String FILE = ConfigFile.PROJECT_MARKER;
     /** The variable with the directories, separated by colons, at which the search for a project stops. */
     public static final String CEILING = "NOKV_CEILING_DIRECTORIES";
     private static final int MAX_BYTES = 64 << 10;

@@ -130,4 +130,13 @@ class PathArgumentsTest {
         }
         assertFalse(LocalPath.rejection("FILE", "postgresql://u:secret@host/db?password=secret").contains("secret"));
     }
+
+    @Test
+    void anUnexpandedHomeDirectoryIsRejected() {
+        assertTrue(CapturedRun.of("backup", "~/backups", "--list").expect(2).err().contains("only a shell expands"));
+        assertTrue(new ConfigLayers().flag("--test", "backup.destination", "~/backups").relativeTo(Path.of("/project"))
+                .problems().toString().contains("only a shell expands"));
+        assertNull(LocalPath.rejection("FILE", "./~/backups"));
+        assertNull(LocalPath.rejection("FILE", "~list.csv"));
+    }
 }

@@ -161,11 +161,14 @@ public final class BackupJob {
                 .toList();
         List<String> names = backups.names();
         Map<String, Backup> byHold = own.stream().allMatch(BackupHold::isFinished) ? Map.of() : backupsByHold(names);
+        // A renamed list can belong to any finished hold, and is usable again under its own name.
+        boolean hasRenamedList = names.stream()
+                .anyMatch(name -> !Backup.LIST_FILE.matcher(name + Backup.SUFFIX).matches());
         for (BackupHold hold : own) {
             Backup backup = byHold.get(hold.id());
             if (!hold.isFinished() && backup != null && backup.version() <= hold.toVersion()) {
                 finishOrDrop(hold, backup);
-            } else if (!names.contains(hold.backup())) {
+            } else if (!names.contains(hold.backup()) && !(hasRenamedList && hold.isFinished())) {
                 namespace.contents().dropHold(hold.id());
             }
         }

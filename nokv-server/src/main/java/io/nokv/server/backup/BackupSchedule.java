@@ -1,6 +1,5 @@
 package io.nokv.server.backup;
 
-import io.nokv.server.metrics.Metric;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.BackupHold;
@@ -10,6 +9,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.config.BackupSection;
 import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.metrics.Exposition;
+import io.nokv.server.metrics.Metric;
 import io.nokv.server.s3.S3Connection;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -176,7 +176,10 @@ public final class BackupSchedule implements AutoCloseable {
             holds = namespace.contents().holds().stream()
                     .filter(hold -> hold.isFinished() && hold.destination().equals(destination)).toList();
             long latestPlausible = clock.wallMillis() + MAX_SKEW_MILLIS;
-            lastGoodMillis = holds.stream().mapToLong(BackupHold::createdAtMillis)
+            // A manual backup joins no tier, so it cannot replace a scheduled one that would.
+            boolean hasTiers = !Retention.of(config).tiers().isEmpty();
+            lastGoodMillis = holds.stream().filter(hold -> !hasTiers || BackupJob.isScheduled(hold))
+                    .mapToLong(BackupHold::createdAtMillis)
                     .filter(millis -> millis <= latestPlausible)
                     .reduce(lastUnheldMillis <= latestPlausible ? lastUnheldMillis : NONE, Math::max);
             return true;

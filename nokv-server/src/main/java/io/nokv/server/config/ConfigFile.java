@@ -1,16 +1,23 @@
 package io.nokv.server.config;
 
+import io.nokv.base.error.NokvException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Finds {@code nokv.json}. Comments are allowed in it; duplicate and unknown fields are not. */
 public final class ConfigFile {
     /** The file that is read when none is named, if it exists in the working directory. */
     public static final String DEFAULT_NAME = "nokv.json";
 
+    /** The file that marks the directory of a project. */
+    public static final String PROJECT_MARKER = "nokv.project";
+
+    private static final Set<String> PERIOD_FIELDS = Set.of("data", "retentionMillis", "trashMillis");
     private static final int S_IFMT = 0170000;
     private static final int S_IFIFO = 0010000;
     /** The content of each pipe, because a command can read its configuration several times. Guarded by the class's monitor. */
@@ -38,22 +45,53 @@ public final class ConfigFile {
         return named != null ? named : Files.exists(usual) ? usual : null;
     }
 
-    /** Returns the nearest configuration above an absolute data directory that names it, or else the defaults. */
+    /**
+     * Returns the retention and trash periods of the nearest configuration above an absolute data directory that names it, or else the defaults.
+     *
+     * @throws NokvException INVALID_ARGUMENT if the directory is that of a project whose periods cannot be read
+     */
     public static NokvConfig ofDataDirectory(Path data) {
+        NokvConfig config = nearest(data);
+        if (config == null) {
+            try {
+                config = nearest(data.toRealPath());
+            } catch (IOException _) {
+                // The directory is new, or opening it reports the cause.
+            }
+        }
+        return config == null ? NokvConfig.defaults() : config;
+    }
+
+    private static @Nullable NokvConfig nearest(Path data) {
         for (Path above = data.getParent(); above != null; above = above.getParent()) {
-            if (!Files.isRegularFile(above.resolve(DEFAULT_NAME))) {
+            Path file = above.resolve(DEFAULT_NAME);
+            if (!Files.isRegularFile(file)) {
                 continue;
             }
             try {
-                NokvConfig config = find(null, above);
-                if (Files.isSameFile(above.resolve(config.data()), data)) {
+                ConfigLayers layers = new ConfigLayers().file(file);
+                NokvConfig config = layers.only(PERIOD_FIELDS).config();
+                Path named = above.resolve(config.data());
+                boolean isNamed = Files.exists(named) && Files.isSameFile(named, data);
+                // After a syntax error, the field that names the directory may be in the unparsed text.
+                if (!layers.hasRead(PERIOD_FIELDS) && Files.exists(above.resolve(PROJECT_MARKER))
+                        && (isNamed || mentions(file, data))) {
+                    throw NokvException.invalid("cannot read how long " + data + " keeps its history and trash: "
+                            + String.join("; ", layers.problems()) + "; correct that file");
+                }
+                if (isNamed) {
                     return config;
                 }
             } catch (ConfigException | IOException _) {
                 // The user has not selected this file, and it may belong to another database or user.
             }
         }
-        return NokvConfig.defaults();
+        return null;
+    }
+
+    private static boolean mentions(Path file, Path data) throws IOException {
+        return Files.getOwner(file).equals(Files.getOwner(data))
+                && Files.readString(file).contains(data.getFileName() + "\"");
     }
 
     /** Returns the content of a configuration file. An empty pipe is rejected, because it would select the defaults after another process has drained it. */

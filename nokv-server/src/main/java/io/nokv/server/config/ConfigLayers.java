@@ -52,6 +52,22 @@ public final class ConfigLayers {
     /** Sections with values that were refused. */
     private final Set<String> incomplete = new HashSet<>();
 
+    /** Whether a file was parsed up to the end of its content. */
+    private boolean isFileParsed;
+
+    /** Returns whether the file was parsed, and has no invalid value for any of these top-level fields. */
+    boolean hasRead(Set<String> fields) {
+        return isFileParsed && fields.stream().noneMatch(incomplete::contains);
+    }
+
+    /** Returns new layers with the accepted values of {@code fields}, and without any problems of other fields. */
+    ConfigLayers only(Set<String> fields) {
+        ConfigLayers selected = new ConfigLayers();
+        selected.values.putAll(values);
+        selected.values.keySet().retainAll(fields);
+        return selected;
+    }
+
     /** Adds what {@code file} says. */
     ConfigLayers file(Path file) {
         String origin = "file " + file;
@@ -68,6 +84,7 @@ public final class ConfigLayers {
                 } else if (first == JsonToken.VALUE_NULL) {
                     first = parser.nextToken();
                 }
+                isFileParsed = first == null;
                 if (first != null) {
                     problems.add(place(file, parser) + "invalid JSON: the file must contain exactly one object");
                 }

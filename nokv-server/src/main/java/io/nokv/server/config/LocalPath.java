@@ -1,5 +1,7 @@
 package io.nokv.server.config;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +13,16 @@ public final class LocalPath {
     private LocalPath() {}
 
     /**
-     * Returns the error message if {@code value} is a URL, or null.
+     * Returns the error message if {@code value} is a URL or starts with an unexpanded {@code ~}, or null.
      *
      * @param subject the option or field, which starts the message
      */
     public static @Nullable String rejection(String subject, String value) {
+        // A directory named ~ can hold the data that an earlier release has written there.
+        if ((value.equals("~") || value.startsWith("~/")) && !Files.isDirectory(Path.of("~"))) {
+            return subject + " must not start with ~, which only a shell expands, but is " + value
+                    + "; specify the full path, or start it with ./ for a directory named ~";
+        }
         if (!URL.matcher(value).lookingAt()) {
             return null;
         }
@@ -25,7 +32,7 @@ public final class LocalPath {
                 + "; specify a path on this machine, and start it with ./ if it only looks like a URL";
     }
 
-    /** Returns the value of a configuration field, or throws {@link ConfigException} if it is a URL. */
+    /** Returns the value of a configuration field, or throws {@link ConfigException} with its {@link #rejection}. */
     static String field(String name, String value) {
         String rejection = rejection("field \"" + name + "\"", value);
         if (rejection != null) {

@@ -355,4 +355,30 @@ final class ScheduledRetentionTest {
                     DatabaseOptions.defaults())).code());
         }
     }
+
+    @Test
+    void frequentManualBackupsDoNotSuppressTheTiers() {
+        BackupSchedule schedule = schedule("daily", "3", "intervalMillis", "1d");
+        for (int i = 0; i < 4; i++) {
+            backUpManually(1, DAY);
+            pollAfter(schedule, HOUR);
+            clock.passMillis(11 * HOUR);
+        }
+        assertEquals(List.of("0101T01", "0102T01", "0102T12"), stored());
+    }
+
+    @Test
+    void aRenamedBackupKeepsItsHoldUntilItIsDeleted() throws IOException {
+        String name = backUpManually(0, DAY).added().backup().name();
+        Path renamed = Files.move(destination().resolve(name + Backup.SUFFIX),
+                destination().resolve("2025-final.json"));
+        clock.passMillis(HOUR);
+        backUpManually(1, DAY);
+        assertEquals(List.of("0101T00", "0101T01"), held());
+
+        Files.delete(renamed);
+        clock.passMillis(HOUR);
+        backUpManually(1, DAY);
+        assertEquals(List.of("0101T02"), held());
+    }
 }

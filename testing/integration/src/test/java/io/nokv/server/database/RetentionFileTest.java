@@ -175,4 +175,30 @@ class RetentionFileTest {
         Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Files.writeString(pipe, content)));
         return pipe;
     }
+
+    private long trashDays(Path data) {
+        return Duration.ofMillis(RetentionFile.extendDefaults(data, DatabaseOptions.defaults()).trashMillis()).toDays();
+    }
+
+    @Test
+    void aMistakeInTheConfigurationDoesNotShortenThePeriods() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("nokv-data"));
+        Files.createFile(directory.resolve("nokv.project"));
+        Files.writeString(directory.resolve("nokv.json"), LONG_PERIODS.replace("{", "{\"bakup\": {}, "));
+        assertEquals(30, trashDays(data));
+
+        Files.writeString(directory.resolve("nokv.json"), LONG_PERIODS.replace("}", ""));
+        assertTrue(assertThrows(NokvException.class, () -> trashDays(data)).getMessage().contains("nokv.json"));
+        assertEquals(1, trashDays(Files.createDirectory(directory.resolve("other"))));
+
+        Files.writeString(directory.resolve("nokv.json"), "{oops, \"data\": \"other\"}");
+        assertThrows(NokvException.class, () -> trashDays(directory.resolve("other")));
+    }
+
+    @Test
+    void theConfigurationAppliesThroughASymlink() throws IOException {
+        Path data = Files.createDirectories(directory.resolve("project/nokv-data"));
+        Files.writeString(data.resolveSibling("nokv.json"), LONG_PERIODS);
+        assertEquals(30, trashDays(Files.createSymbolicLink(directory.resolve("link"), data)));
+    }
 }
