@@ -274,4 +274,16 @@ class ProjectCopiesTest {
         assertFalse(original.ok("backup ./backups --keep 1").err().contains("warning"));
         original.ok("restore ./backups --data new");
     }
+
+    @Test
+    void aBackupOfACopyDoesNotClaimToHoldTheBlobsOfItsOriginal() throws IOException {
+        pushTwoVersions(true);
+        original.ok("mount register old");
+        original.ok("mount retire old");
+        home.copy("original/nokv-data", "copy");
+        CapturedRun backup = home.ok("backup ./backups --data copy");
+        assertFalse(backup.out().contains("held until"), backup.out());
+        assertContains("its original can still delete", backup.err());
+        assertContains("held until", original.ok("backup ./backups").out());
+    }
 }
