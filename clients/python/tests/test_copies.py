@@ -77,6 +77,12 @@ class CopiesTest(FileSystemCase):
             self.assertWarnsRegex(RuntimeWarning, "a/up", copy, source + "/a", target, recursive=True)
             self.assertEqual({"x": "a/x"}, self.tree(target))
 
+    def test_an_upload_follows_no_symlink_out_of_its_source(self):
+        self.link("a/private", "../b")
+        for index, source in enumerate([self.local / "s/a", f"{self.local}/s/a"]):
+            self.assertWarnsRegex(RuntimeWarning, "a/private", self.fs.put, source, f"{self.root}/up{index}", recursive=True)
+            self.assertEqual({"x": "a/x"}, self.tree(f"{self.root}/up{index}"))
+
     def test_a_path_object_is_copied_to_a_file_of_its_name(self):
         for copy, source, target in self.directions:
             copy(pathlib.Path(source, "one"), pathlib.Path(target, "one"))

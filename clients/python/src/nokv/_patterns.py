@@ -82,11 +82,11 @@ def plan(origin: AbstractFileSystem, source: Any, destination: AbstractFileSyste
 
 def _behind_symlinks(origin: AbstractFileSystem, source: Any, planned: dict[str, str], maxdepth: int | None) -> list[tuple[str, str]]:
     """Returns the copies that fsspec's plan lacks, because its listings do not follow symlinks."""
-    trees = LinkedTrees(origin)
+    paths = [origin._strip_protocol(str(one)) for one in (source if isinstance(source, (list, tuple, set)) else [source])]
+    trees = LinkedTrees(origin, [posixpath.dirname(re.split(r"[*?\[]", path)[0]) if is_pattern(origin, path) else path for path in paths])
     links: dict[str, int | None] = {}
     parents = {posixpath.dirname(name) for name in planned}
-    for one in source if isinstance(source, (list, tuple, set)) else [source]:
-        path = origin._strip_protocol(str(one))
+    for path in paths:
         tops, depth = (origin.glob(path), maxdepth and maxdepth - 1) if is_pattern(origin, path) else ([path], maxdepth)
         for top in tops:
             if top in parents if depth is None else depth > 0:
@@ -160,5 +160,5 @@ def _with_trees(origin: AbstractFileSystem, pairs: list[tuple[str, str]], maxdep
     for top, copy in pairs:
         copies.append((top, copy))
         if top not in expanded and origin.isdir(top):
-            copies += [(name, copy + name[len(top):]) for name in LinkedTrees(origin).entries(top, maxdepth)]
+            copies += [(name, copy + name[len(top):]) for name in LinkedTrees(origin, [top]).entries(top, maxdepth)]
     return copies

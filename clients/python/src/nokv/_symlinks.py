@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import collections
+import functools
 import os
 import posixpath
 import warnings
+from pathlib import Path
 from typing import Any, Iterator
 
 from fsspec.implementations.local import LocalFileSystem
@@ -16,9 +18,10 @@ _MAX_NESTED_COPIES = 100
 
 
 class LinkedTrees:
-    """The trees of one copy. A symlink that leads to one of its own ancestors is not followed."""
+    """The trees of one copy. A symlink is not followed to one of its own ancestors, or out of the local directories in `roots`."""
 
-    def __init__(self, filesystem: AbstractFileSystem) -> None:
+    def __init__(self, filesystem: AbstractFileSystem, roots: list[str]) -> None:
+        self._roots = roots
         self._filesystem = filesystem
         self._nested_copies: collections.Counter[object] = collections.Counter()
 
@@ -44,11 +47,19 @@ class LinkedTrees:
             if self._identity(above) == target:
                 warnings.warn(f"not following the symlink {link}: it leads back to {above}", RuntimeWarning)
                 return
+        if isinstance(self._filesystem, LocalFileSystem) and self._local_roots.isdisjoint([Path(str(target)), *Path(str(target)).parents]):
+            warnings.warn(f"not uploading the files behind the symlink {link}: it leads out of the source; copy it by name to include them",
+                          RuntimeWarning)
+            return
         self._nested_copies[target] += is_nested
         if self._nested_copies[target] > _MAX_NESTED_COPIES:
             raise ValueError(f"cannot copy {link}: nested symlinks lead to its directory more than {_MAX_NESTED_COPIES} times; "
                              "list the files to copy")
         yield from self.entries(link, maxdepth, is_nested=True)
+
+    @functools.cached_property
+    def _local_roots(self) -> set[Path]:
+        return {Path(os.path.realpath(root)) for root in self._roots}
 
     def _listed(self, top: str, maxdepth: int | None) -> Iterator[tuple[str, dict[str, Any], int | None]]:
         for name, details in self._filesystem.find(top, maxdepth=maxdepth, withdirs=True, detail=True).items():
