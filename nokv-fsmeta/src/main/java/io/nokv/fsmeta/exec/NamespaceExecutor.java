@@ -237,9 +237,10 @@ public final class NamespaceExecutor
         return files == null ? ExecutorAdministration.super.copyDatabase() : gate.call(files);
     }
 
-    /** Waits until interrupted restores have finished, all that was removed for good is gone, and the subtree totals are up to date. */
+    /** Waits until interrupted restores and labels have finished, all that was removed for good is gone, and the subtree totals are up to date. */
     public void awaitReclaimed() {
         parts.restores.await();
+        parts.commitLabels.await();
         parts.versionLeases.await();
         parts.reclaimer.await();
         parts.totals.await();

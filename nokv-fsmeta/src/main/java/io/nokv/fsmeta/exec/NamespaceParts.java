@@ -105,6 +105,7 @@ final class NamespaceParts {
     final Transactions transactions;
     final Reclaimer reclaimer;
     final RestoreJobs restores;
+    final CommitLabels commitLabels;
     final TreeMerges merges;
     final PatchTable patches;
     final PatchPublisher publisher;
@@ -181,7 +182,7 @@ final class NamespaceParts {
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
-        CommitLabels commitLabels = new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led);
+        commitLabels = new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led);
         merges = new TreeMerges(runner, ports, attempts, mounts, transactions, reclaimer, changeSets.horizons,
                 commitLabels, policies.storesJobLeases());
         DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);

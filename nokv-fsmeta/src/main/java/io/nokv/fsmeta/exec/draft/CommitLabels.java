@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
@@ -39,6 +40,7 @@ public final class CommitLabels {
     private final Attempts attempts;
     private final Snapshots snapshots;
     private final Horizons horizons;
+    private final MountWorker sweeper;
 
     public CommitLabels(TxnRunner runner, Ports ports, Attempts attempts, Snapshots snapshots, Horizons horizons,
             LedMounts led) {
@@ -47,7 +49,12 @@ public final class CommitLabels {
         this.attempts = attempts;
         this.snapshots = snapshots;
         this.horizons = horizons;
-        led.worker("commit-labels", this::sweep, Topic.COMMIT_LABELS);
+        this.sweeper = led.worker("commit-labels", this::sweep, Topic.COMMIT_LABELS);
+    }
+
+    /** Waits until the rows that are due have their final keys. */
+    public void await() {
+        sweeper.await();
     }
 
     /** Fails unless a directory could take the label at the version of {@code reads}. */
