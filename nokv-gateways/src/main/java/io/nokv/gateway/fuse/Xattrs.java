@@ -12,7 +12,7 @@ final class Xattrs {
 
     private Xattrs() {}
 
-    /** Reads a name. Of the namespace "system", it accepts only the POSIX ACLs, because the kernel enforces no others. */
+    /** Reads the name of an extended attribute. The mount accepts only POSIX ACLs under "system.", because the kernel enforces no others. */
     static XattrName nextName(Request r) {
         XattrName name = XattrName.of(r.nextString());
         if (name.escaped().startsWith("system.") && !PosixAcl.isAcl(name)) {
