@@ -11,7 +11,7 @@ from unittest import mock
 
 import fsspec
 
-from nokv import _url_servers, _writing
+from nokv import _patterns, _url_servers, _writing
 from support import CLIENT, SERVERS, FileSystemCase, MountCase
 
 
@@ -92,6 +92,16 @@ class CopiesTest(FileSystemCase):
         self.fs.mv(self.root + "/s/[ao]*/", self.root + "/moved/")
         self.fs.rm(self.root + "/s/*/", recursive=True)
         self.assertEqual({"moved/a/x": "a/x", "s/one": "one"}, self.tree(self.root))
+
+    def test_a_pattern_that_ends_with_a_slash_copies_only_directories(self):
+        for copy, source, target in self.directions:
+            copy(source + "/*/", target + "/", recursive=True)
+            self.assertEqual({"a/x": "a/x", "b/x": "b/x"}, self.tree(target))
+
+    def test_a_path_object_creates_no_directory_without_a_warning(self):
+        with mock.patch.object(_patterns, "warnings") as warnings:
+            self.fs.put(self.local / "s/one", self.root + "/two")
+        self.assertEqual(self.fs.isdir(self.root + "/two"), warnings.warn.called)  # Older releases of fsspec write a file.
 
     def test_a_url_of_another_database_is_rejected(self):
         url = f"nokv://{os.environ['NOKV_OPEN_SERVER']}{self.root}/s/one"

@@ -6,6 +6,7 @@ import inspect
 import os
 import posixpath
 import re
+import warnings
 from glob import has_magic
 from typing import Any, Callable
 
@@ -45,6 +46,11 @@ def is_pattern(filesystem: AbstractFileSystem, path: str) -> bool:
     return bool(_WILDCARD.search(path) and _WILDCARD.search(split(filesystem, path)[1]))
 
 
+def matches(filesystem: AbstractFileSystem, pattern: str) -> list[str]:
+    """Returns the paths that match a pattern. As in a shell, a final slash selects only directories."""
+    return [name for name in filesystem.glob(filesystem._strip_protocol(pattern)) if not pattern.endswith("/") or filesystem.isdir(name)]
+
+
 class Subtree(AbstractFileSystem):
     """A view of a directory as the root, with just enough methods for fsspec's `glob`."""
 
@@ -77,7 +83,21 @@ def plan(origin: AbstractFileSystem, source: Any, destination: AbstractFileSyste
             source = source_name
     copies = []
     fsspec_copy(source, target, recursive=recursive, _planned=copies)
-    return copies + _behind_symlinks(origin, source, dict(copies), maxdepth) if recursive else copies
+    if isinstance(source, os.PathLike) and len(copies) == 1 and _creates_directory(destination, target, copies[0][1]):
+        warnings.warn(f"fsspec copies a path object into a directory, so {source} becomes {copies[0][1]}; pass the source as a string "
+                      "to name the copy, or end the target with a slash", RuntimeWarning)
+    if not recursive:
+        return copies
+    if isinstance(source, str) and source.endswith("/") and is_pattern(origin, source):
+        directories = set(matches(origin, source))
+        files = {name for name in matches(origin, source.rstrip("/")) if directories.isdisjoint((name, posixpath.dirname(name)))}
+        copies = [pair for pair in copies if pair[0] not in files]
+    return copies + _behind_symlinks(origin, source, dict(copies), maxdepth)
+
+
+def _creates_directory(destination: AbstractFileSystem, target: Any, copy: str) -> bool:
+    return (isinstance(target, str) and not target.endswith("/") and not destination.exists(target)
+            and destination._strip_protocol(target) != destination._strip_protocol(copy))
 
 
 def _behind_symlinks(origin: AbstractFileSystem, source: Any, planned: dict[str, str], maxdepth: int | None) -> list[tuple[str, str]]:
@@ -140,7 +160,7 @@ def _literal_copies(origin: AbstractFileSystem, source: Any, destination: Abstra
         return _with_trees(origin, pairs, maxdepth, {posixpath.dirname(top) for top, _ in pairs}) if recursive else pairs
     flattens = listed and _FLATTENS_LISTS
     if flattens:
-        sources = [name for one in sources for name in (origin.glob(one) if has_pattern and is_pattern(origin, one) else [one])]
+        sources = [name for one in sources for name in (matches(origin, one) if has_pattern and is_pattern(origin, one) else [one])]
         _require_distinct_names(origin, sources)
     misplaces = recursive and (flattens if listed else maxdepth is not None and not has_pattern)
     if not sources or not (misplaces or (not has_pattern and any(has_magic(origin._strip_protocol(one)) for one in sources))):

@@ -447,7 +447,7 @@ class NokvFileSystem(AbstractFileSystem):
         path = self._strip_protocol(paths)
         if not _patterns.is_pattern(self, path):
             return [path]
-        matches = [name for name in self.glob(path) if not str(paths).endswith("/") or self.isdir(name)]
+        matches = _patterns.matches(self, path + "/" * str(paths).endswith("/"))
         if not matches:
             raise NotFound("NOT_FOUND", f"nothing matches {path}")
         return matches
