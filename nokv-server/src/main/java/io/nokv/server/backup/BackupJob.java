@@ -6,6 +6,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -49,8 +50,14 @@ public final class BackupJob {
         }
     }
 
-    /** The outcome of a job. The hold is null if the backup holds no blobs. */
-    public record Result(BackupDirectory.Added added, @Nullable BackupHold hold, int removed, List<String> warnings) {}
+    /**
+     * The outcome of a job.
+     *
+     * @param hold null if the backup holds no blobs
+     * @param sharesBlobs whether another database, which does not see the hold, may release blobs of the backup
+     */
+    public record Result(BackupDirectory.Added added, @Nullable BackupHold hold, boolean sharesBlobs, int removed,
+            List<String> warnings) {}
 
     private final Namespace namespace;
     private final BackupDirectory backups;
@@ -112,8 +119,12 @@ public final class BackupJob {
         BackupHold hold = holdId.isEmpty()
                 ? null
                 : namespace.contents().finishHold(holdId, backup.name(), backup.version());
+        List<String> shared = hold == null ? List.of() : mountsWithSharedBlobs();
+        shared.forEach(
+                mount -> warnings.add("this database is a copy, so its original can still delete the blobs of mount "
+                        + mount + "; back up the original, or run nokv mount confirm-blobs if it is gone"));
         if (options.retention.keep() == 0) {
-            return new Result(added, hold, 0, warnings);
+            return new Result(added, hold, !shared.isEmpty(), 0, warnings);
         }
         Pruning pruning = Pruning.run(backups, backup, options.retention, hold == null ? liveHolds() : Set.of());
         warnings.addAll(pruning.warnings());
@@ -123,7 +134,12 @@ public final class BackupJob {
         } catch (NamespaceException e) {
             warnings.add("cannot drop the holds of the deleted backups: " + e.getMessage());
         }
-        return new Result(added, hold, pruning.removed().size(), warnings);
+        return new Result(added, hold, !shared.isEmpty(), pruning.removed().size(), warnings);
+    }
+
+    private List<String> mountsWithSharedBlobs() {
+        return namespace.mounts().stream().filter(mount -> !mount.storage().blobStore().isEmpty()).map(Mount::name)
+                .filter(name -> !namespace.contents().ownership(name).confirmed()).toList();
     }
 
     /** Returns the ids of the holds that have not expired. A server of a release without holds has none. */

@@ -48,7 +48,7 @@ public final class ConfigFile {
     /**
      * Returns the retention and trash periods of the nearest configuration above an absolute data directory that names it, or else the defaults.
      *
-     * @throws NokvException INVALID_ARGUMENT if the directory is that of a project whose periods cannot be read
+     * @throws NokvException INVALID_ARGUMENT if that configuration may set periods, but they cannot be read
      */
     public static NokvConfig ofDataDirectory(Path data) {
         NokvConfig config = nearest(data);
@@ -74,7 +74,8 @@ public final class ConfigFile {
                 Path named = above.resolve(config.data());
                 boolean isNamed = Files.exists(named) && Files.isSameFile(named, data);
                 // After a syntax error, the field that names the directory may be in the unparsed text.
-                if (!layers.hasRead(PERIOD_FIELDS) && Files.exists(above.resolve(PROJECT_MARKER))
+                if (!layers.hasRead(PERIOD_FIELDS)
+                        && (Files.exists(above.resolve(PROJECT_MARKER)) || mentionsPeriod(file))
                         && (isNamed || mentions(file, data))) {
                     throw NokvException.invalid("cannot read how long " + data + " keeps its history and trash: "
                             + String.join("; ", layers.problems()) + "; correct that file");
@@ -87,6 +88,11 @@ public final class ConfigFile {
             }
         }
         return null;
+    }
+
+    private static boolean mentionsPeriod(Path file) throws IOException {
+        String text = Files.readString(file);
+        return text.contains("retentionMillis") || text.contains("trashMillis");
     }
 
     private static boolean mentions(Path file, Path data) throws IOException {

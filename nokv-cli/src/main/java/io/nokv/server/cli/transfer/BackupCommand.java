@@ -1,8 +1,6 @@
 package io.nokv.server.cli.transfer;
 
 import io.nokv.base.system.SystemClock;
-import io.nokv.fsmeta.api.Mount;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
@@ -117,12 +115,7 @@ public final class BackupCommand implements Callable<Integer> {
             BackupJob.Result result = BackupJob.run(open.namespace(), backups,
                     new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0),
                     new SystemClock(), new Pace(rate)::took);
-            List<String> shared = result.hold() != null && where.address() == null
-                    ? mountsWithSharedBlobs(open.namespace())
-                    : List.of();
-            print(result, shared.isEmpty());
-            shared.forEach(mount -> warn("this database is a copy, so its original can still delete the blobs of mount "
-                    + mount + "; back up the original, or run nokv mount confirm-blobs if it is gone"));
+            print(result);
             if (!canHold && holdMillis != 0) {
                 terminal.err().println("warning: a backup of a stopped node holds no blobs, so the bytes of its "
                         + "files can be deleted by the cluster; back up a running node instead");
@@ -143,16 +136,12 @@ public final class BackupCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Returns the mounts whose blobs another database may release, because it does not see the holds of this one. */
-    private static List<String> mountsWithSharedBlobs(Namespace namespace) {
-        return namespace.mounts().stream().filter(mount -> !mount.storage().blobStore().isEmpty()).map(Mount::name)
-                .filter(name -> !namespace.contents().ownership(name).confirmed()).toList();
-    }
-
-    private void print(BackupJob.Result result, boolean ownsBlobs) {
+    private void print(BackupJob.Result result) {
         BackupDirectory.Added added = result.added();
         int removed = result.removed();
-        String heldUntil = result.hold() == null || !ownsBlobs ? null : Times.ofMillis(result.hold().expiresAtMillis());
+        String heldUntil = result.hold() == null || result.sharesBlobs()
+                ? null
+                : Times.ofMillis(result.hold().expiresAtMillis());
         Backup backup = added.backup();
         if (json) {
             Table table = new Table("name", "version", "files", "bytes", "new_files", "new_bytes", "removed_backups",

@@ -201,4 +201,13 @@ class RetentionFileTest {
         Files.writeString(data.resolveSibling("nokv.json"), LONG_PERIODS);
         assertEquals(30, trashDays(Files.createSymbolicLink(directory.resolve("link"), data)));
     }
+
+    @Test
+    void aSyntaxErrorOutsideAProjectMattersOnlyIfItHidesAPeriod() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("nokv-data"));
+        Files.writeString(directory.resolve("nokv.json"), "{oops}");
+        assertEquals(1, trashDays(data));
+        Files.writeString(directory.resolve("nokv.json"), LONG_PERIODS.replace("{", "{oops, "));
+        assertThrows(NokvException.class, () -> trashDays(data));
+    }
 }
