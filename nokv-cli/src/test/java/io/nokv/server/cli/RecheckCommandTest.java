@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -151,5 +153,19 @@ class RecheckCommandTest {
         Path list = list("csv", "name = 'read'");
         assertEquals("", CapturedRun.of("recheck", list.toString(), "--cutoff", CUTOFF).expect(1).out());
         assertEquals(tree.resolve("read") + "\0", recheck(list).expect(0).out());
+    }
+
+    @Test
+    void openAndMappedFilesAreKept() throws IOException {
+        try (Arena arena = Arena.ofConfined(); FileChannel _ = FileChannel.open(tree.resolve("written"))) {
+            try (FileChannel mapped = FileChannel.open(tree.resolve("read"))) {
+                mapped.map(FileChannel.MapMode.READ_ONLY, 0, 1, arena);
+            }
+            write("read");
+            CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+            CapturedRun run = recheck(list("csv", "name IN ('read', 'unused', 'written')")).expect(0);
+            assertEquals(tree.resolve("unused") + "\0", run.out());
+            assertEquals(2, run.err().lines().filter(line -> line.endsWith("open or mapped")).count(), run::err);
+        }
     }
 }

@@ -79,22 +79,6 @@ record LinkedNames(IdentityMap identities, PathReader reader) {
         return again;
     }
 
-    /** Returns the names of the hard-linked files that these stored entries stand for, if they have lost one. A write through it has no other event. */
-    Set<String> remainingNames(Map<String, Entry> hinted) {
-        Map<String, Entry> linked = new HashMap<>(hinted);
-        linked.values().removeIf(entry -> entry.attributes().isDirectory() || entry.attributes().linkCount() == 1);
-        Set<String> names = new HashSet<>();
-        if (!linked.isEmpty()) {
-            reader.read(linked.keySet()).found().forEach(found -> linked.computeIfPresent(found.path(),
-                    (_, entry) -> found.entry().hasOtherIdentityThan(entry.attributes()) ? entry : null));
-            identities.find(
-                    linked.values().stream().map(entry -> entry.attributes().facts())
-                            .map(facts -> new Sources.Identity(facts.inode(), facts.birthNs())).toList(),
-                    (_, match) -> names.add(match.path()));
-        }
-        return names;
-    }
-
     private static List<Sources.Match> storedNames(List<Found> names, Map<String, Entry> stored) {
         List<Sources.Match> matches = new ArrayList<>();
         for (Found name : names) {

@@ -96,6 +96,7 @@ public final class LocalMirror implements Mirror {
     private final MirrorWriter writer;
     private final TreeEdits edits;
     private final IdentityMap identities;
+    private final LostNames lostNames;
     private final DirectoryMoves moves;
     private final Renames renames;
     private final RecentMoves recent;
@@ -141,6 +142,7 @@ public final class LocalMirror implements Mirror {
         this.counters = writer.counters;
         this.edits = writer.edits;
         this.identities = writer.identities;
+        this.lostNames = new LostNames(identities, reader, edits);
         this.renames = new Renames(edits, entries, calls::status, watching == Watching.NONE);
         DirectoryMover mover = new DirectoryMover(edits, entries, calls::status);
         this.moves = new DirectoryMoves(identities, reader, edits, mover, writer::hasStableInodes,
@@ -262,7 +264,7 @@ public final class LocalMirror implements Mirror {
     public void apply(Hints.Batch batch) {
         writer.startBatch(batch.since());
         List.copyOf(batch.paths().keySet()).stream().gather(Gatherers.windowFixed(PATHS_PER_STEP))
-                .flatMap(paths -> new LinkedNames(identities, reader).remainingNames(edits.find(paths)).stream())
+                .flatMap(paths -> lostNames.remainingNames(paths).stream())
                 .forEach(name -> batch.paths().putIfAbsent(name, false));
         renames.apply(batch.moves(), problems, this::setAside);
         batch.paths().keySet().stream().sorted().gather(Gatherers.windowFixed(PATHS_PER_STEP)).forEach(paths -> {
@@ -353,6 +355,7 @@ public final class LocalMirror implements Mirror {
         if (!gone.isEmpty() && mounts.isOtherTop(top)) {
             requireEntries();
         }
+        lostNames.beforeRemoval(gone);
         edits.remove(gone);
         gone.keySet().forEach(mounts::forget);
         Set<String> seen = new HashSet<>(looked);

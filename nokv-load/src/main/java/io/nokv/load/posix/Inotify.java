@@ -24,9 +24,9 @@ public final class Inotify implements AutoCloseable {
     private static final int DELETE = 0x200;
     private static final int ONLY_DIRECTORY = 0x100_0000;
     private static final int DONT_FOLLOW = 0x200_0000;
-    private static final int EXCLUDE_UNLINKED = 0x400_0000;
+
     private static final int MASK = MODIFY | ATTRIB | CLOSE_WRITE | MOVED_FROM | MOVED_TO | CREATE | DELETE
-            | ONLY_DIRECTORY | EXCLUDE_UNLINKED;
+            | ONLY_DIRECTORY;
     private static final int NONBLOCKING_CLOSE_ON_EXEC = 04000 | 02000000;
     private static final int EAGAIN = 11;
     private static final int EINTR = 4;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The comparison of indexed files with the source. It caches nothing, and changes nothing. Used by one thread. */
+/** The comparison of indexed files with the source. It caches no status, and changes nothing. Used by one thread. */
 public final class PurgeCheck implements AutoCloseable {
     /** A file as the index had it. Its path is absolute and escaped. */
     public record Candidate(String path, long inode, long size, long mtimeNs, long ctimeNs) {}
@@ -27,6 +27,7 @@ public final class PurgeCheck implements AutoCloseable {
     public record Objection(String reason, boolean isError) {}
 
     private final Posix posix = Posix.open();
+    private final FilesInUse inUse = new FilesInUse();
     private final Instant cutoff;
     private final boolean allowsNoatime;
     private final Consumer<String> warnings;
@@ -71,6 +72,8 @@ public final class PurgeCheck implements AutoCloseable {
             String difference = difference(file, status);
             if (difference != null) {
                 return new Objection(difference, false);
+            } else if (inUse.contains(path, status)) {
+                return new Objection("a process has it open or mapped", false);
             } else if (!allowsNoatime && status.type() == FileType.FILE && posix.hasNoatimeFlag(path)) {
                 return new Objection(
                         "it has the flag of chattr +A, so reads go unrecorded; pass --allow-noatime to list it", true);

@@ -346,4 +346,37 @@ class SharedRulesTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aDeletedTreeDoesNotCountInTheLinksOfOtherFiles(Way way) {
+        index(way, "mkdir -p old/d; touch old/d/f; ln old/d/f old/g; cp -al old new");
+        tree.labelAll("new/g");
+        change(way, "rm -r old");
+        assertEquals(2, tree.stat("new/g").linkCount());
+        assertEquals(Map.of("new/d/f", "new/g", "new/g", "new/g"), tree.labels());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'.', os.O_TMPFILE", "'first', os.O_APPEND"})
+    void aWriteThroughALostNameReachesTheRemainingOne(String opened) throws IOException {
+        index(Way.EVENTS, "touch first");
+        Process writer = new ProcessBuilder("python3", "-uc", """
+                import os
+                file = os.open(%s | os.O_WRONLY)
+                os.link(f'/proc/self/fd/{file}', 'second', dst_dir_fd=os.open('.', 0))
+                os.unlink('first')
+                print('linked')
+                print(os.write(file, input().encode()))
+                """.formatted(opened)).directory(tree.top.toFile()).redirectErrorStream(true).start();
+        try {
+            assertEquals("linked", writer.inputReader().readLine());
+            tree.catchUp(false);
+            writer.outputWriter().append("abc").close();
+            assertEquals("3", writer.inputReader().readLine());
+            tree.catchUp(false);
+            assertEquals(3, tree.stat("second").size());
+        } finally {
+            writer.destroyForcibly();
+        }
+    }
 }
