@@ -43,6 +43,25 @@ public final class RestoreMarker {
         }
     }
 
+    /**
+     * Marks a PostgreSQL store that has lost commits, before its namespace opens. Its blobs have no other user, and its cursors have expired already.
+     *
+     * <p>Servers that open together cause one restore. Each begins its transaction before it reads the record, and clears the record before it completes the
+     * restore. A marker that would follow the completion therefore conflicts with it.
+     */
+    public static void writeAfterLoss(TxnRunner runner, LeasedStore store) {
+        while (store.hasRecordedLoss()) {
+            try (Txn txn = runner.begin()) {
+                if (txn.get(Keys.restoreMarker()) == null && store.hasRecordedLoss()) {
+                    txn.put(Keys.restoreMarker(), RestoreRecord.marker(true));
+                }
+                if (txn.commit() instanceof CommitOutcome.Committed) {
+                    store.clearLoss();
+                }
+            }
+        }
+    }
+
     /** Marks the engine of a single server that is not open yet, durably. */
     public static void write(Engine engine, boolean keepsBlobs) {
         write(engine, new Timestamp(new EngineFence(engine, FenceKey.TIMESTAMPS).load()), keepsBlobs);

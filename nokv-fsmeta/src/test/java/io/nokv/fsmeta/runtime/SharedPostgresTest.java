@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.runtime.PostgresRelay.Fault;
 import io.nokv.fsmeta.runtime.PostgresRelay.Point;
@@ -315,7 +316,12 @@ class SharedPostgresTest {
         }
         third.runner().close();
         assertFails(FailureCode.OVERLOADED, first.runner()::readVersion);
-        TxnRunner next = stores.join().runner();
+        Server reopened = stores.join();
+        TxnRunner next = reopened.runner();
+        RestoreMarker.writeAfterLoss(next, reopened.kv());
+        assertTrue(Restores.isPending(next.latest()));
+        second.runner().close();
+        assertFalse(reopened.kv().hasRecordedLoss(), "the second server has recorded the same loss again");
         assertTrue(commit(put(next, "after")) > lost);
         assertFails(FailureCode.VERSION_TOO_OLD, () -> changes(next, lost));
     }

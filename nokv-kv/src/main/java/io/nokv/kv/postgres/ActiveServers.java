@@ -193,6 +193,10 @@ final class ActiveServers {
                 write.add(new Query("UPDATE nokv.writers SET version = ? WHERE slot = ?", unused,
                         (long) survived.slot()));
             }
+            // A slot that has only lost a read version has lost no number that a client could hold.
+            if (behind.stream().anyMatch(survived -> survived.batch() < Writer.of(seen, survived.slot()).batch())) {
+                write.add(LossRecord.writeFor(group));
+            }
             write.add(new Query("UPDATE nokv.store SET leader = ?, until = " + Lease.until(options.leaseMillis())
                     + " WHERE leader = ?", GROUP_PREFIX + "after " + transactionName(id), group))
                     .commit().run(connection);

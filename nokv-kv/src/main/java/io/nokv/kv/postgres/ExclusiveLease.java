@@ -39,6 +39,7 @@ final class ExclusiveLease extends Lease {
     /** The batch whose callers received UNKNOWN_OUTCOME and whose outcome is still unknown, or 0. */
     private volatile long unresolvedBatch;
     private volatile long lifetimeMillis;
+    private volatile boolean hasLostBatches;
 
     private ExclusiveLease(Connections connections, Ports ports, Consumer<String> whenEnded, String leader,
             Beginning beginning,
@@ -145,6 +146,9 @@ final class ExclusiveLease extends Lease {
      */
     void verify(Position expected, Query.Result<?> result) {
         if (result.position().isBehind(expected)) {
+            if (result.position().batch() < expected.batch()) {
+                hasLostBatches = true;
+            }
             throw lostCommits(result.position(), expected);
         }
         if (!result.leader().equals(leader)) {
@@ -218,6 +222,9 @@ final class ExclusiveLease extends Lease {
 
     /** Lets a successor start at once, with timestamps above {@code minTimestamp}. Works after the lease has ended, too. */
     void release(long minTimestamp) {
+        if (hasLostBatches) {
+            connections.call(connection -> LossRecord.WRITE.execute(connection, _ -> true));
+        }
         Query release = new Query("UPDATE nokv.store SET leader = '', until = now(),"
                 + " timestamps = greatest(timestamps, ?), lifetime = ? WHERE leader = ? RETURNING 1", minTimestamp,
                 lifetimeMillis, leader);

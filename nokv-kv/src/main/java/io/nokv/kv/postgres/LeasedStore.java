@@ -130,6 +130,15 @@ public abstract sealed class LeasedStore implements TransactionalStore permits P
                 _ -> true);
     }
 
+    /** Returns whether a server has detected lost commits since the last {@link #clearLoss}. */
+    public final boolean hasRecordedLoss() {
+        return !lease.query(LossRecord.READ, _ -> true).isEmpty();
+    }
+
+    public final void clearLoss() {
+        lease.query(LossRecord.DELETE, _ -> true);
+    }
+
     /** Reads random pages of the table of replaced rows. */
     @Override
     public final void sample(HeldBytes estimate) {

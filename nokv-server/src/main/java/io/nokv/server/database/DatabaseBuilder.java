@@ -12,6 +12,7 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.fsmeta.runtime.RestoreMarker;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.lsm.Engine;
@@ -125,6 +126,9 @@ final class DatabaseBuilder {
      */
     Database serve(Store store, DatabaseOptions options, long columnFileBytes,
             Function<NamespaceExecutor, LocalNamespace> forClients) {
+        if (store.postgres != null) {
+            RestoreMarker.writeAfterLoss(store.transactions, store.postgres);
+        }
         NamespaceExecutor executor = own(NamespaceExecutor.start(store.transactions, ports,
                 options.namespace().withColumnFileBytes(columnFileBytes)));
         LocalNamespace served = forClients.apply(executor);

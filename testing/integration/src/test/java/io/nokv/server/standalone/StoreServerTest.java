@@ -173,6 +173,7 @@ class StoreServerTest {
                 () -> primary.count("postgres", "SELECT count(*) FROM pg_stat_replication") == 0);
 
         long lost = create(before, "new", NewInode.directory(0755));
+        long lostFile = create(before, "lost", NewInode.file(0644));
         long cursor = before.readVersion();
         Mutation move = new Mutation.Rename(MOUNT, ROOT, FileName.of("old"), MOUNT, lost, FileName.of("old"),
                 Mutation.RenameMode.REPLACE);
@@ -185,8 +186,9 @@ class StoreServerTest {
         assertEquals(Reason.NOT_FOUND, failure(() -> after.apply(move, null)));
         assertNotNull(after.lookup(MOUNT, ROOT, FileName.of("old"), 0));
         assertEquals(Reason.WATCH_EXPIRED, failure(() -> after.watchSubtree(MOUNT, ROOT, cursor).next(60_000)));
-        create(after, "new", NewInode.directory(0755));
-        assertEquals(2, after.readDirPlus(MOUNT, ROOT, null, 10, 0).entries().size());
+        assertTrue(create(after, "new", NewInode.directory(0755)) > lost);
+        assertTrue(create(after, "other", NewInode.file(0644)) > lostFile);
+        assertEquals(3, after.readDirPlus(MOUNT, ROOT, null, 10, 0).entries().size());
         assertFalse(server.ended().isDone());
         server.close();
         try (Database database = PostgresDatabases.open(new PostgresStore(PostgresAddress.parse(url), null),
