@@ -95,7 +95,7 @@ public record TokensSection(Map<String, Issuer> issuers) {
      * A mapping from a claim to either a user or a role. The other one is empty. Both can refer to the groups of the expression as {@code $1} to {@code $9}.
      *
      * @param claim The claim to test, by default {@code sub}. For a nested claim, write a JSON Pointer such as
-     *     {@code /kubernetes.io/namespace}. {@code email} does not match if {@code email_verified} is false.
+     *     {@code /kubernetes.io/namespace}. {@code email} and {@code /email} do not match if {@code email_verified} is false.
      * @param matches A regular expression that must match the whole value, or an element of an array.
      * @param user The user's name, in which {@code $1} to {@code $9} stand for the groups of the expression. A rule can select a superuser
      *     only by a name without {@code $}.

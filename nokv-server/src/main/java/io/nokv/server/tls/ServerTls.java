@@ -1,6 +1,5 @@
 package io.nokv.server.tls;
 
-import io.nokv.server.metrics.Metric;
 import io.grpc.ChannelCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsChannelCredentials;
@@ -18,6 +17,7 @@ import io.nokv.raft.transport.StoreCredentials;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.http.HttpTls;
 import io.nokv.server.metrics.Exposition;
+import io.nokv.server.metrics.Metric;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.Socket;
@@ -56,6 +56,7 @@ public final class ServerTls implements AutoCloseable {
     private static final long LOOK_MILLIS = 1_000;
 
     private final TlsSection files;
+    private final FullHandshakes handshakes = new FullHandshakes();
     private final Supplier<Collection<String>> members;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     /** For clients, who are known by their certificate alone; null without an authority. */
@@ -78,7 +79,9 @@ public final class ServerTls implements AutoCloseable {
         this.files = files;
         this.members = members;
         boolean known = !files.authority().isEmpty();
-        clients = known ? Identity.trust(AdvancedTlsX509TrustManager.newBuilder()) : null;
+        clients = known
+                ? Identity.trust(AdvancedTlsX509TrustManager.newBuilder().setSslSocketAndEnginePeerVerifier(handshakes))
+                : null;
         operators = known ? new KnownClients() : null;
         nodes = known
                 ? Identity.trust(
@@ -110,6 +113,7 @@ public final class ServerTls implements AutoCloseable {
 
     /** Loads the files if they have changed. Logs a failure once, and keeps the previous files. */
     synchronized void reload(Instant now) {
+        handshakes.invalidateCached();
         try {
             if (readIfChanged(now)) {
                 reloadFailure = null;
@@ -263,12 +267,14 @@ public final class ServerTls implements AutoCloseable {
         public void verifyPeerCertificate(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
             verify(chain[0]);
+            handshakes.verifyPeerCertificate(chain, type, socket);
         }
 
         @Override
         public void verifyPeerCertificate(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
             verify(chain[0]);
+            handshakes.verifyPeerCertificate(chain, type, engine);
         }
 
         private void verify(X509Certificate shown) throws CertificateException {

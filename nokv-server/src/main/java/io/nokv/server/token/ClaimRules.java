@@ -23,7 +23,8 @@ final class ClaimRules {
         /** Returns the valid names that the template yields for the values of the claim. */
         Stream<String> names(JsonNode claims, String template) {
             if (template.isEmpty()
-                    || (rule.claim().equals("email") && !claims.path("email_verified").asBoolean(true))) {
+                    || (List.of("email", "/email").contains(rule.claim())
+                            && !claims.path("email_verified").asBoolean(true))) {
                 return Stream.empty();
             }
             JsonNode claim = rule.claim().startsWith("/") ? claims.at(rule.claim()) : claims.path(rule.claim());

@@ -25,6 +25,8 @@ import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,11 +45,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each port of a server takes TLS connections, and clients find out whom they speak to. */
 @Tag(Tier.INTEGRATION)
@@ -324,6 +331,40 @@ class TlsServerTest {
             socket.startHandshake();
             return ((X509Certificate) socket.getSession().getPeerCertificates()[0]).getSubjectX500Principal()
                     .getName();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag(Tier.SYSTEM)
+    void aResumedSessionDoesNotOutliveItsAuthority(String protocol) throws Exception {
+        Path authority = Files.copy(Certificates.file("ca.crt"), directory.resolve("authority.crt"));
+        TlsSection own = Certificates.of("server");
+        ServerTls tls = ServerTls.read(new TlsSection(own.certificate(), own.key(), authority.toString(), true),
+                List::of);
+        SSLContext client = ClientTls.of(null, Certificates.file("ca.crt"), Certificates.of("client")).http();
+        try (SSLServerSocket port = (SSLServerSocket) tls.clientPortContext().getServerSocketFactory()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port.setNeedClientAuth(true);
+            port.setEnabledProtocols(new String[]{protocol});
+            assertTrue(accepts(port, client));
+            assertTrue(accepts(port, client));
+            Files.write(authority, Files.readAllBytes(Certificates.file("stranger.crt")));
+            Files.setLastModifiedTime(authority, FileTime.fromMillis(5_000));
+            tls.reload(Instant.now());
+            assertFalse(accepts(port, client));
+        }
+    }
+
+    private static boolean accepts(SSLServerSocket port, SSLContext client) throws Exception {
+        try (Socket outgoing = client.getSocketFactory().createSocket("127.0.0.1", port.getLocalPort());
+                Socket incoming = port.accept()) {
+            FutureTask<Integer> read = new FutureTask<>(() -> outgoing.getInputStream().read());
+            Thread.ofVirtual().start(read);
+            incoming.getOutputStream().write(1);
+            return read.get() == 1;
+        } catch (SSLException _) {
+            return false;
         }
     }
 }
