@@ -8,6 +8,7 @@ import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.parse.Change;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.ObjIntConsumer;
 
@@ -55,6 +56,14 @@ final class ChangeRows {
                 action.accept(get(number), number);
             }
         }
+    }
+
+    /** Runs an action that commits by itself for each row. */
+    void forEachEffect(Consumer<Object[]> action) {
+        forEach((row, _) -> {
+            execution.tickOfEffect();
+            action.accept(row);
+        });
     }
 
     Object[] get(int number) {

@@ -35,7 +35,7 @@ final class RegistryChanges {
     }
 
     long apply() {
-        rows.forEach((row, _) -> {
+        rows.forEachEffect(row -> {
             count++;
             switch (change.table()) {
                 case MOUNTS -> mount(row);

@@ -85,7 +85,7 @@ public final class Execution implements Frame, AutoCloseable {
         this.views = new StatementViews(namespace, view);
         this.memory = new StatementMemory(terms.memory(), ports.memory());
         this.cancellation = new Cancellation(ports.clock(), ports.scheduler(), terms.timeoutNanos());
-        this.memos = new Memos(outerSlots.count(), memory, terms.effectsRefused());
+        this.memos = new Memos(outerSlots.count(), memory, this::requireEffectsAllowed);
         this.budget = memory.budget;
         this.rowMemory = memory.rows;
         this.isDivisible = !outerSlots.ofSubQueries() && !(view instanceof NamespaceTxn);
@@ -104,7 +104,7 @@ public final class Execution implements Frame, AutoCloseable {
         this.views = new StatementViews(whole.views);
         this.memory = whole.memory.part();
         this.cancellation = new Cancellation(whole.cancellation);
-        this.memos = new Memos(0, memory, terms.effectsRefused());
+        this.memos = new Memos(0, memory, this::requireEffectsAllowed);
         this.budget = memory.budget;
         this.rowMemory = memory.rows;
         this.isDivisible = false;
@@ -324,5 +324,20 @@ public final class Execution implements Frame, AutoCloseable {
         memos.close();
         views.close();
         memory.close();
+    }
+
+    private void requireEffectsAllowed() {
+        if (terms.effectsRefused() != null) {
+            throw terms.effectsRefused().get();
+        }
+        tickOfEffect();
+    }
+
+    /** Counts one step of a change that commits by itself. It also fails if the session has lost an advisory lock. */
+    public void tickOfEffect() {
+        tick();
+        if (terms.locks() != null) {
+            terms.locks().requireNotLost();
+        }
     }
 }

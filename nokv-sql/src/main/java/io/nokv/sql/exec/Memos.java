@@ -1,6 +1,5 @@
 package io.nokv.sql.exec;
 
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
@@ -19,18 +18,18 @@ public final class Memos {
     }
 
     private final StatementMemory memory;
-    private final @Nullable Supplier<SqlFailure> effectsRefused;
+    private final Runnable beforeEffect;
     private final @Nullable Memo[] subQueries;
     private final IdentityHashMap<Object, @Nullable Object> states = new IdentityHashMap<>();
     private final List<Runnable> closers = new ArrayList<>(0);
     private long effects;
     private boolean hasRunEffect;
 
-    /** @param effectsRefused the error of functions with an effect, or null if they may run */
-    Memos(int slots, StatementMemory memory, @Nullable Supplier<SqlFailure> effectsRefused) {
+    /** @param beforeEffect throws if a function with an effect may not run */
+    Memos(int slots, StatementMemory memory, Runnable beforeEffect) {
         this.subQueries = new Memo[slots];
         this.memory = memory;
-        this.effectsRefused = effectsRefused;
+        this.beforeEffect = beforeEffect;
     }
 
     /** Returns the cached results of the subquery that has this slot. */
@@ -59,9 +58,7 @@ public final class Memos {
 
     /** Runs a function with an effect. With constant arguments it runs only once, however often its operator is opened. */
     public <T> T runEffect(Operator function, boolean constant, Supplier<T> effect) {
-        if (effectsRefused != null) {
-            throw effectsRefused.get();
-        }
+        beforeEffect.run();
         hasRunEffect = true;
         effects += constant ? 0 : 1;
         return constant ? stateOf(function, effect) : effect.get();

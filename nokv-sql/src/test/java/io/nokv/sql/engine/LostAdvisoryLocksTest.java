@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions whose server has not renewed their advisory locks in time. */
@@ -66,10 +67,28 @@ class LostAdvisoryLocksTest {
     @ValueSource(strings = {"INSERT INTO files (path) VALUES ('/unprotected')", "DELETE FROM t", "TRUNCATE t"})
     void anAutocommitStatementDoesNotCommitIfTheLockIsLostWhileItRuns(String statement) {
         sql.update(session, "CREATE TABLE t AS SELECT 1 AS k");
+        assertFailsAfterPause("begin", statement);
+        assertEquals(List.of(), sql.rows(session, "SELECT path FROM files"));
+        assertEquals(1, sql.rows(session, "TABLE t").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"rollback | SELECT * FROM ROLLBACK_PATH('/ds', 'v1')",
+            "snapshotSubtree | SELECT * FROM (VALUES ('/ds'), ('/')) v (p), LATERAL SNAPSHOT_SUBTREE(v.p)",
+            "registerMount | INSERT INTO mounts (mount) VALUES ('first'), ('second')"})
+    void aChangeThatCommitsByItselfStopsWhenTheLockIsLost(String pausedCall, String statement) {
+        sql.update(session, "INSERT INTO files (path) VALUES ('/ds/old')");
+        sql.rows(session, "SELECT * FROM SNAPSHOT_SUBTREE('/ds', label => 'v1')");
+        sql.update(session, "INSERT INTO files (path) VALUES ('/ds/new')");
+        assertFailsAfterPause(pausedCall, statement);
+        assertEquals(1, sql.rows(session, "SELECT path FROM files WHERE path = '/ds/new'").size());
+    }
+
+    private void assertFailsAfterPause(String pausedCall, String statement) {
         NamespaceExecutor node = sql.fs.node(sql.fs.spread.leader(RowLocks.leaderKey()));
         LocalNamespace pausing = (LocalNamespace) Proxy.newProxyInstance(getClass().getClassLoader(),
                 new Class<?>[]{LocalNamespace.class}, (_, method, arguments) -> {
-                    if (method.getName().equals("begin")) {
+                    if (method.getName().equals(pausedCall)) {
                         sql.fs.clock.passMillis(LEASE_MILLIS);
                     }
                     return method.invoke(node, arguments);
@@ -79,7 +98,5 @@ class LostAdvisoryLocksTest {
             sql.rows(holder, "SELECT pg_advisory_lock(1)");
             assertEquals("08006", sql.failure(holder, statement).sqlState());
         }
-        assertEquals(List.of(), sql.rows(session, "SELECT path FROM files"));
-        assertEquals(1, sql.rows(session, "TABLE t").size());
     }
 }

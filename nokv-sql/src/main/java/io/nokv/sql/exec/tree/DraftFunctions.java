@@ -92,9 +92,9 @@ final class DraftFunctions {
         NamespacePath former = SnapshotPaths.of(x).recorded(path, version);
         byte[] bytes = NameEscapes.unescape(path.path());
         RollbackResult result = former == null
-                ? x.namespace().rollback(path.mount(), bytes, version, _ -> x.tick())
+                ? x.namespace().rollback(path.mount(), bytes, version, _ -> x.tickOfEffect())
                 : PathRollback.run(x.namespace(), path.mount(), bytes, NameEscapes.unescape(former.path()), version,
-                        _ -> x.tick());
+                        _ -> x.tickOfEffect());
         result.warning().ifPresent(x.terms().session()::warn);
         return result;
     }
@@ -105,7 +105,7 @@ final class DraftFunctions {
         NamespacePath to = draftPath(x, origin, a[1]);
         TreeRef from = tree(x, origin, x.views().ofSnapshot(a[2]));
         return row(x, x.namespace().drafts().create(from.mount(), from.directory(), from.version(),
-                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick()));
+                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tickOfEffect()));
     }
 
     private static NamespacePath draftPath(Execution x, NamespacePath origin, Object argument) {
@@ -215,8 +215,8 @@ final class DraftFunctions {
         DraftInfo draft = draft(x, a[0]);
         MergeOptions reviewed = options.withVersion(x.views().ofSnapshot(a[1]).version());
         return txn == null
-                ? x.namespace().drafts().merge(draft.mount(), draft.inode(), reviewed, _ -> x.tick())
-                : txn.mergeDraft(draft.mount(), draft.inode(), reviewed, _ -> x.tick());
+                ? x.namespace().drafts().merge(draft.mount(), draft.inode(), reviewed, _ -> x.tickOfEffect())
+                : txn.mergeDraft(draft.mount(), draft.inode(), reviewed, _ -> x.tickOfEffect());
     }
 
     /** @param a path, keep_files */

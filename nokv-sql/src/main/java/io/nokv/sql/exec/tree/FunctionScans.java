@@ -363,7 +363,7 @@ public final class FunctionScans {
         };
         return x.namespace().restoreSubtree(path.mount(), path.directory(x.views().current()).inode(),
                 number(a[1], "version"),
-                missing, _ -> x.tick());
+                missing, _ -> x.tickOfEffect());
     }
 
     /** (path, to_path, version) */
@@ -377,6 +377,6 @@ public final class FunctionScans {
         NamespaceView view = x.views().ofSnapshot(a[2]);
         return x.namespace().cloneSubtree(path.mount(), SnapshotPaths.of(x).directory(path, view).inode(),
                 view.version(),
-                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tick());
+                to.parent().directory(x.views().current()).inode(), to.name(), _ -> x.tickOfEffect());
     }
 }
