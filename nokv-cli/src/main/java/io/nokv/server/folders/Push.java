@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -201,12 +202,27 @@ public final class Push {
         resumes = true;
         state.intend(folder.items, patch.label().name(), patch.attempt());
         transfers.listener.phase("publishing", 0);
-        long published = namespace.drafts().publishPatch(dataset.mount(), patch, _ -> {});
+        long published = publish(patch);
         plan.applyToListing();
         state.setBase(folder.items, published, folder);
         state.record.hasGaps &= state.record.isPartial;
         finish(stored, patch.directory(), published);
         return report.withVersion(published);
+    }
+
+    /** Publishes a patch, and repeats the call after a failover. The server applies a patch once. */
+    private long publish(Patch patch) {
+        for (int attempt = 1;; attempt++) {
+            try {
+                return namespace.drafts().publishPatch(dataset.mount(), patch, _ -> {});
+            } catch (NamespaceException e) {
+                if (attempt == MAX_ATTEMPTS || !RetryPolicy.isTemporary(e.reason())) {
+                    throw e;
+                }
+                // Unlike a stream, this call waits until a server is available.
+                namespace.readVersion();
+            }
+        }
     }
 
     private void finish(StoredTree stored, long directory, long version) throws IOException {

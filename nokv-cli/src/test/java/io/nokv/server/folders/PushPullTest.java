@@ -20,9 +20,11 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.XattrName;
@@ -146,6 +148,20 @@ class PushPullTest {
         assertEquals(Map.of("y", "mine", "z", "extra", "own", "own"), read(a));
         db.pull(a, "v2", Policy.MIRROR);
         assertEquals(read(b), read(a));
+    }
+
+    @Test
+    void aPushSurvivesALostResponseToItsPublication() throws IOException {
+        write(a, "z", large("z"));
+        db.step = _ -> {
+            if (db.namespace.snapshots(FolderDatabase.MOUNT).stream().anyMatch(each -> each.label().equals("v2"))) {
+                db.step = _ -> {};
+                throw new NamespaceException(Reason.IO_ERROR, "the node has failed");
+            }
+        };
+        db.push(a, "v2");
+        db.pull(b, "v2", Policy.FAIL);
+        assertEquals(read(a), read(b));
     }
 
     @Test
