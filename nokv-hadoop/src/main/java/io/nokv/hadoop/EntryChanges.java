@@ -244,10 +244,15 @@ final class EntryChanges {
             }
             return true;
         } catch (NamespaceException e) {
-            if (isMissing(e)) {
-                return false;
+            if (!isMissing(e)) {
+                throw e;
             }
-            throw e;
+            // The server reports a hidden parent as missing. A job that took that for an absence would write among the former files.
+            if (typeOf(path) == FileType.DIRECTORY && typeOf(MountPath.of(path.path().getParent())) == null) {
+                throw new NamespaceException(Reason.NOT_PERMITTED,
+                        "deleting a granted directory needs write access to its parent; delete its entries instead", e);
+            }
+            return false;
         }
     }
 

@@ -442,6 +442,8 @@ class NokvFileSystemTest {
             assertThrows(AccessControlException.class, () -> reader.create(path("/shared/b")));
             assertThrows(AccessControlException.class, () -> reader.create(path("/shared/a"), true));
             assertThrows(AccessControlException.class, () -> reader.delete(path("/shared/a"), false));
+            assertThrows(AccessControlException.class, () -> reader.delete(path("/shared"), true));
+            assertFalse(reader.delete(path("/private"), true));
             assertThrows(AccessControlException.class, () -> reader.rename(path("/shared/a"), path("/shared/b")));
         }
         try (FileSystem stranger = FileSystem.get(database.uri(), TestDatabase.configuration("stranger"))) {

@@ -99,7 +99,12 @@ final class AttachedDirectories {
                 .removeIf(each -> !each.getValue().attributes().isDirectory() || deferred.containsKey(each.getKey()));
         edits.attached(unknown, areDeleted).forEach((path, stored) -> {
             SourceFacts facts = stored.attributes().facts();
-            if ((facts.birthNs() != 0 || facts.handle() != 0) && !gone.contains(new Gone(stored))
+            if (facts.isMountPoint() && newMounts.get().isEmpty() && !gone.contains(new Gone(stored))
+                    && isGrantedToOtherVolume(path, stored)) {
+                // No other path has gained a mount, so a search would find nothing.
+                blocked.add(new Gone(stored));
+                deferred.put(path, stored);
+            } else if ((facts.birthNs() != 0 || facts.handle() != 0) && !gone.contains(new Gone(stored))
                     && !(facts.isMountPoint() && newMounts.get().isEmpty())) {
                 deferred.put(path, stored);
             }
@@ -198,7 +203,9 @@ final class AttachedDirectories {
 
     /** Releases an entry that does not move, unless its grants would pass to a directory that is no copy of its own. */
     private void releaseOrBlock(String path, Entry entry, Outcomes outcomes) {
-        FileStatus successor = entry.attributes().facts().isMountPoint() ? null : calls.status(path);
+        FileStatus successor = entry.attributes().facts().isMountPoint() && !isGrantedToOtherVolume(path, entry)
+                ? null
+                : calls.status(path);
         if (successor != null && successor.type() == FileType.DIRECTORY) {
             if (!isRestored(path, entry.attributes(), successor) && edits.mayHaveGrants(entry)) {
                 blocked.add(new Gone(entry));
@@ -250,6 +257,12 @@ final class AttachedDirectories {
         return (hasStoredMtime && mtimeNs < (birthNs != 0 ? birthNs : successor.ctimeNs()))
                 || (birthNs == stored.facts().birthNs() && calls.test(path,
                         _ -> !FileSystems.hasStableInodes(entries.localPath(BytePaths.bytes(path)))));
+    }
+
+    /** Returns whether a granted mount point has the file system of another owner. A new identity alone is no evidence, because a remount can change it. */
+    private boolean isGrantedToOtherVolume(String path, Entry stored) {
+        FileStatus root = mounts.mountPoints().contains(path) ? calls.status(path) : null;
+        return root != null && root.uid() != stored.attributes().uid() && edits.mayHaveGrants(stored);
     }
 
     private boolean isDirectory(String path) {

@@ -188,6 +188,28 @@ class SharedRulesTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"IMPORT", "COMPARISON"})
+    void aGrantDoesNotPassToTheVolumeOfAnotherOwner(Way way) {
+        assumeTrue(tree.run(
+                "mkdir disk ../a ../b ../c; touch ../a/f ../b/g ../c/secret; chown 4711 ../c && mount --bind ../a disk") == 0,
+                "mounting needs root");
+        try {
+            index(way, "true");
+            long granted = tree.grant("disk");
+            change(way, "umount -l disk; mount --bind ../b disk");
+            tree.shell("umount -l disk; mount --bind ../c disk");
+            String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
+            assertFalse(tree.items().containsKey("disk/secret"));
+            assertTrue(String.valueOf(failure).contains("revoke"), failure);
+            tree.database.namespace().users().grant("ada", MOUNT, granted, null);
+            change(way, "true");
+        } finally {
+            tree.stop();
+            tree.shell("umount -l disk");
+        }
+    }
+
+    @ParameterizedTest
     @EnumSource
     void aMountPointMovesWithItsParent(Way way) {
         assumeTrue(tree.run("mkdir -p run/data; mount -t tmpfs tmpfs run/data") == 0, "mounting needs root");
