@@ -4,6 +4,7 @@ import io.nokv.content.FileOverwrite;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -134,6 +135,7 @@ final class EntryChanges {
             return typeOf(from) == FileType.FILE;
         }
         if (!to.isRoot()) {
+            new RedirectedLinks(namespace, to).reject(from, false);
             Reason rejection = tryRename(from, List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));
             if (rejection != Reason.ALREADY_EXISTS) {
                 return rejection == null;
@@ -143,6 +145,7 @@ final class EntryChanges {
         if (inside.inMount().equals(from.inMount())) {
             return typeOf(from) != null;
         }
+        new RedirectedLinks(namespace, inside).reject(from, false);
         Change moveInto = rename(mount, from, inside, RenameMode.NO_REPLACE).allowingFailure();
         // The destination may have been deleted since the first attempt, so one transaction tries both names.
         return tryRename(from, to.isRoot()
@@ -173,20 +176,42 @@ final class EntryChanges {
         if (from.isRoot() || to.isRoot()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "a rename cannot move or replace a mount's root");
         }
+        new RedirectedLinks(namespace, to).reject(from, replace);
         boolean isSamePath = from.inMount().equals(to.inMount());
         if (!replace || isSamePath) {
             commitRename(from, List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));
             return;
         }
+        Attributes moved;
         try {
             // Hadoop shows a symlink as its target, so a program cannot know that it would replace the only copy.
-            commitRename(from,
-                    List.of(rename(mount, from, to, RenameMode.REPLACE), new Query.LookupPath(mount, to.target())));
+            moved = commitRename(from,
+                    List.of(rename(mount, from, to, RenameMode.REPLACE), new Query.LookupPath(mount, to.target())))
+                    .get(0).entry().attributes();
         } catch (NamespaceException e) {
             throw e.step() == 1 && (isMissing(e) || e.reason() == Reason.TOO_MANY_SYMLINKS)
                     ? new NamespaceException(Reason.INVALID_ARGUMENT,
                             "the symlink would lead to no file as " + to.inMount() + "; copy the file instead", e)
                     : e;
+        }
+        if (!moved.isDirectory() && moved.linkCount() > 1) {
+            replaceHardLink(from, to, moved.inode());
+        }
+    }
+
+    /** Completes a rename between two names of one file, which the server leaves unchanged as POSIX requires. */
+    private void replaceHardLink(MountPath from, MountPath to, long inode) {
+        String mount = from.mount();
+        try {
+            commitRename(from,
+                    List.of(new Query.Require(mount, Condition.inode(inode).of(from.entry())),
+                            Change.unlink(mount, from.entry()),
+                            new Query.Require(mount, Condition.inode(inode).of(to.entry()))));
+        } catch (NamespaceException e) {
+            // The rename has moved the source, or both paths lead to one name.
+            if (e.reason() != Reason.CONDITION_FAILED) {
+                throw e;
+            }
         }
     }
 

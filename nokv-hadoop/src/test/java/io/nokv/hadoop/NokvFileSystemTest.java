@@ -564,4 +564,44 @@ class NokvFileSystemTest {
         }
         assertEquals(List.of("f", "g", "previous"), listed);
     }
+
+    @Test
+    void aMoveGivesNoSymlinkOtherBytes() throws IOException {
+        for (String name : List.of("/base", "/tmp/config", "/done/config", "/tmp/1/sub/own", "/empty/x")) {
+            write(name, name);
+        }
+        link("/tmp/link", "config");
+        link("/tmp/1/sub/config", "../../config");
+        link("/tmp/1/base", "../../base");
+        link("/tmp/1/own", "./sub/../sub/own");
+        link("/empty/alias", "/done");
+        for (String source : List.of("/tmp/1", "/tmp/link")) {
+            for (String target : List.of("/done/1", "/done", "/empty/alias/1")) {
+                assertFailure("another entry", () -> files.rename(path(source), path(target)));
+            }
+            assertFailure("another entry",
+                    () -> ((NokvFileSystem) files).rename(path(source), path("/done/1"), Options.Rename.OVERWRITE));
+        }
+        assertTrue(files.rename(path("/tmp/1"), path("/empty")));
+        assertEquals("/base", text("/empty/1/base"));
+        assertTrue(files.rename(path("/empty/1"), path("/tmp/2")));
+        assertEquals("/tmp/config", text("/tmp/2/sub/config"));
+        write("/done/x/y/keep", "");
+        write("/done/base", "other");
+        link("/empty/far", "../../base");
+        assertFailure("another entry", () -> files.rename(path("/empty/far"), path("/done/x/y")));
+    }
+
+    @Test
+    void aRenameOverAHardLinkRemovesTheSource() throws IOException {
+        write("/d/a", "bytes");
+        namespace.apply(
+                new Mutation.Link(mount, attributes("/d/a").inode(), attributes("/d").inode(), FileName.of("b")), null);
+        link("/alias", "d");
+        ((NokvFileSystem) files).rename(path("/d/a"), path("/alias/a"), Options.Rename.OVERWRITE);
+        assertEquals(2, attributes("/d/a").linkCount());
+        ((NokvFileSystem) files).rename(path("/d/a"), path("/d/b"), Options.Rename.OVERWRITE);
+        assertFalse(files.exists(path("/d/a")));
+        assertEquals("bytes", text("/d/b"));
+    }
 }

@@ -24,6 +24,11 @@ public interface NamespaceTxn extends NamespaceView {
         return apply(create);
     }
 
+    /** Returns those of the directories that may have the setgid bit or a default ACL. The commit does not depend on the result. */
+    default List<Long> directoriesWithDefaults(String mount, List<Long> directories) {
+        return directories;
+    }
+
     @Override
     default TableWriter tables(String mount) {
         throw NamespaceException.notImplemented(this, "tables");

@@ -6,7 +6,17 @@ package io.nokv.fsmeta.api;
 public final class QuotaScope {
     private static final long GROUPS = 1L << 32;
 
+    /** In {@link Namespace#quota}, the uid that is assigned to the calling database user, or else uid 0. */
+    public static final long OWN_USER = -4 * GROUPS;
+    /** The corresponding primary group. */
+    public static final long OWN_GROUP = OWN_USER - 1;
+
     private QuotaScope() {}
+
+    /** Replaces {@link #OWN_USER} and {@link #OWN_GROUP} by the scopes of an owner, and returns any other scope unchanged. */
+    public static long resolve(long scope, int uid, int gid) {
+        return scope == OWN_USER ? ofUser(uid) : scope == OWN_GROUP ? ofGroup(gid) : scope;
+    }
 
     /** @param uid unsigned */
     public static long ofUser(int uid) {

@@ -197,7 +197,8 @@ final class PipelineConnection {
         if (next != null && maxMessageBytes == 0) {
             return false;
         }
-        if (next != null) {
+        // A small call may have arrived since the queue was found empty.
+        if (next != null && next.bytes() + ENVELOPE_BYTES > maxMessageBytes) {
             queue.remove();
             queued.decrementAndGet();
             next.exchange().tooLarge(maxMessageBytes);

@@ -3,10 +3,12 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UsageReport;
@@ -71,6 +73,11 @@ interface GuardedAdministration extends GuardedCalls {
 
     @Override
     default Quota quota(String mount, long scope) {
+        Identity who = scope == QuotaScope.OWN_USER || scope == QuotaScope.OWN_GROUP ? rights().identity() : null;
+        if (who != null) {
+            rights().requireRead(mount);
+            return all().quota(mount, QuotaScope.resolve(scope, who.uid(), who.gid()));
+        }
         return guard().read(mount, 0, () -> all().quota(mount, scope), part -> {
             part.requireList(scope);
             return all().quota(mount, scope);

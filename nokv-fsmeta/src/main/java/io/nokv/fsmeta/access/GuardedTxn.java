@@ -48,6 +48,12 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
+    public List<Long> directoriesWithDefaults(String mount, List<Long> directories) {
+        rights.requireRead(mount);
+        return all.directoriesWithDefaults(mount, directories);
+    }
+
+    @Override
     public MutationResult createParent(Mutation.Create create) {
         steps.require(all, create, LongUnaryOperator.identity());
         return applyPermitted(List.of(create), () -> List.of(all.createParent(create))).getFirst();

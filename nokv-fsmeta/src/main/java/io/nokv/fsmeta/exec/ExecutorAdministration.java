@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.StoredViews;
@@ -92,7 +93,7 @@ interface ExecutorAdministration extends ExecutorCalls {
 
     @Override
     default Quota quota(String mount, long scope) {
-        return gate().read(mount, 0, reads -> parts().quotas.get(reads, scope));
+        return gate().read(mount, 0, reads -> parts().quotas.get(reads, QuotaScope.resolve(scope, 0, 0)));
     }
 
     @Override

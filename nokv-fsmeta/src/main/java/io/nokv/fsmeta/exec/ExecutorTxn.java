@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.change.BatchSetup;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
+import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.Rebase;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.draft.Publication;
@@ -121,6 +122,11 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             changes.limitMemory(savepoints);
             return changes.applyOfClient(mutation, false);
         });
+    }
+
+    @Override
+    public List<Long> directoriesWithDefaults(String mount, List<Long> directories) {
+        return call(() -> CreatePrimitive.withDefaults(reads(mount), directories));
     }
 
     @Override

@@ -157,4 +157,21 @@ class PatchesTest {
         assertEquals(Set.of(discarded), t.drain());
         assertNull(publish(drafts(), next));
     }
+
+    @Test
+    void restartsReleaseTheUploadsThatNoAttemptCanReuse() {
+        open(TestStore.KV);
+        BlobId reused = t.upload();
+        List<BlobId> own = List.of(t.upload(), t.upload(), t.upload(), t.upload());
+        for (int attempt = 0; attempt < own.size(); attempt++) {
+            Patch patch = new Patch(ds, 1, attempt + 1, t.fs.namespace().readVersion(), new CommitLabel("v", "", ""));
+            drafts().stagePatch(MOUNT, patch, 0, fileOf(10, own.get(attempt)));
+            assertEquals(attempt < 2 ? Set.of() : Set.of(own.get(attempt - 2)), t.drain());
+            drafts().stagePatch(MOUNT, patch, 1, fileOf(10, reused));
+        }
+        t.fs.namespace().setQuota(MOUNT, ds, 100, 0);
+        serial = 1;
+        assertNull(publish(drafts(), stage(drafts(), fileOf(99, t.upload()))));
+        assertEquals(Set.of(reused, own.get(2), own.get(3)), t.drain());
+    }
 }

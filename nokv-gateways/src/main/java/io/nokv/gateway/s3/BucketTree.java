@@ -33,6 +33,14 @@ final class BucketTree {
         this.base = KeyText.bytes(prefix.substring(0, found != 0 ? end : 0));
     }
 
+    /** Creates the tree of a bucket whose directory is known. */
+    BucketTree(Objects objects, String bucket, long directory) {
+        this.objects = objects;
+        this.bucket = bucket;
+        this.directory = directory;
+        this.base = Bytes.EMPTY;
+    }
+
     /** Returns a page of keys of the bucket. The range has the prefix of this tree, and no end. */
     TreePage list(TreeRange range, List<XattrName> xattrs, int limit, long version) {
         TreePage page = list(directory, base, range, xattrs, limit, version);

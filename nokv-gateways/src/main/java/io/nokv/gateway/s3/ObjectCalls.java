@@ -43,6 +43,7 @@ final class ObjectCalls {
     /** Rejects an upload before its bytes are stored. For a large one, it also checks what the commit checks again. */
     private void requireAcceptable(Request request, PayloadBody body, Preconditions conditions) {
         objects.requireWritable(request.bucket(), request.key());
+        uploads.limitByQuotas(request, body);
         if (body.expectedLength() >= EARLY_CHECK_BYTES && request.header("expect") != null) {
             objects.requireBucketOfGateway(request.bucket());
             var _ = objects.evaluate(request.bucket(), ObjectKey.of(request.key()), conditions);
@@ -136,7 +137,8 @@ final class ObjectCalls {
     void putPart(Answer answer, Request request, PayloadBody body) throws IOException {
         Uploads.Open upload = uploads.find(request);
         int number = Uploads.partNumber(request);
-        try (ObjectData data = ObjectData.receive(objects, body.storing(upload.algorithm()), 0, () -> {})) {
+        try (ObjectData data = ObjectData.receive(objects, body.storing(upload.algorithm()), 0,
+                () -> uploads.limitByQuotas(request, body))) {
             uploads.put(upload, number, data);
             acknowledge(answer, data);
         }

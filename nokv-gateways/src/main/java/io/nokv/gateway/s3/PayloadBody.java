@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class PayloadBody extends FilterInputStream {
     /** @param expected is known when the body has ended */
     private record Check(ChecksumAlgorithm algorithm, Supplier<String> expected, S3Error error) {}
+
+    /** The size up to which a body is not worth the calls that find its limit. */
+    private static final long MAX_UNLIMITED_BYTES = 8 << 20;
 
     private final List<Check> checks = new ArrayList<>();
     /** Each digest is computed once, however many checks and callers need it. */
@@ -28,6 +32,9 @@ final class PayloadBody extends FilterInputStream {
     private final long expectedLength;
     private long length;
     private boolean ended;
+    private long maxBytes = Long.MAX_VALUE;
+    /** The source of {@link #maxBytes}, until it has been called. */
+    private @Nullable LongSupplier pendingLimit;
 
     private PayloadBody(InputStream in, long expectedLength) {
         super(in);
@@ -41,7 +48,9 @@ final class PayloadBody extends FilterInputStream {
         ChunkedBody chunks = chunked
                 ? new ChunkedBody(request.body(), sha256.startsWith("STREAMING-UNSIGNED") ? null : chain)
                 : null;
-        String length = request.header(chunked ? "x-amz-decoded-content-length" : "content-length");
+        // The decoded length also exposes chunks that x-amz-content-sha256 does not announce. Their framing must not be stored as data.
+        String decodedLength = request.header("x-amz-decoded-content-length");
+        String length = chunked || decodedLength != null ? decodedLength : request.header("content-length");
         PayloadBody body = new PayloadBody(chunked ? chunks : request.body(), length == null ? -1 : parse(length));
         String md5 = request.header("content-md5");
         if (md5 != null) {
@@ -73,6 +82,23 @@ final class PayloadBody extends FilterInputStream {
     /** Wraps the source of a copy, which has nothing to check. */
     static PayloadBody of(InputStream source) {
         return new PayloadBody(source, -1);
+    }
+
+    /** Sets the source of the limit that the quotas put on a large body, and checks the declared length. */
+    void limit(LongSupplier source) {
+        pendingLimit = source;
+        requireFits(expectedLength);
+    }
+
+    private void requireFits(long bytes) {
+        if (pendingLimit != null && bytes > MAX_UNLIMITED_BYTES) {
+            maxBytes = pendingLimit.getAsLong();
+            pendingLimit = null;
+        }
+        if (bytes > maxBytes) {
+            throw S3Error.QUOTA_EXCEEDED
+                    .because("a body of " + bytes + " bytes or more exceeds a quota of the object; raise the quota");
+        }
     }
 
     /** Adds a digest. Call it before the first read. */
@@ -147,6 +173,7 @@ final class PayloadBody extends FilterInputStream {
         if (count >= 0) {
             digests.values().forEach(digest -> digest.update(into, offset, count));
             length += count;
+            requireFits(length);
             if (expectedLength >= 0 && length > expectedLength) {
                 throw S3Error.INCOMPLETE_BODY
                         .because("the body has more than the declared " + expectedLength + " bytes");

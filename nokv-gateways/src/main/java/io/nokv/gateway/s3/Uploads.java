@@ -110,6 +110,11 @@ final class Uploads {
         return FileName.of(Integer.toString(100_000 + number).substring(1));
     }
 
+    /** Makes a large body fail as soon as it exceeds a quota of its object, so that it cannot fill the blob store before its commit is rejected. */
+    void limitByQuotas(Request request, PayloadBody body) {
+        body.limit(() -> UploadScope.maxObjectBytes(objects, user, request));
+    }
+
     /** Begins an upload, and returns its id. */
     String begin(Answer answer, Request request) {
         Map<String, String> xattrs = ObjectCalls.xattrs(request);
@@ -121,7 +126,7 @@ final class Uploads {
             xattrs.putAll(Map.of(ALGORITHM, algorithm.name(), TYPE, type));
             answer.header("x-amz-checksum-algorithm", algorithm.name()).header("x-amz-checksum-type", type);
         }
-        xattrs.put(UploadScope.XATTR.escaped(), UploadScope.describe(objects, request));
+        xattrs.put(UploadScope.XATTR.escaped(), UploadScope.describe(objects, user, request));
         String id = newId();
         List<Operation> steps = new ArrayList<>();
         steps.add(Change.create(mount, path(id), PRIVATE_DIRECTORY).creatingParents(PRIVATE_DIRECTORY));

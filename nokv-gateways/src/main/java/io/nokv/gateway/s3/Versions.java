@@ -28,10 +28,10 @@ final class Versions {
     private static final long PRESENT = 0;
 
     /** @param version of the snapshot, or {@link #PRESENT} */
-    private record Found(long version, TreePage.Item item, StoredObject object) {
+    private record Found(long version, StoredObject object) {
         boolean isSameAs(Found later, Objects objects) {
-            Attributes a = item.entry().attributes();
-            Attributes b = later.item.entry().attributes();
+            Attributes a = object.attributes();
+            Attributes b = later.object.attributes();
             return a.inode() == b.inode() && a.mtimeNs() == b.mtimeNs()
                     && objects.hasSameBytes(a, object.version(), b, later.object.version());
         }
@@ -68,7 +68,7 @@ final class Versions {
         byte[] end = null;
         for (long version : versions) {
             // The marked key may have no versions left, so a page needs another.
-            TreePage page = page(objects, bucket, range, Math.max(most, 2), version, latest);
+            TreePage page = page(objects, request, bucket, range, Math.max(most, 2), version, latest);
             end = end == null || page.next() != null && Bytes.ORDER.compare(page.next(), end) < 0 ? page.next() : end;
             List<StoredObject> described = objects.describe(page.items(), page.version());
             for (int i = 0; i < described.size(); i++) {
@@ -78,7 +78,7 @@ final class Versions {
                     byKey.put(common, List.of());
                     continue;
                 }
-                Found found = new Found(version, item, described.get(i));
+                Found found = new Found(version, described.get(i));
                 List<Found> later = byKey.computeIfAbsent(item.key(), _ -> new ArrayList<>());
                 if (later.isEmpty() || !found.isSameAs(later.getLast(), objects)) {
                     later.add(found);
@@ -150,11 +150,21 @@ final class Versions {
         }
     }
 
-    /** Empty for a snapshot that is older than the bucket, or was retired meanwhile. */
-    private static TreePage page(Objects objects, long bucket, TreeRange range, int most, long version, long latest) {
+    /** Returns an empty page for a snapshot that was retired meanwhile, or in which the bucket does not have its name. GetObject reads a version by name. */
+    private static TreePage page(Objects objects, Request request, long bucket, TreeRange range, int most, long version,
+            long latest) {
         try {
-            return objects.namespace.listSubtree(objects.mount, bucket, range, List.of(StoredObject.LEGACY_ETAG), most,
+            if (version != PRESENT && objects.findBucket(request.bucket(), version) != bucket) {
+                return new TreePage(List.of(), null, version);
+            }
+            return new BucketTree(objects, request.bucket(), bucket).list(range, List.of(StoredObject.LEGACY_ETAG),
+                    most,
                     version == PRESENT ? latest : version);
+        } catch (S3Exception e) {
+            if (version != PRESENT && e.error() == S3Error.NO_SUCH_VERSION) {
+                return new TreePage(List.of(), null, version);
+            }
+            throw e;
         } catch (NamespaceException e) {
             if (version != PRESENT && (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.VERSION_TOO_OLD)) {
                 return new TreePage(List.of(), null, version);

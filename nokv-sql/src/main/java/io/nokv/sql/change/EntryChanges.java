@@ -122,7 +122,8 @@ final class EntryChanges {
                 ? parents.create(mount, (String) rows.required(row, "path"),
                         orZero(owner("uid", rows.given(row, "uid"))),
                         owner("gid", rows.given(row, "gid")))
-                : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row), false);
+                : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row),
+                        rows.given(row, "gid") == null);
         if (!byPath) {
             rows.paths().add(mount, List.of(target.parent()));
         }

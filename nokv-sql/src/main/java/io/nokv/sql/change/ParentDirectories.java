@@ -27,23 +27,17 @@ final class ParentDirectories {
         }
     }
 
-    private record Directory(long inode, boolean isSetgid) {
-        Directory(Entry entry) {
-            this(entry.inode(), (entry.attributes().mode() & 02000) != 0);
-        }
-    }
-
     private static final int CACHE_BYTES = 4 << 20;
 
     private final Portions portions;
-    private final BoundedCache<NamespacePath, Directory> known = new BoundedCache<>(CACHE_BYTES,
+    private final BoundedCache<NamespacePath, Long> known = new BoundedCache<>(CACHE_BYTES,
             (path, _) -> 80 + path.path().length());
 
     ParentDirectories(Portions portions) {
         this.portions = portions;
     }
 
-    /** Returns the place of a path after creating its missing parents with this owner. Without a gid, a setgid directory gives its own. */
+    /** Returns the place of a path after creating its missing parents with this owner. Without a gid, new entries inherit from their directory. */
     Target create(String mount, String path, int uid, @Nullable Integer gid) {
         if (!path.startsWith("/") || path.endsWith("/") || path.contains("//")) {
             throw SqlState.INVALID_NAME
@@ -63,30 +57,19 @@ final class ParentDirectories {
         }
         int slash = path.lastIndexOf('/');
         FileName name = FileName.ofEscaped(path.substring(slash + 1));
-        Directory parent = slash == 0
-                ? root(mount)
+        long parent = slash == 0
+                ? Namespace.ROOT_INODE
                 : directory(new NamespacePath(mount, path.substring(0, slash)), uid, gid);
-        return new Target(parent.inode, name, gid == null && parent.isSetgid);
+        return new Target(parent, name, gid == null);
     }
 
-    private Directory root(String mount) {
-        NamespacePath path = new NamespacePath(mount, "/");
-        Directory root = known.get(path);
-        if (root == null) {
-            Entry entry = find(path); // The root is hidden from a user with grants only on directories.
-            root = entry == null ? new Directory(Namespace.ROOT_INODE, false) : new Directory(entry);
-            known.put(path, root);
-        }
-        return root;
-    }
-
-    private Directory directory(NamespacePath path, int uid, @Nullable Integer gid) {
-        Directory directory = known.get(path);
+    private long directory(NamespacePath path, int uid, @Nullable Integer gid) {
+        Long directory = known.get(path);
         if (directory == null) {
             Entry entry = find(path);
             if (entry == null) {
                 Target target = create(path.mount(), path.path(), uid, gid);
-                entry = portions.current().createParent(target.creation(path.mount(),
+                entry = portions.createParent(target.creation(path.mount(),
                         new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid == null ? 0 : gid, 0, 0,
                                 null, null)))
                         .entry();
@@ -96,7 +79,7 @@ final class ParentDirectories {
             if (!entry.attributes().isDirectory()) {
                 throw SqlState.NOT_A_DIRECTORY.failure("not a directory: " + path);
             }
-            directory = new Directory(entry);
+            directory = entry.inode();
             known.put(path, directory);
         }
         return directory;

@@ -2,15 +2,19 @@ package io.nokv.sql.change;
 
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Hands the changes of a statement to its transaction in portions, for their store may be led by another machine. */
 final class Portions {
@@ -58,14 +62,41 @@ final class Portions {
 
     /** Applies a change whose result is needed, after those that wait. */
     MutationResult applyNow(Mutation mutation) {
-        return current().apply(mutation);
+        return current().apply(withoutIdleInheritance(List.of(mutation)).getFirst());
+    }
+
+    /** Works like {@link #applyNow} for a {@linkplain NamespaceTxn#createParent missing parent}. */
+    MutationResult createParent(Mutation.Create create) {
+        return current().createParent((Mutation.Create) withoutIdleInheritance(List.of(create)).getFirst());
+    }
+
+    /** Turns inheritance off where a directory has nothing to give, because it makes the commit conflict with changes of that directory. */
+    private List<Mutation> withoutIdleInheritance(List<Mutation> mutations) {
+        Map<String, Set<Long>> parents = new LinkedHashMap<>();
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Create create && create.inode().inheritsGroup()) {
+                parents.computeIfAbsent(create.mount(), _ -> new LinkedHashSet<>()).add(create.parent());
+            }
+        }
+        if (parents.isEmpty()) {
+            return mutations;
+        }
+        parents.replaceAll((mount, all) -> Set.copyOf(txn.directoriesWithDefaults(mount, List.copyOf(all))));
+        return mutations.stream().map(mutation -> {
+            if (mutation instanceof Mutation.Create(String mount, long parent, FileName name, NewInode n)
+                    && !parents.getOrDefault(mount, Set.of()).contains(parent)) {
+                return new Mutation.Create(mount, parent, name, new NewInode(n.type(), n.mode(), n.uid(), n.gid(),
+                        n.size(), n.rdev(), n.times(), n.target(), false, n.facts(), n.number()));
+            }
+            return mutation;
+        }).toList();
     }
 
     /** Works like {@link #applyNow}, but returns null if the change's key exists already. */
     MutationResult applyUnlessPresent(Mutation mutation) {
         NamespaceTxn current = current();
         try {
-            return current.apply(mutation);
+            return current.apply(withoutIdleInheritance(List.of(mutation)).getFirst());
         } catch (NamespaceException e) {
             if (e.reason() != Reason.ALREADY_EXISTS) {
                 throw e;
@@ -87,7 +118,7 @@ final class Portions {
         Map<Rewrite, List<Long>> unchanged = rewrites.isEmpty() ? Map.of() : new LinkedHashMap<>(rewrites);
         rewrites.clear();
         if (!portion.isEmpty()) {
-            txn.applyAll(portion);
+            txn.applyAll(withoutIdleInheritance(portion));
         }
         unchanged.forEach((how, inodes) -> txn.rewrite(how.mount, inodes, how.notifies));
     }

@@ -12,10 +12,12 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import java.time.ZoneOffset;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -238,5 +240,18 @@ class ContentColumnsTest {
         sql.update("INSERT INTO files (path, gid) VALUES ('/new/given', 7)");
         assertEquals(List.of("0", "50", "7", "50"), sql.lines(
                 "SELECT gid FROM files WHERE name IN ('top', 'f', 'plain', 'given') ORDER BY path"));
+    }
+
+    @Test
+    void everyTableInheritsADefaultAclAndAGroup() {
+        byte[] privateAcl = HexFormat.of().parseHex("0200000001000700ffffffff04000500ffffffff20000000ffffffff");
+        sql.fs.apply(new Mutation.SetXattr(MOUNT, ROOT, XattrName.of("system.posix_acl_default"), privateAcl,
+                Mutation.XattrMode.ANY));
+        sql.update("INSERT INTO files (path) VALUES ('/new/deep/n1')");
+        sql.fs.apply(new Mutation.SetAttr(MOUNT, ROOT, 02775, null, 50, null, null, null, null));
+        sql.update("INSERT INTO entries (parent, name) VALUES (" + ROOT + ", 'n2')");
+        sql.update("INSERT INTO dentries (parent, name, type) VALUES (" + ROOT + ", 'n3', 'FILE')");
+        assertEquals(List.of("0", "50", "50"),
+                sql.lines("SELECT gid FROM files WHERE name LIKE 'n_' AND mode = 416 ORDER BY name"));
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
@@ -172,6 +173,29 @@ public final class CreatePrimitive {
             m.event(WatchEvent.Kind.CHANGED, c.parent(), c.name(), inode);
         }
         return new MutationResult(0, new Entry(c.parent(), c.name(), attributes), null, false);
+    }
+
+    /** Returns those of the directories that have the setgid bit or a default ACL. It reads their rows in one batch. */
+    public static List<Long> withDefaults(NamespaceReads reads, List<Long> directories) {
+        List<Long> valid = directories.stream().filter(inode -> inode > 0 && Inodes.mayBeDirectory(inode)).toList();
+        List<byte[]> keys = new ArrayList<>();
+        for (long directory : valid) {
+            keys.add(Keys.inode(reads.mount, directory));
+            keys.add(Keys.xattr(reads.mount, directory, PosixAcl.DEFAULT));
+        }
+        List<byte[]> rows = keys.isEmpty() ? List.of() : reads.view.multiGet(keys);
+        List<Long> found = new ArrayList<>();
+        for (int i = 0; i < valid.size(); i++) {
+            byte[] row = rows.get(2 * i);
+            if (row != null) {
+                var inode = new NamespaceReads.FoundInode(
+                        NamespaceReads.decoded(keys.get(2 * i), row, InodeRecord::decode), 0);
+                if (rows.get(2 * i + 1) != null || (reads.accessAttributes(valid.get(i), inode).mode() & SETGID) != 0) {
+                    found.add(valid.get(i));
+                }
+            }
+        }
+        return found;
     }
 
     /** As Linux gives them in a directory with the setgid bit. */

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.draft;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Extent;
@@ -28,8 +29,10 @@ import io.nokv.fsmeta.record.PatchRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +49,10 @@ import org.jspecify.annotations.Nullable;
 public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabels labels, UploadLeases uploads) {
     /** The limit on the uploads of discarded patches that one call releases. Further ones expire. */
     private static final int MAX_DISCARDED_BLOBS = 100_000;
+    /** The batch number of the row with the blobs of the preceding attempt, which the current one may still reuse. */
+    private static final int SUPERSEDED = -1;
+    /** The limit on the blobs in that row, which keeps it as small as a batch. Further ones expire. */
+    private static final int MAX_SUPERSEDED_BLOBS = 30_000;
 
     /** Implements {@link Drafts#stagePatch}, and returns the head of the patch. */
     public PatchRecord stage(String mount, Patch patch, int batch, List<PatchEdit> edits) {
@@ -66,6 +73,7 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             Usage staged = Usage.NONE;
             if (batch == 0) {
                 labels.check(m.reads, patch.directory(), patch.label());
+                supersede(m, patch.id(), head == null ? 0 : head.batches(), discarded);
                 deleteBatches(m, CallContext.current().actorId(), patch.id(), head == null ? 0 : head.batches());
             } else if (head == null || !isOf(head, patch) || batch != head.batches()) {
                 throw gone(patch);
@@ -146,6 +154,7 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
                 if (limits.max(with).equals(limits)) {
                     total = with;
                 } else {
+                    takeSuperseded(m, other.getKey(), discarded);
                     addBlobs(m.reads, other.getKey(), other.getValue().batches(), discarded);
                     deleteBatches(m, user, other.getKey(), other.getValue().batches());
                     m.txn.delete(key(m.reads, 0, other.getKey()));
@@ -154,12 +163,47 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         }
     }
 
-    private static void addBlobs(NamespaceReads reads, long id, int batches, Set<BlobId> blobs) {
-        for (int batch = 0; batch < batches && blobs.size() < MAX_DISCARDED_BLOBS; batch++) {
-            for (PatchEdit edit : Objects.requireNonNullElse(edits(reads, id, batch), List.<PatchEdit>of())) {
-                edit.content().extents().forEach(extent -> blobs.add(extent.blob()));
+    /**
+    * Records the blobs of an attempt that a new one replaces. Those of the attempt before it are discarded unless it has reused them, because no client can
+    * read their ids any more. A patch thus holds the uploads of two attempts, each of which fits the quotas.
+    */
+    private static void supersede(MountChanges m, long id, int batches, Set<BlobId> discarded) {
+        takeSuperseded(m, id, discarded);
+        Set<BlobId> reusable = new LinkedHashSet<>();
+        for (int batch = 0; batch < batches; batch++) {
+            for (BlobId blob : blobs(m.reads, id, batch)) {
+                discarded.remove(blob);
+                if (reusable.size() < MAX_SUPERSEDED_BLOBS) {
+                    reusable.add(blob);
+                }
             }
         }
+        List<Extent> extents = new ArrayList<>();
+        reusable.forEach(blob -> extents.add(new Extent(extents.size(), 1, blob, 0)));
+        if (!extents.isEmpty()) {
+            m.txn.putExpiring(batchKey(m.reads, id, SUPERSEDED),
+                    PatchRecord.encodeEdits(PatchEdit.file("", 0, 0, Content.ofExtents(extents.size(), extents))),
+                    Patch.LIFETIME_MILLIS);
+        }
+    }
+
+    private static void takeSuperseded(MountChanges m, long id, Set<BlobId> discarded) {
+        List<BlobId> blobs = blobs(m.reads, id, SUPERSEDED);
+        if (!blobs.isEmpty()) {
+            discarded.addAll(blobs);
+            m.txn.delete(batchKey(m.reads, id, SUPERSEDED));
+        }
+    }
+
+    private static void addBlobs(NamespaceReads reads, long id, int batches, Set<BlobId> blobs) {
+        for (int batch = 0; batch < batches && blobs.size() < MAX_DISCARDED_BLOBS; batch++) {
+            blobs.addAll(blobs(reads, id, batch));
+        }
+    }
+
+    private static List<BlobId> blobs(NamespaceReads reads, long id, int batch) {
+        return Objects.requireNonNullElse(edits(reads, id, batch), List.<PatchEdit>of()).stream()
+                .flatMap(edit -> edit.content().extents().stream()).map(Extent::blob).toList();
     }
 
     /** Returns the quotas with limits that a new entry of the caller in a directory counts towards. */
@@ -187,12 +231,12 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         }
         return new PatchBatch(head.attempt(), head.batches(),
                 head.isPublished() ? reads.view.versionOf(key(reads, 0, id)) : 0,
-                Objects.requireNonNullElse(edits(reads, id, batch), List.of()));
+                batch == SUPERSEDED ? List.of() : Objects.requireNonNullElse(edits(reads, id, batch), List.of()));
     }
 
     /** Returns the edits of a batch, or null if it has expired. */
     static @Nullable List<PatchEdit> edits(NamespaceReads reads, long id, int batch) {
-        byte[] key = key(reads, Integer.toUnsignedLong(batch) + 1, id);
+        byte[] key = batchKey(reads, id, batch);
         byte[] row = reads.view.get(key);
         return row == null ? null : NamespaceReads.decoded(key, row, PatchRecord::decodeEdits);
     }
@@ -217,6 +261,10 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         byte[] key = key(reads, 0, id);
         byte[] row = reads.view.get(key);
         return row == null ? null : NamespaceReads.decoded(key, row, PatchRecord::decode);
+    }
+
+    private static byte[] batchKey(NamespaceReads reads, long id, int batch) {
+        return key(reads, Integer.toUnsignedLong(batch) + 1, id);
     }
 
     private static byte[] key(NamespaceReads reads, long part, long id) {

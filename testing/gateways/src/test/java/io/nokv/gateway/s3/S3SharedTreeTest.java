@@ -13,10 +13,12 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.testing.Tier;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -142,5 +144,54 @@ class S3SharedTreeTest {
         fails("QuotaExceeded", () -> part("limited", "team/b", second, 1, 41));
         t.s3.abortMultipartUpload(abort -> abort.bucket("limited").key("team/new/a").uploadId(first));
         part("limited", "team/b", second, 1, 100);
+    }
+
+    private static List<String> versions(String bucket, String prefix) {
+        return t.s3.listObjectVersionsPaginator(list -> list.bucket(bucket).prefix(prefix).maxKeys(1)).versions()
+                .stream()
+                .map(one -> t.s3.getObjectAsBytes(get -> get.bucket(bucket).key(one.key()).versionId(one.versionId()))
+                        .asUtf8String())
+                .toList();
+    }
+
+    @Test
+    void theVersionsOfASymlinkAreThoseOfItsTarget() {
+        t.bucket("linked", "a");
+        symlink("/linked/link", "a");
+        t.server.namespace().snapshotSubtree(MOUNT, t.inode("/linked"), "");
+        assertEquals(List.of("a"), versions("linked", "link"));
+        t.put("linked", "a", "new");
+        assertEquals(List.of("new", "a"), versions("linked", "link"));
+    }
+
+    @Test
+    void versionsAreListedThroughASymlink() {
+        t.bucket("history", "v1/a", "v1/b", "v1/c", "v2/a");
+        symlink("/history/latest", "v1");
+        t.server.namespace().snapshotSubtree(MOUNT, t.inode("/history"), "");
+        t.own.apply(Change.unlink(MOUNT, EntryPath.of("/history/latest")), null);
+        symlink("/history/latest", "v2");
+        assertEquals(List.of("v2/a", "v1/a", "v1/b", "v1/c"), versions("history", "latest/"));
+    }
+
+    @Test
+    void noListedVersionHasTheBytesOfAnotherBucket() {
+        t.bucket("blue", "a");
+        t.bucket("green");
+        t.put("green", "a", "first");
+        t.server.namespace().snapshotSubtree(MOUNT, t.inode("/green"), "");
+        t.put("green", "a", "second");
+        t.own.apply(Change.rename(MOUNT, EntryPath.of("/green"), EntryPath.of("/blue"), Mutation.RenameMode.EXCHANGE),
+                null);
+        assertEquals(List.of("second"), versions("blue", ""));
+    }
+
+    @Test
+    void aBodyMustHaveItsDecodedLength() {
+        Request framed = new Request("PUT", "/b/k", null, new TreeMap<>(),
+                new TreeMap<>(Map.of("content-length", "13", "content-encoding", "aws-chunked",
+                        "x-amz-decoded-content-length", "3")),
+                new ByteArrayInputStream("3\r\nabc\r\n0\r\n\r\n".getBytes(UTF_8)));
+        assertThrows(S3Exception.class, () -> PayloadBody.of(framed, null).readAllBytes());
     }
 }

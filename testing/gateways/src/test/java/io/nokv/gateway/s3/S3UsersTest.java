@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -325,5 +326,41 @@ class S3UsersTest {
             assertEquals(403, http.send(request.header("Origin", "http://example.org").build(),
                     HttpResponse.BodyHandlers.ofString()).statusCode());
         }
+    }
+
+    @Test
+    void partsFitTheQuotasOfTheirUploader() throws IOException {
+        server.namespace().apply(Change.create(MOUNT, EntryPath.of("/owned"), NewInode.directory(0777)), null);
+        S3Client s3 = newUser("limited", "/owned", Privilege.WRITE);
+        server.namespace().users().setIdentity("limited", new Identity(2000, 3000, Set.of(), 0));
+        for (long scope : List.of(QuotaScope.ofUser(2000), QuotaScope.ofGroup(3000))) {
+            server.namespace().setQuota(MOUNT, scope, 100, 0);
+            putPart(admin, "free", 500);
+            putPart(s3, "a", 60);
+            fails("QuotaExceeded", () -> putPart(s3, "b/c", 41));
+            putPart(s3, "b/c", 40);
+            server.namespace().setQuota(MOUNT, scope, 0, 0);
+        }
+        admin.listMultipartUploads(list -> list.bucket("owned")).uploads().forEach(one -> admin
+                .abortMultipartUpload(abort -> abort.bucket("owned").key(one.key()).uploadId(one.uploadId())));
+    }
+
+    private static void putPart(S3Client s3, String key, int bytes) {
+        String id = begin(s3, "owned", key);
+        s3.uploadPart(part -> part.bucket("owned").key(key).uploadId(id).partNumber(1),
+                RequestBody.fromBytes(new byte[bytes]));
+    }
+
+    @Test
+    void aLargeBodyAboveAQuotaWritesNoBlob() throws IOException {
+        long bucket = server.namespace()
+                .apply(Change.create(MOUNT, EntryPath.of("/tight"), NewInode.directory(0755)), null).entry().inode();
+        server.namespace().setQuota(MOUNT, bucket, 100, 0);
+        long blobs = EmbeddedNamespace.countBlobs(directory.resolve("blobs"));
+        RequestBody body = RequestBody.fromBytes(new byte[(8 << 20) + 1]);
+        // This HTTP client drops the body of an error that comes instead of 100 Continue.
+        assertEquals(403, assertThrows(AwsServiceException.class,
+                () -> admin.putObject(put -> put.bucket("tight").key("a"), body)).statusCode());
+        assertTrue(EmbeddedNamespace.countBlobs(directory.resolve("blobs")) <= blobs);
     }
 }
