@@ -1,6 +1,5 @@
 package io.nokv.server.cli.sql;
 
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConnectionArguments;
@@ -108,40 +107,22 @@ public final class UserCommand implements Runnable {
             terminal.err().println("warning: " + ControlCharacters.escape(message));
         }
 
-        /** Warns if a JDBC URL names another mount than the one that {@link #place} uses by default. Returns the mount of the connection. */
-        final String checkDefaultMount(Statement statement) throws SQLException {
+        /** Warns if a JDBC URL names another mount than the one that {@link #place} uses by default. */
+        final void checkDefaultMount(Statement statement) throws SQLException {
             try (ResultSet row = statement.executeQuery("SELECT current_database()")) {
                 if (row.next() && !row.getString(1).equals(defaultMount())) {
                     warn("this command applies to mount " + defaultMount()
                             + ", not to that of the JDBC URL; for that one, pass --mount " + row.getString(1));
                 }
-                return row.getString(1);
             }
         }
 
         /** @param path null for the whole mount */
         final String place(String mount, String path) {
+            String of = mount == null ? defaultMount() : mount;
             return path == null
-                    ? " ON MOUNT " + name(mount == null ? defaultMount() : mount)
-                    : " ON DIRECTORY " + directory(mount, path);
-        }
-
-        final String directory(String mount, String path) {
-            return literal((mount == null ? defaultMount() : mount) + ":" + path);
-        }
-
-        private static String literal(String text) {
-            return "'" + text.replace("'", "''") + "'";
-        }
-
-        /** Returns whether a user has a grant in a mount that comes from no role, and satisfies a condition on the columns of USERS(). */
-        static boolean hasOwnGrant(Statement statement, String user, String mount, String condition)
-                throws SQLException {
-            try (ResultSet rows = statement
-                    .executeQuery("SELECT 1 FROM TABLE(USERS()) WHERE role IS NULL AND user_name = "
-                            + literal(user) + " AND mount = " + literal(mount) + " AND " + condition)) {
-                return rows.next();
-            }
+                    ? " ON MOUNT " + name(of)
+                    : " ON DIRECTORY '" + (of + ":" + path).replace("'", "''") + "'";
         }
 
         /** The beginning of GRANT and REVOKE: either a role or a privilege somewhere. */
@@ -286,14 +267,6 @@ public final class UserCommand implements Runnable {
             if (mount == null && role == null) {
                 checkDefaultMount(statement);
             }
-            if (readOnly && role == null && hasOwnGrant(statement, name, mount == null ? defaultMount() : mount,
-                    "privilege = 'ALL' AND COALESCE(directory, " + Namespace.ROOT_INODE + ") = "
-                            + (path == null
-                                    ? String.valueOf(Namespace.ROOT_INODE)
-                                    : "INODE_OF(" + directory(mount, path) + ")"))) {
-                throw new CommandFailure(ExitCode.FAILED, name
-                        + " already has write access there, which --read-only does not remove; run nokv user revoke first");
-            }
             statement.execute("GRANT " + what(role, mount != null || path != null || readOnly,
                     (readOnly ? "SELECT" : "ALL") + place(mount, path)) + " TO " + name(name));
         }
@@ -322,12 +295,7 @@ public final class UserCommand implements Runnable {
         @Override
         void run(Statement statement) throws SQLException {
             if (mount == null && role == null) {
-                String connected = checkDefaultMount(statement);
-                if (!connected.equals(defaultMount()) && hasOwnGrant(statement, name, connected, "TRUE")
-                        && !hasOwnGrant(statement, name, defaultMount(), "TRUE")) {
-                    throw new CommandFailure(ExitCode.FAILED, "nothing was revoked: " + name + " has a grant in mount "
-                            + connected + ", but none in " + defaultMount() + "; pass --mount");
-                }
+                checkDefaultMount(statement);
             }
             statement.execute(
                     "REVOKE " + what(role, mount != null || path != null, "ALL" + place(mount, path)) + " FROM "

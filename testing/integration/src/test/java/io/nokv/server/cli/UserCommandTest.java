@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,19 +133,6 @@ class UserCommandTest {
             assertTrue(err.contains("nothing was revoked") && err.contains("keeps a grant on /old"), err);
             err = CapturedRun.of("user", "grant", "ada", "--url", url.replace("/default?", "/ml?")).expect(0).err();
             assertTrue(err.contains("--mount ml"), err);
-
-            for (String path : List.of("/", "/old")) {
-                err = CapturedRun.of("user", "grant", "ada", "--read-only", "--path", path, "--url", url).expect(1)
-                        .err();
-                assertTrue(err.contains("already has write access"), err);
-            }
-            CapturedRun.of("user", "grant", "ada", "--read-only", "--url", url).expect(1);
-            CapturedRun.of("user", "grant", "ada", "--read-only", "--path", "/ds", "--url", url).expect(0);
-            CapturedRun.of("user", "grant", "ada", "--read-only", "--mount", "ml", "--url", url).expect(0);
-            CapturedRun.of("user", "revoke", "ada", "--url", url).expect(0);
-            CapturedRun.of("user", "revoke", "ada", "--url", url).expect(0);
-            err = CapturedRun.of("user", "revoke", "ada", "--url", url.replace("/default?", "/ml?")).expect(1).err();
-            assertTrue(err.contains("has a grant in mount ml"), err);
         }
     }
 }
