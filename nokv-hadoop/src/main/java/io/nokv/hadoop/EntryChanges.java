@@ -135,7 +135,6 @@ final class EntryChanges {
             return typeOf(from) == FileType.FILE;
         }
         if (!to.isRoot()) {
-            new RedirectedLinks(namespace, to).reject(from, false);
             Reason rejection = tryRename(from, List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));
             if (rejection != Reason.ALREADY_EXISTS) {
                 return rejection == null;
@@ -145,7 +144,6 @@ final class EntryChanges {
         if (inside.inMount().equals(from.inMount())) {
             return typeOf(from) != null;
         }
-        new RedirectedLinks(namespace, inside).reject(from, false);
         Change moveInto = rename(mount, from, inside, RenameMode.NO_REPLACE).allowingFailure();
         // The destination may have been deleted since the first attempt, so one transaction tries both names.
         return tryRename(from, to.isRoot()
@@ -176,7 +174,6 @@ final class EntryChanges {
         if (from.isRoot() || to.isRoot()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "a rename cannot move or replace a mount's root");
         }
-        new RedirectedLinks(namespace, to).reject(from, replace);
         boolean isSamePath = from.inMount().equals(to.inMount());
         if (!replace || isSamePath) {
             commitRename(from, List.of(rename(mount, from, to, RenameMode.NO_REPLACE)));

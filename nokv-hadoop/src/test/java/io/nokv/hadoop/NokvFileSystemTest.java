@@ -566,30 +566,12 @@ class NokvFileSystemTest {
     }
 
     @Test
-    void aMoveGivesNoSymlinkOtherBytes() throws IOException {
-        for (String name : List.of("/base", "/tmp/config", "/done/config", "/tmp/1/sub/own", "/empty/x")) {
-            write(name, name);
-        }
+    void aMovedSymlinkKeepsItsTextAsOnLinux() throws IOException {
+        write("/tmp/config", "old");
+        write("/done/config", "new");
         link("/tmp/link", "config");
-        link("/tmp/1/sub/config", "../../config");
-        link("/tmp/1/base", "../../base");
-        link("/tmp/1/own", "./sub/../sub/own");
-        link("/empty/alias", "/done");
-        for (String source : List.of("/tmp/1", "/tmp/link")) {
-            for (String target : List.of("/done/1", "/done", "/empty/alias/1")) {
-                assertFailure("another entry", () -> files.rename(path(source), path(target)));
-            }
-            assertFailure("another entry",
-                    () -> ((NokvFileSystem) files).rename(path(source), path("/done/1"), Options.Rename.OVERWRITE));
-        }
-        assertTrue(files.rename(path("/tmp/1"), path("/empty")));
-        assertEquals("/base", text("/empty/1/base"));
-        assertTrue(files.rename(path("/empty/1"), path("/tmp/2")));
-        assertEquals("/tmp/config", text("/tmp/2/sub/config"));
-        write("/done/x/y/keep", "");
-        write("/done/base", "other");
-        link("/empty/far", "../../base");
-        assertFailure("another entry", () -> files.rename(path("/empty/far"), path("/done/x/y")));
+        assertTrue(files.rename(path("/tmp/link"), path("/done")));
+        assertEquals("new", text("/done/link"));
     }
 
     @Test
