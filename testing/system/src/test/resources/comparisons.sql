@@ -126,3 +126,61 @@ ALTER TABLE rounded ALTER m TYPE numeric(3, -2), ALTER a TYPE interval(0)[]
 UPDATE rounded SET n = n + 51, i = i / 3 WHERE n > 0 RETURNING *
 CREATE TEMP TABLE rounded_copy (LIKE rounded)
 SELECT format_type(atttypid, atttypmod), atttypmod FROM pg_attribute WHERE attrelid = 'rounded_copy'::regclass AND attnum > 0 ORDER BY attnum
+
+-- Patterns
+SELECT regexp_match('abc01234xyz', '(.*?)(\d+)(.*)'), regexp_match('abcd', '(a|ab)(c|bcd)(d*)'), 'ő' ~ '\x151', substring(E'a\nb' FROM '(?m)^.*$')
+SELECT to_char(12, 'B999'), to_char(12, '999 kb'), to_char(12, 'c999 "KB"')
+
+-- Casts to different lengths
+SELECT count(*) FROM (SELECT 'a'::char(2) UNION SELECT 'a'::char(3)) s
+SELECT count(*) FROM (SELECT 'a'::char(2) INTERSECT SELECT 'a'::char(3)) s
+SELECT 'a'::char(2) UNION ALL SELECT 'a'::char(3)
+SELECT count(DISTINCT c) FROM (VALUES ('a'::char(2)), ('a'::char(3))) v (c)
+SELECT count(DISTINCT c::bpchar), count(DISTINCT CASE c WHEN 'a' THEN c::char(2) ELSE c::char(3) END) FROM (VALUES ('a'), ('a ')) v (c)
+
+-- The fields of intervals
+SELECT interval '1.7' second(0), '1.77'::interval second(1), '{1 day 2:00}'::interval day[], '{1.7}'::interval(0)[]
+CREATE TABLE spans (a interval day PRIMARY KEY DEFAULT '9', b interval minute to second(1), c interval year, d interval hour[])
+INSERT INTO spans VALUES ('3', '1:30', '2', '{1:30}'), ('1 day 2:03', '2.26', '14 mons', NULL), (DEFAULT, NULL, NULL, NULL)
+INSERT INTO spans SELECT '4'
+INSERT INTO spans VALUES (interval '3 days 1 hour') ON CONFLICT (a) DO UPDATE SET c = '5'
+ALTER TABLE spans ADD e interval hour DEFAULT '2', ALTER b TYPE interval minute
+SELECT * FROM spans ORDER BY a
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'spans'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+
+-- CREATE TABLE AS
+CREATE TABLE sized (c char(3), v varchar(3), n numeric(4, 1), t timestamp(0), a varchar(2)[], i interval day, r numeric(5, -2))
+INSERT INTO sized VALUES ('a', 'b', 1.25, '2020-01-01', '{a}', '1', 1234)
+CREATE VIEW sized_view AS SELECT n AS m, c, v FROM sized
+CREATE TABLE derived AS TABLE sized
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TEMP TABLE derived AS SELECT * FROM sized ORDER BY -n LIMIT 1
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TABLE derived AS SELECT n, n * 2 AS a, 1.5 AS b, 'x' AS c, max(v) AS d, n::numeric AS e, n::numeric(9, 3) AS f, coalesce(n, n) AS g, coalesce(n, 0) AS h FROM sized GROUP BY n
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TABLE derived AS SELECT * FROM sized_view JOIN sized s (x, y, n, t, a, i, r) ON x = c
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TABLE derived AS SELECT DISTINCT ON (v) n, c, (SELECT v FROM sized) AS w FROM sized
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TABLE derived AS WITH w (p, q) AS (SELECT n, n FROM sized) SELECT * FROM w UNION ALL SELECT n, n + 0 FROM sized
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TABLE derived AS SELECT * FROM (VALUES (1::numeric(3, 1), 1.5)) v (p, q), generate_series(1, 1) g, unnest(ARRAY['a']) u
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived
+CREATE TABLE derived AS WITH u AS (UPDATE sized SET n = n RETURNING 1.5 AS p, n * 2 AS q, 'x' AS s) SELECT * FROM u
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
+SELECT * FROM derived ORDER BY 1
+DROP TABLE derived

@@ -7,6 +7,7 @@ import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,7 +26,7 @@ enum ArrayElementType {
     VARCHAR(Types.VARCHAR, String.class, text -> text, "TEXT"),
     VARBINARY(Types.VARBINARY, byte[].class, text -> HexFormat.of().parseHex(text, 2, text.length()), "BYTEA"),
     TIMESTAMP(Types.TIMESTAMP, Timestamp.class, ArrayElementType::timestamp, "TIMESTAMPTZ"),
-    DATE(Types.DATE, Date.class, text -> Date.valueOf(date(text))),
+    DATE(Types.DATE, Date.class, text -> SessionTimes.date(date(text), null)),
     TIME(Types.TIME, Time.class, text -> SessionTimes.time(millisOfDay(text), null)),
     OTHER(Types.OTHER, String.class, text -> text);
 
@@ -80,7 +81,7 @@ enum ArrayElementType {
     private static Timestamp timestamp(String text) {
         String time = text.split(" ", -1)[1];
         int offset = Math.max(time.indexOf('+'), time.indexOf('-'));
-        LocalDateTime local = date(text).atStartOfDay().plusNanos(millisOfDay(time.substring(0, offset)) * 1_000_000);
-        return new Timestamp(local.toInstant(ZoneOffset.of(time.substring(offset))).toEpochMilli());
+        LocalDateTime local = date(text).atTime(LocalTime.parse(time.substring(0, offset)));
+        return Timestamp.from(local.toInstant(ZoneOffset.of(time.substring(offset))));
     }
 }

@@ -31,8 +31,10 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.calcite.avatica.AvaticaParameter;
 import org.apache.calcite.avatica.ColumnMetaData;
 import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.remote.TypedValue;
@@ -54,11 +56,14 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     private GeneratedKeys keys = new GeneratedKeys();
     private final StatementWarnings warnings = new StatementWarnings();
     private final NokvConnection owner;
+    /** The types that the statement gives its parameters. An execution can replace those of the signature. */
+    private final List<AvaticaParameter> inferred;
 
     NokvPreparedStatement(NokvConnection connection, Meta.StatementHandle h, Meta.Signature signature, int type,
             int concurrency, int holdability) throws SQLException {
         super(connection, h, signature, type, concurrency, holdability);
         owner = connection;
+        inferred = signature.parameters;
     }
 
     Meta.Signature signature() {
@@ -187,15 +192,25 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         slots[index - 1] = value == null ? TypedValue.EXPLICIT_NULL : TypedValue.ofSerial(rep, value);
     }
 
-    /** A Timestamp is an instant, so that neither calendars nor the zone of the program change it. */
     @Override
     public void setTimestamp(int index, Timestamp x) throws SQLException {
-        set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, x == null ? null : sent(instant(x)));
+        setTimestamp(index, x, null);
     }
 
     @Override
     public void setTimestamp(int index, Timestamp x, Calendar calendar) throws SQLException {
-        setTimestamp(index, x);
+        getSite(index);
+        AvaticaParameter wanted = inferred.get(index - 1);
+        // The server marks a timestamp without a time zone as signed.
+        if (x != null
+                && (wanted.parameterType == Types.DATE || (wanted.parameterType == Types.TIMESTAMP && wanted.signed))) {
+            owner.times().requireSameOffset(x.getTime(), calendar);
+            if (SessionTimes.isHistorical(x.getTime())) {
+                setLocal(index, SessionTimes.fields(x.getTime(), owner.times().zone()).withNano(x.getNanos()));
+                return;
+            }
+        }
+        set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, x == null ? null : sent(instant(x)));
     }
 
     @Override
@@ -237,6 +252,8 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         Instant instant = instant(x);
         if (x instanceof Temporal && INFINITIES.containsKey(x)) {
             setString(index, INFINITIES.get(x));
+        } else if (x instanceof Timestamp t) {
+            setTimestamp(index, t);
         } else if (instant != null) {
             set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, sent(instant));
         } else if (x instanceof LocalDateTime || x instanceof LocalDate || x instanceof LocalTime) {

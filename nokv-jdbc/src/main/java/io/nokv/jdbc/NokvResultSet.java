@@ -196,6 +196,15 @@ final class NokvResultSet extends LabeledResultSet {
         return (float) value;
     }
 
+    /** Returns the printed digits of a float with a fraction, instead of its binary value. */
+    @Override
+    public BigDecimal getBigDecimal(int column) throws SQLException {
+        BigDecimal value = super.getBigDecimal(column);
+        return value != null && value.scale() > 0 && type(column) == Types.DOUBLE
+                ? BigDecimal.valueOf(getDouble(column))
+                : value;
+    }
+
     /** A fraction is cut off, as JDBC drivers do. */
     private long whole(int column, long min, long max, String java) throws SQLException {
         long value;
@@ -241,6 +250,12 @@ final class NokvResultSet extends LabeledResultSet {
     public Timestamp getTimestamp(int column, Calendar calendar) throws SQLException {
         if (type(column) == Types.TIMESTAMP) {
             Instant instant = exact(column);
+            if (!wasNull() && isLocal(column)) {
+                times.requireSameOffset(instant.toEpochMilli(), calendar);
+                if (SessionTimes.isHistorical(instant.toEpochMilli())) {
+                    return times.timestamp(local(column, null), null);
+                }
+            }
             return wasNull()
                     ? null
                     : instant.getNano() % NANOS == 0 ? new Timestamp(instant.toEpochMilli()) : Timestamp.from(instant);
@@ -294,10 +309,20 @@ final class NokvResultSet extends LabeledResultSet {
             return null;
         }
         return switch (type) {
-            case Types.TIMESTAMP -> timesOf(column).local(exact(column), calendar);
+            case Types.TIMESTAMP -> {
+                if (isLocal(column)) {
+                    times.requireSameOffset(value, calendar);
+                }
+                yield timesOf(column).local(exact(column), isLocal(column) ? null : calendar);
+            }
             case Types.DATE -> LocalDate.ofEpochDay(value).atStartOfDay();
             default -> LocalDateTime.ofInstant(exact(column), ZoneOffset.UTC);
         };
+    }
+
+    /** Returns whether a TIMESTAMP has no time zone. The server marks such a column as signed. */
+    private boolean isLocal(int column) {
+        return columnMetaDataList.get(column - 1).signed;
     }
 
     /** Returns the zone in which a TIMESTAMP is shown. A fraction of a nanosecond marks a local time that the start of summer time skips. */

@@ -66,7 +66,7 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     @Override
     public boolean isSigned(int column) throws SQLException {
-        return super.isSigned(known(column));
+        return super.isSigned(known(column)) && getColumnType(column) != Types.TIMESTAMP;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.nokv.jdbc;
 
 import java.sql.Date;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -8,10 +10,10 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Calendar;
+import java.util.GregorianCalendar;
 import java.util.Locale;
 import java.util.TimeZone;
 
@@ -23,8 +25,11 @@ import java.util.TimeZone;
  * @param zone of the session
  */
 record SessionTimes(ZoneId zone) {
-    /** Before this year, a Calendar uses standard time where java.time uses local mean time. */
-    private static final int FIRST_YEAR_OF_ZONE_HISTORY = 1900;
+    /** Before this year, a Calendar can differ from java.time: it has no local mean time, and has Julian dates before October 1582. */
+    private static final int FIRST_MODERN_YEAR = 1901;
+    private static final long FIRST_MODERN_MILLIS = LocalDate.of(FIRST_MODERN_YEAR, 1, 1).toEpochDay() * 86_400_000L;
+    /** Earlier times stand for -infinity. */
+    private static final long MIN_FINITE_MILLIS = Long.MIN_VALUE / 1_000;
     private static final long MICROS_BIAS = 1L << 62;
     private static final DateTimeFormatter TEXT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
@@ -65,12 +70,10 @@ record SessionTimes(ZoneId zone) {
     }
 
     static Date date(LocalDate date, Calendar calendar) {
-        if (calendar != null && date.getYear() < FIRST_YEAR_OF_ZONE_HISTORY) {
-            long midnight = instant(date.atStartOfDay(), ZoneOffset.UTC);
-            TimeZone zone = calendar.getTimeZone();
-            return new Date(midnight - zone.getOffset(midnight - zone.getOffset(midnight)));
-        }
-        return calendar == null ? Date.valueOf(date) : new Date(instant(date.atStartOfDay(), javaZone(calendar)));
+
+        return calendar == null && date.getYear() > 0
+                ? Date.valueOf(date)
+                : new Date(instant(date.atStartOfDay(), javaZone(calendar)));
     }
 
     /** On 1 January 1970, and at 24:00:00 a day later. */
@@ -81,10 +84,7 @@ record SessionTimes(ZoneId zone) {
 
     /** The date that {@code date} shows in the JVM's zone or the calendar's. */
     static LocalDate date(Date date, Calendar calendar) {
-        return calendar == null
-                ? date.toLocalDate()
-                : LocalDate.ofInstant(Instant.ofEpochMilli(date.getTime())
-                        .plusMillis(calendar.getTimeZone().getOffset(date.getTime())), ZoneOffset.UTC);
+        return fields(date.getTime(), javaZone(calendar)).toLocalDate();
     }
 
     static LocalTime time(Time time, Calendar calendar) {
@@ -93,7 +93,43 @@ record SessionTimes(ZoneId zone) {
 
     /** By the rules of the server: the second of two like times, and as much later for one that is skipped. */
     private static long instant(LocalDateTime local, ZoneId zone) {
+        if (local.getYear() < FIRST_MODERN_YEAR) {
+            Calendar calendar = new GregorianCalendar(TimeZone.getTimeZone(zone), Locale.ROOT);
+            calendar.clear();
+            calendar.set(local.getYear(), local.getMonthValue() - 1, local.getDayOfMonth(), local.getHour(),
+                    local.getMinute(), local.getSecond());
+            return calendar.getTimeInMillis() + local.getNano() / 1_000_000;
+        }
         return local.atZone(zone).withLaterOffsetAtOverlap().toInstant().toEpochMilli();
+    }
+
+    /** Returns whether a Timestamp can show other fields than java.time does for the same instant. */
+    static boolean isHistorical(long millis) {
+        return millis < FIRST_MODERN_MILLIS && millis > MIN_FINITE_MILLIS;
+    }
+
+    /** Returns the date and the whole seconds that a Timestamp shows in a zone. */
+    static LocalDateTime fields(long millis, ZoneId zone) {
+        Calendar calendar = new GregorianCalendar(TimeZone.getTimeZone(zone), Locale.ROOT);
+        calendar.setTimeInMillis(millis);
+        int year = calendar.get(Calendar.YEAR);
+        return LocalDateTime.of(calendar.get(Calendar.ERA) == GregorianCalendar.BC ? 1 - year : year,
+                calendar.get(Calendar.MONTH) + 1, calendar.get(Calendar.DAY_OF_MONTH),
+                calendar.get(Calendar.HOUR_OF_DAY), calendar.get(Calendar.MINUTE), calendar.get(Calendar.SECOND));
+    }
+
+    /**
+     * Rejects a calendar that would give a value without a time zone another meaning than the connection's zone does. Applying it would shift the rows that
+     * earlier drivers have stored.
+     */
+    void requireSameOffset(long millis, Calendar calendar) throws SQLException {
+        if (calendar != null
+                && calendar.getTimeZone().getOffset(millis) != TimeZone.getTimeZone(zone).getOffset(millis)) {
+            String wanted = calendar.getTimeZone().getID();
+            throw new SQLDataException("a value without a time zone uses the connection's zone " + zone
+                    + ", but the Calendar has " + wanted + "; set the property timeZone=" + wanted
+                    + ", or omit the Calendar for rows that a driver before 0.7.0 has stored", "22023");
+        }
     }
 
     private static String micros(int nanos) {

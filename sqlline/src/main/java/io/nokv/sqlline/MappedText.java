@@ -11,19 +11,37 @@ import org.jspecify.annotations.Nullable;
 
 /** A view of a result set in which a function has been applied to every text value and column label. */
 final class MappedText implements InvocationHandler {
-    private final Object target;
-    private final UnaryOperator<String> mapping;
+    private interface Mapping {
+        Object apply(boolean isLabel, Object value);
+    }
 
-    private MappedText(Object target, UnaryOperator<String> mapping) {
+    private final Object target;
+    private final Mapping mapping;
+
+    private MappedText(Object target, Mapping mapping) {
         this.target = target;
         this.mapping = mapping;
     }
 
     static ResultSet of(ResultSet rows, UnaryOperator<String> mapping) {
-        return view(ResultSet.class, rows, mapping);
+        return view(ResultSet.class, rows,
+                (_, value) -> value instanceof Number || value instanceof java.util.Date
+                        ? value
+                        : mapping.apply(value.toString()));
     }
 
-    private static <T> T view(Class<T> type, T target, UnaryOperator<String> mapping) {
+    /** Escapes the labels and quotes the numbers that are not finite, both of which sqlline's JSON format prints as they are. */
+    static ResultSet forJson(ResultSet rows) {
+        return view(ResultSet.class, rows, (isLabel, value) -> {
+            if (isLabel) {
+                return value.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n")
+                        .replace("\r", "\\r").replace("\t", "\\t");
+            }
+            return value instanceof Double number && !Double.isFinite(number) ? "\"" + number + "\"" : value;
+        });
+    }
+
+    private static <T> T view(Class<T> type, T target, Mapping mapping) {
         return type.cast(Proxy.newProxyInstance(MappedText.class.getClassLoader(), new Class<?>[]{type},
                 new MappedText(target, mapping)));
     }
@@ -41,9 +59,7 @@ final class MappedText implements InvocationHandler {
         }
         return switch (method.getName()) {
             case "getString", "getObject", "getColumnLabel" ->
-                result == null || result instanceof Number || result instanceof java.util.Date
-                        ? result
-                        : mapping.apply(result.toString());
+                result == null ? null : mapping.apply(target instanceof ResultSetMetaData, result);
             default -> result;
         };
     }

@@ -70,6 +70,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         return switch (getOpts().getOutputFormat()) {
             case "table", "vertical", "ansiconsole" -> MappedText.of(rows, ControlCharacters::escape);
             case NokvApplication.SAFE_CSV, NokvApplication.SAFE_TSV -> MappedText.of(rows, SpreadsheetCells::asText);
+            case "json" -> MappedText.forJson(rows);
             default -> rows;
         };
     }

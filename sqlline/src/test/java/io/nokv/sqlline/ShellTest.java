@@ -95,6 +95,14 @@ class ShellTest {
     }
 
     @Test
+    void jsonQuotesLabelsAndNumbersThatAreNotFinite() {
+        assertEquals(Shell.OK,
+                shell(List.of("SELECT 'NaN'::float8 AS \"a\"\"\", 0.5::float8 AS b, 'null' AS c, NULL::text AS d"),
+                        null, "", Map.of("outputFormat", "json")));
+        assertTrue(output().contains("{\"a\\\"\":\"NaN\",\"b\":0.5,\"c\":\"null\",\"d\":null}"), output());
+    }
+
+    @Test
     void csvAndJsonAreThere() {
         assertEquals(Shell.OK,
                 shell(List.of(TestSql.numbers(1)), null, "", Map.of("outputFormat", "csv")));

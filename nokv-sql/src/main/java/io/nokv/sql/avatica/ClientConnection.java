@@ -38,6 +38,8 @@ final class ClientConnection {
 
     /** The isolation level that the client has received last, or else the one that the session began with. */
     int reportedIsolation;
+    /** Whether a prepared change was autocommitted since the last request that a stock client precedes with its pending settings. */
+    boolean mayHaveCommittedEarly;
     /** The timer for the idle timeout that the session has set, or null. */
     Scheduler.Timer idleTimer;
     private final MetaOptions limits;
@@ -100,6 +102,11 @@ final class ClientConnection {
             lastStatementId = 1;
         }
         return lastStatementId;
+    }
+
+    /** Records that a prepared change or a batch has succeeded. */
+    void notePreparedChange() {
+        mayHaveCommittedEarly = !options.instants() && session.autoCommit() && !session.inTransaction();
     }
 
     void requireTransaction() {

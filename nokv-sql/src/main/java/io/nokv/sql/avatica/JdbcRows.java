@@ -51,7 +51,8 @@ record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) impl
         Object[] converted = new Object[row.length];
         for (int i = 0; i < row.length; i++) {
             if (row[i] != null) {
-                Object value = types.get(i).toJdbc(row[i], client.zone());
+                boolean staysLocal = !client.instants() && types.get(i).id() == Column.Type.LOCAL_TIMESTAMP;
+                Object value = staysLocal ? row[i] : types.get(i).toJdbc(row[i], client.zone());
                 if (!client.instants() && types.get(i).jdbcCarrier().hasTimes()) {
                     value = TimeValues.limit(types.get(i).jdbcCarrier(), value, false);
                 }
@@ -59,7 +60,9 @@ record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) impl
                         && LocalTimes.wall(TimeValues.millis(value), client.zone()) != TimeValues.millis(row[i])) {
                     value = Values.decimal((Number) value).add(SKIPPED);
                 }
-                converted[i] = isShifted(types.get(i), client) ? LocalTimes.wall((Long) value, client.zone()) : value;
+                converted[i] = !staysLocal && isShifted(types.get(i), client)
+                        ? LocalTimes.wall((Long) value, client.zone())
+                        : value;
             }
         }
         return converted;

@@ -35,7 +35,7 @@ import org.apache.calcite.avatica.remote.TypedValue;
  * <p>
  * Transactions: a connection starts in autocommit mode, read-write, REPEATABLE READ (snapshot isolation). commit() in
  * autocommit mode is an error (25000): the stock client records setAutoCommit(false) without sending it, and an error
- * is how its user learns that nothing was held back. rollback() without a transaction does nothing. commit() on a
+ * is how its user learns that nothing was held back. rollback() fails likewise after a prepared change of that client, and otherwise does nothing without a transaction. commit() on a
  * connection that the server does not know is 08006, never success. A batch in autocommit mode is one transaction: all
  * of it or nothing.
  *
@@ -267,6 +267,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 // A stock client tells its mode before it executes anything, once it has heard of one.
                 c.forgetUnknownTransaction();
             }
+            c.mayHaveCommittedEarly = false;
             SqlSession s = c.session;
             checkSchema(wanted.getSchema(), s.builtInCatalog());
             if (wanted.getCatalog() != null && !wanted.getCatalog().isEmpty()) {
@@ -328,6 +329,11 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         on(ch.id, c -> {
             c.forgetLostTransaction();
             c.session.rollback();
+            if (c.mayHaveCommittedEarly) {
+                c.mayHaveCommittedEarly = false;
+                throw Failures.of("25000", "ALREADY_COMMITTED",
+                        "cannot roll back a change that was committed in autocommit mode; Avatica's driver does not send setAutoCommit(false) before it executes a prepared statement, so call getAutoCommit() after it");
+            }
             return null;
         });
     }
@@ -353,6 +359,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public StatementHandle prepare(ConnectionHandle ch, String sql, long maxRowCount) {
         return on(ch.id, c -> {
+            c.mayHaveCommittedEarly = false;
             TypedStatement plans = TypedStatement.prepare(c.session, sql);
             OpenStatement s = c.create(c.nextStatementId());
             try {
@@ -394,6 +401,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             OpenStatement s = known != null ? known : c.create(h.id);
             c.serves(h.id);
             try {
+                c.mayHaveCommittedEarly = false;
                 TypedStatement plans = TypedStatement.prepare(c.session, sql);
                 c.texts.add(sql, plans.inferred());
                 adopt(c, s, plans.inferred(), maxRowCount);
@@ -428,7 +436,11 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 WaitFree.refuse();
                 adopt(c, s, plan, s.maxRows);
             }
-            return execute(c, s, parameters.values(), maxRowsInFirstFrame);
+            ExecuteResult result = execute(c, s, parameters.values(), maxRowsInFirstFrame);
+            if (plan.kind() == PreparedSql.Kind.CHANGE) {
+                c.notePreparedChange();
+            }
+            return result;
         });
     }
 
@@ -546,10 +558,12 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         return on(h.connectionId, c -> {
             try (SessionMemory.Charge memory = c.memory.newCharge()) {
                 OpenStatement s = new OpenStatement(h.id, memory);
-                return Batches.run(c, () -> commands.stream().mapToLong(command -> {
+                ExecuteBatchResult result = Batches.run(c, () -> commands.stream().mapToLong(command -> {
                     adopt(c, s, Batches.change(c.session.prepare(command)), 0);
                     return Batches.update(c, s, s.prepared, List.of(List.of()))[0];
                 }).toArray());
+                c.notePreparedChange();
+                return result;
             }
         });
     }
@@ -559,8 +573,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         return on(h.connectionId, c -> {
             OpenStatement s = prepared(c, h.id);
             TypedStatement plans = Batches.plans(c, s);
-            return Batches.run(c,
+            ExecuteBatchResult result = Batches.run(c,
                     () -> Batches.update(c, s, plans, rows.stream().map(row -> parameters(c, s, row)).toList()));
+            c.notePreparedChange();
+            return result;
         });
     }
 

@@ -33,6 +33,8 @@ final class WireTypes {
             case VARCHAR -> new Wire(Types.VARCHAR, "VARCHAR", Rep.STRING, "java.lang.String", 0, false);
             case VARBINARY -> new Wire(Types.VARBINARY, "VARBINARY", Rep.BYTE_STRING, "[B", 0, false);
             case TIMESTAMP -> new Wire(Types.TIMESTAMP, "TIMESTAMP", Rep.NUMBER, "java.sql.Timestamp", 23, false);
+            // The flag for signed numbers marks a timestamp without a time zone for NoKV's driver.
+            case LOCAL_TIMESTAMP -> new Wire(Types.TIMESTAMP, "TIMESTAMP", Rep.NUMBER, "java.sql.Timestamp", 23, true);
             case DATE -> new Wire(Types.DATE, "DATE", Rep.NUMBER, "java.sql.Date", 10, false);
             case TIME -> new Wire(Types.TIME, "TIME", Rep.NUMBER, "java.sql.Time", 12, false);
             case NULL -> new Wire(Types.NULL, "NULL", Rep.OBJECT, "java.lang.Object", 4, false);

@@ -126,8 +126,4 @@ public enum PostgresType {
         return packed << 21 >> 21;
     }
 
-    /** Returns the modifier of {@code interval(digits)}. Its upper half is the mask of all fields. */
-    public static int intervalModifier(int digits) {
-        return 0x7FFF << 16 | digits;
-    }
 }

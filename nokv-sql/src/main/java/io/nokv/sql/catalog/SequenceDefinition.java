@@ -85,6 +85,11 @@ public record SequenceDefinition(String name, @Nullable String owner, long start
                         true);
     }
 
+    /** Returns the next value after a state, or the last value if the sequence is exhausted. */
+    public long nextOrLast(Position position) {
+        return restartedAt(Math.clamp(position.value, min, max)).positionAfter(position.isCalled ? 2 : 1).value;
+    }
+
     private long stepsLeft() {
         return Long.divideUnsigned(increment > 0 ? max - first : first - min, Math.abs(increment));
     }

@@ -2,6 +2,7 @@ package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.type.EnumType;
+import io.nokv.sql.type.IntervalModifier;
 import io.nokv.sql.type.NamedType;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
@@ -189,7 +190,7 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
 
     /**
      * Returns whether {@code scale} holds the {@link #modifier}, because the planner's type cannot express it. This applies to the elements of an array, to
-     * {@code interval(p)}, and to a NUMERIC whose scale is negative or exceeds its precision.
+     * intervals, and to a NUMERIC whose scale is negative or exceeds its precision.
      */
     public boolean hasPackedModifier() {
         return switch (id) {
@@ -199,12 +200,17 @@ public record TableColumn(String name, SqlTypeName type, int precision, boolean 
         };
     }
 
-    /** Returns a scalar column with the precision and scale of one that {@link #hasPackedModifier}. */
+    /** Returns whether the column is an interval with fields, as in {@code interval day}. */
+    public boolean hasIntervalFields() {
+        return id == Column.Type.INTERVAL && IntervalModifier.unpack(modifier()).hasFields();
+    }
+
+    /** Returns a scalar column with the precision and scale of a text or number that {@link #hasPackedModifier}. */
     public TableColumn unpacked() {
         int packed = scale - Integer.BYTES;
         return switch (id) {
             case VARCHAR_ARRAY -> of(name, Column.Type.VARCHAR, packed, 0, true);
-            case INTERVAL, INTERVAL_ARRAY -> of(name, Column.Type.INTERVAL, scale & 0xFFFF, 0, true);
+
             default -> of(name, Column.Type.DECIMAL, packed >> Short.SIZE, PostgresType.numericScale(packed), true);
         };
     }

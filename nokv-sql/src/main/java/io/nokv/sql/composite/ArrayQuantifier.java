@@ -213,7 +213,7 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
                     dialect == Dialect.NOKV ? null : "\\", comparison.endsWith("ILIKE"));
             return (text, frame) -> like.matches(text, frame::tick);
         }
-        Patterns.Cache cache = new Patterns.Cache();
+        Patterns.Cache cache = new Patterns.Cache(dialect);
         return (text, _) -> Patterns.isFound(cache, text, pattern, comparison.endsWith("*") ? "i" : "");
     }
 

@@ -12,6 +12,7 @@ import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Patterns;
+import io.nokv.sql.regex.Matches;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
@@ -32,7 +33,7 @@ final class TextSplitting {
 
     private interface PatternBody {
         @Nullable
-        Object apply(String text, Matcher matcher, Frame frame);
+        Object apply(String text, Matches matcher, Frame frame);
     }
 
     private TextSplitting() {}
@@ -41,13 +42,14 @@ final class TextSplitting {
         for (int arity = 2; arity <= 3; arity++) {
             add(table, "string_to_array", arity, (v, _) -> v[0] == null ? null : array(split(v)));
             add(table, SetFunctions.setOf("string_to_table"), arity, (v, _) -> v[0] == null ? null : split(v));
-            table.add("regexp_split_to_array", ofPattern("regexp_split_to_array", arity,
+            table.add("regexp_split_to_array", ofPattern(table, "regexp_split_to_array", arity,
                     (text, matcher, frame) -> array(split(text, matcher, frame))));
             table.add(SetFunctions.setOf("regexp_split_to_table"),
-                    ofPattern("regexp_split_to_table", arity, TextSplitting::split));
+                    ofPattern(table, "regexp_split_to_table", arity, TextSplitting::split));
             table.add("regexp_match",
-                    ofPattern("regexp_match", arity, (_, matcher, _) -> matcher.find() ? groups(matcher) : null));
-            table.add(SetFunctions.setOf("regexp_matches"), matches(arity));
+                    ofPattern(table, "regexp_match", arity,
+                            (_, matcher, _) -> matcher.find() ? groups(matcher) : null));
+            table.add(SetFunctions.setOf("regexp_matches"), matches(table, arity));
         }
         table.add("parse_ident", VARCHAR_ARRAY, List.of(VARCHAR), v -> identifiers((String) v[0]));
     }
@@ -61,15 +63,15 @@ final class TextSplitting {
         return Signature.of(VARCHAR_ARRAY, Collections.nCopies(arity, VARCHAR), Resolution.Builder.of(operator));
     }
 
-    private static Signature ofPattern(String name, int arity, PatternBody body) {
+    private static Signature ofPattern(FunctionTable table, String name, int arity, PatternBody body) {
         return signature(arity, new Computed(name, false, (_, operands) -> {
-            Patterns.Cache cache = new Patterns.Cache();
+            Patterns.Cache cache = new Patterns.Cache(table.dialect());
             return Computed.strict(operands, (v, frame) -> {
                 if (flags(v).contains("g")) {
                     throw SqlState.INVALID_PARAMETER.failure(name + " does not support the flag g"
                             + " (global); remove it");
                 }
-                return body.apply((String) v[0], cache.get((String) v[1], flags(v)).matcher((String) v[0]), frame);
+                return body.apply((String) v[0], cache.matches((String) v[0], (String) v[1], flags(v)), frame);
             });
         }));
     }
@@ -79,14 +81,14 @@ final class TextSplitting {
     }
 
     /** The elements of this set are arrays. */
-    private static Signature matches(int arity) {
+    private static Signature matches(FunctionTable table, int arity) {
         return signature(arity, new Computed("regexp_matches", false, (_, operands) -> {
-            Patterns.Cache cache = new Patterns.Cache();
+            Patterns.Cache cache = new Patterns.Cache(table.dialect());
             return Computed.strict(operands, (v, frame) -> {
-                Matcher matcher = cache.get((String) v[1], flags(v)).matcher((String) v[0]);
+                Matches matcher = cache.matches((String) v[0], (String) v[1], flags(v));
                 List<ArrayValue> matches = new ArrayList<>();
                 for (long bytes = 0; (matches.isEmpty() || flags(v).contains("g"))
-                        && Patterns.findNext(matcher, (String) v[0]); frame.tick()) {
+                        && matcher.find(); frame.tick()) {
                     matches.add(groups(matcher));
                     bytes = CompositeLimit.check(bytes + matches.getLast().weight());
                 }
@@ -99,7 +101,7 @@ final class TextSplitting {
         return ArrayValue.of(DataTypes.of(VARCHAR), texts);
     }
 
-    private static ArrayValue groups(Matcher match) {
+    private static ArrayValue groups(Matches match) {
         return array(IntStream.rangeClosed(Math.min(1, match.groupCount()), match.groupCount()).mapToObj(match::group)
                 .toList());
     }
@@ -125,10 +127,10 @@ final class TextSplitting {
     }
 
     /** An empty match at either end of the text, or directly after a match, does not split. */
-    private static List<String> split(String text, Matcher matcher, Frame frame) {
+    private static List<String> split(String text, Matches matcher, Frame frame) {
         List<String> parts = new ArrayList<>();
         int from = 0;
-        while (Patterns.findNext(matcher, text)) {
+        while (matcher.find()) {
             frame.tick();
             if (matcher.start() < text.length() && matcher.end() > from) {
                 parts.add(text.substring(from, matcher.start()));

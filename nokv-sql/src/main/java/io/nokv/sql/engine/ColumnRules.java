@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
+import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
@@ -9,10 +10,13 @@ import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
+import io.nokv.sql.type.IntervalModifier;
+import io.nokv.sql.typing.Assignments;
 import io.nokv.sql.typing.Coercions;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** The rules for the types, defaults and checks of columns that depend on PostgreSQL mode. */
 record ColumnRules(SessionContext context) {
@@ -65,9 +69,12 @@ record ColumnRules(SessionContext context) {
         List<Integer> numbers = type.modifiers();
         if (type.name().equals("interval")
                 && (type.fields() != null || (!numbers.isEmpty() && numbers.getFirst() < TimeValues.MAX_DIGITS))) {
-            if (type.fields() == null && numbers.getFirst() >= 0 && id.array() == Column.Type.INTERVAL_ARRAY
+            IntervalModifier modifier = type.fields() == null
+                    ? IntervalModifier.ofDigits(Math.max(-1, numbers.getFirst()))
+                    : Assignments.modifierOf(type.fields());
+            if (modifier.isStandard() && id.array() == Column.Type.INTERVAL_ARRAY
                     && isPostgresMode() && hasFormat7(isTemporary)) {
-                return OptionalInt.of(PostgresType.intervalModifier(numbers.getFirst()));
+                return OptionalInt.of(modifier.pack());
             }
             context.state().warn("column \"" + column
                     + "\" becomes a plain interval, which is not rounded, and reads a number without a unit as seconds; cast its values to "
@@ -84,10 +91,23 @@ record ColumnRules(SessionContext context) {
         return OptionalInt.empty();
     }
 
-    /** Warns that the copy of a serial column does not share the original's sequence, as it would in PostgreSQL. */
-    void warnOfNewSequence(String column) {
-        context.state().warn("column \"" + column
-                + "\" gets its own sequence, which repeats the numbers of the original table; call setval after copying rows");
+    /** Returns the sequence for the copy of a serial column. PostgreSQL shares the original's, so in its mode the copy skips the numbers that are used. */
+    SequenceDefinition copyOfSerial(String column, SequenceDefinition original,
+            Supplier<SequenceDefinition.Position> position) {
+        long first = isPostgresMode() ? original.nextOrLast(position.get()) : original.start();
+        context.state().warn("column \"" + column + "\" gets its own sequence, which starts at " + first
+                + " and can repeat the numbers of the original table; call setval after copying later rows");
+        return original.restartedAt(first);
+    }
+
+    /** Fails with 42804 in PostgreSQL mode if the new types of columns give a constant of a check another meaning. */
+    void requireSameMeaning(String check, Constants before, Constants after) {
+        String changed = isPostgresMode() ? before.firstChangedIn(after) : null;
+        if (changed != null) {
+            throw SqlState.DATATYPE_MISMATCH.failure(
+                    "the new type changes the meaning of '" + changed + "' in check constraint \"" + check + "\"")
+                    .withHint("drop the constraint, and add one for the new type");
+        }
     }
 
     /** Warns if the new type of a column can change the meaning of a check that uses it, as {@code n > '9'} does when a number becomes a text. */
@@ -148,5 +168,35 @@ record ColumnRules(SessionContext context) {
         return isPostgresMode() && from.enumType() == null && text.isPlainLiteral() && text.onlyString() != null
                 && !ViewSource.areAlike(from.id(), to.id())
                 && Coercions.isAssignable(Coercions.baseOf(from.id()), Coercions.baseOf(to.id()));
+    }
+
+    /** Returns a declared type without the modifiers that a table ignores, or that it applies itself to the elements of an array. */
+    static String storedType(String declared, TableColumn column) {
+        TypeName written = StatementParser.type(declared);
+        if (written.name().equals("interval") && written.fields() == null && written.dimensions() == 0) {
+            // In the dialect nokv, the column's type does not show that it was declared as an interval.
+            return written.name();
+        }
+        Column.Type element = column.id().element();
+        Column.Type scalar = element == null ? column.id() : element;
+        boolean ignoresModifiers = switch (scalar) {
+            case TIME, TIMESTAMP, LOCAL_TIMESTAMP -> !column.hasExactTimes();
+            case INTERVAL -> !column.hasIntervalFields();
+            case DECIMAL, VARCHAR -> element != null || column.precision() <= 0;
+            default -> false;
+        };
+        return ignoresModifiers ? PostgresType.of(scalar).sqlName() + (element == null ? "" : "[]") : declared;
+    }
+
+    static Column.Type storable(Column column) {
+        if (column.type().array() == Column.Type.RECORD_ARRAY) {
+            throw SqlState.NOT_SUPPORTED.failure("a table cannot store the row values of column " + column.label())
+                    .withHint("select their fields, or convert them with to_jsonb");
+        }
+        if (column.type().isObjectName() || column.type().hasObjectNames()) {
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "a table cannot have a column of type " + column.type() + "; cast the column to text or oid");
+        }
+        return column.type() == Column.Type.NULL ? Column.Type.TEXT : column.type();
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.RelativeTimes;
 import io.nokv.sql.expr.Values;
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.type.RelDataType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The strings of a view, a default or a check, with the types to which the planner converts them.
@@ -58,6 +60,50 @@ record Constants(StoredText text, Supplier<Map<Integer, RelDataType>> types) {
                         (value, type) -> relabeled(value, type, rename));
             default -> text.printer().print();
         };
+    }
+
+    /** Returns a string that has another value or sort order with the types of {@code other}, which has the same text. Returns null if there is none. */
+    @Nullable
+    String firstChangedIn(Constants other) {
+        List<String> strings = text.strings();
+        if (strings.isEmpty()) {
+            return null;
+        }
+        Map<Integer, RelDataType> before = types.get();
+        Map<Integer, RelDataType> after = other.types.get();
+        for (int i = 0; i < strings.size(); i++) {
+            if (!meansTheSame(strings.get(i), typeOf(before.get(i)), typeOf(after.get(i)))) {
+                return strings.get(i);
+            }
+        }
+        return null;
+    }
+
+    private static DataType typeOf(@Nullable RelDataType planned) {
+        return planned == null ? DataTypes.of(Column.Type.TEXT) : DataTypes.of(planned);
+    }
+
+    private boolean meansTheSame(String value, DataType from, DataType to) {
+        if (ViewSource.areAlike(from.id(), to.id())) {
+            return true;
+        }
+        boolean wasText = ViewSource.areAlike(from.id(), Column.Type.TEXT);
+        boolean isText = ViewSource.areAlike(to.id(), Column.Type.TEXT);
+        Column.Type other = wasText ? to.id() : from.id();
+        // The texts of dates and times sort as their values do.
+        if ((wasText || isText) && text.isBound(value) && other != Column.Type.DATE && !other.hasTimes()) {
+            return false;
+        }
+        try {
+            Object old = from.parse(value, ZoneOffset.UTC);
+            String now = to.format(to.parse(value, ZoneOffset.UTC), ZoneOffset.UTC);
+            if (isText) {
+                return now.equals(old instanceof Boolean ? old.toString() : from.format(old, ZoneOffset.UTC));
+            }
+            return wasText || Values.same(old, from.parse(now, ZoneOffset.UTC));
+        } catch (SqlFailure _) {
+            return false;
+        }
     }
 
     private static String relabeled(String value, RelDataType type, RelationStatement.RenameEnumValue rename) {

@@ -235,7 +235,7 @@ final class Definitions {
         if (!temporary.isNew(statement.table().name(), statement.table().ifNotExists())) {
             return DONE;
         }
-        TempRows empty = temporary.create(statement, query.columns());
+        TempRows empty = temporary.create(statement, query, parameters);
         return changes.fill(run.of(query.plan(), parameters), context.temporary.current().with(empty), empty.table(),
                 statement.withData());
     }

@@ -28,6 +28,10 @@ final class HeldAdvisoryLocks implements SessionLocks, AutoCloseable {
     private final Map<AdvisoryLocks.Lock, Long> counts = new HashMap<>();
     /** The part of {@link #counts} that the running attempt of a statement has added. */
     private final Map<AdvisoryLocks.Lock, Long> ofAttempt = new HashMap<>();
+    /** The acquisitions of earlier statements that the running statement has released. */
+    private final Map<AdvisoryLocks.Lock, Long> released = new HashMap<>();
+    /** The part of {@link #released} that the running attempt has not repeated. A release cannot be undone, so its repetition has no effect. */
+    private final Map<AdvisoryLocks.Lock, Long> toRepeat = new HashMap<>();
     /** The locks of the transaction, in the order of their first acquisition. */
     private final LinkedHashSet<AdvisoryLocks.Lock> ofTransaction = new LinkedHashSet<>();
     private volatile int transactionCount;
@@ -42,6 +46,8 @@ final class HeldAdvisoryLocks implements SessionLocks, AutoCloseable {
     }
 
     void beginStatement() {
+        released.clear();
+        toRepeat.clear();
         ofAttempt.clear();
     }
 
@@ -54,6 +60,7 @@ final class HeldAdvisoryLocks implements SessionLocks, AutoCloseable {
 
     /** Undoes the acquisitions at session level of a statement that is about to run again, so that they are counted once. */
     void restartStatement() {
+        toRepeat.putAll(released);
         if (!ofAttempt.isEmpty()) {
             ofAttempt.forEach(this::subtract);
             ofAttempt.clear();
@@ -127,8 +134,15 @@ final class HeldAdvisoryLocks implements SessionLocks, AutoCloseable {
     @Override
     public boolean release(AdvisoryLocks.Lock lock) {
         WaitFree.refuse();
+        if (!ofAttempt.containsKey(lock) && toRepeat.containsKey(lock)) {
+            toRepeat.computeIfPresent(lock, (_, count) -> count == 1 ? null : count - 1);
+            return true;
+        }
         if (!counts.containsKey(lock)) {
             return false;
+        }
+        if (!ofAttempt.containsKey(lock)) {
+            released.merge(lock, 1L, Long::sum);
         }
         ofAttempt.computeIfPresent(lock, (_, count) -> count == 1 ? null : count - 1);
         subtract(lock, 1);

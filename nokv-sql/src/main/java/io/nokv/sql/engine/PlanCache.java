@@ -21,6 +21,8 @@ import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.shape.Shapes;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.typing.DeclaredTypes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -130,6 +132,16 @@ final class PlanCache {
         try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
             planner(dialect).plan(query, List.of(), relations, cancelled, planning);
             return relations.constantsOf(StoredText.ofQuery(query));
+        }
+    }
+
+    /** Plans a query again without the cache, and returns its {@link DeclaredTypes}. */
+    List<String> declaredTypes(Prepared query, StatementRelations relations, BooleanSupplier cancelled) {
+        List<List<String>> types = new ArrayList<>();
+        relations.reportQueriesTo((validator, tree) -> types.add(DeclaredTypes.of(validator, tree)));
+        try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+            planner(query.dialect()).plan(query.sql(), query.declared(), relations, cancelled, planning);
+            return types.getLast();
         }
     }
 

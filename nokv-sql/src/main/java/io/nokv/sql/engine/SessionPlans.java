@@ -353,6 +353,21 @@ final class SessionPlans {
                 unbound);
     }
 
+    /** Returns the types with modifiers that CREATE TABLE AS gives the columns of a query. The others are empty. */
+    List<String> declaredTypes(Prepared query, Object[] values) {
+        if (!context.rules().isPostgresMode() || query.dialect() != Dialect.POSTGRESQL) {
+            return Collections.nCopies(query.columns().size(), "");
+        }
+        StoredRelations stored = bound(query, values);
+        List<String> types = context.engine.plans().declaredTypes(query,
+                new StatementRelations(query.temporary(), stored), context.active::isEnding);
+        if (!query.tables().areCurrent(stored) || !query.hasCurrentViews(stored)) {
+            throw SqlState.STALE_DEFINITION
+                    .failure("a concurrent transaction has altered a relation of the query; run the statement again");
+        }
+        return types;
+    }
+
     Constants constantsOfView(ViewDefinition view, StatementRelations relations) {
         StoredText text = StoredText.ofQuery(view.query());
         return constants(text, text.print(view, relations::shape, new ParsedText.Schemas(true, true)), view.dialect(),

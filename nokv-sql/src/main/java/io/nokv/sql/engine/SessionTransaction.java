@@ -199,6 +199,11 @@ final class SessionTransaction {
         pendingChecks.release(savepoint);
     }
 
+    /** Returns false for a pinned session, and on a read-only port. */
+    boolean readsLatest() {
+        return !pin.isSet() && !namespace.isReadOnly();
+    }
+
     /** Returns whether changes are rejected, for any reason. */
     boolean isReadOnly() {
         return state.get().readOnly() || pin.isSet() || namespace.isReadOnly();

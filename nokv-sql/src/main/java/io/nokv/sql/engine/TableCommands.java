@@ -80,7 +80,7 @@ final class TableCommands {
             return 0;
         }
         TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
-        draft.addResult(query.columns(), statement.columns());
+        draft.addResult(query, parameters, statement.columns());
         TableDefinition table = create(draft.table());
         return statement.withData() ? changes.fill(run.locking(query.plan(), parameters), run.txn(), table, true) : 0;
     }

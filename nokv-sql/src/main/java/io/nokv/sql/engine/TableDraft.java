@@ -11,9 +11,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.Alteration;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
-import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.syntax.ExpressionText;
-import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.SequenceFunctions;
 import io.nokv.sql.relation.StatementRelations;
@@ -22,6 +20,7 @@ import io.nokv.sql.type.EnumType;
 import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -97,6 +96,9 @@ final class TableDraft {
     private String comment = "";
     private int nextId = 1;
     private boolean convertsRows;
+    /** The table before the statement, or null for a new one. */
+    private @Nullable TableDefinition before;
+    private final Set<String> retypedChecks = new HashSet<>();
 
     /** @param isTaken tests whether another relation has a lower-case name */
     TableDraft(RelationStatement.NewTable table, TableDefinition.OnCommit onCommit, SessionPlans plans,
@@ -117,6 +119,7 @@ final class TableDraft {
                 table.onCommit(), plans, name -> !own.contains(name) && isTaken.test(name));
         draft.comment = table.comment();
         draft.nextId = table.nextId();
+        draft.before = table;
         for (int i = 0; i < table.fields().size(); i++) {
             TableDefinition.Field old = table.fields().get(i);
             Field field = new Field(old.id(), old.label(), table.columns().get(i));
@@ -160,12 +163,18 @@ final class TableDraft {
         added.addAll(statement.constraints());
     }
 
-    /** Adds the columns of a query, without lengths and constraints. {@code names} rename the first ones. */
-    void addResult(List<Column> result, List<String> names) {
-        for (Column column : renamed(result, names)) {
+    /** Adds the columns of a query, without constraints. {@code names} rename the first ones. */
+    void addResult(Prepared query, Object[] parameters, List<String> names) {
+        Iterator<String> types = plans.declaredTypes(query, parameters).iterator();
+        for (Column column : renamed(query.columns(), names)) {
             Field field = addField(column.label(), column);
             field.setColumn(field.column.id(), 0,
                     plans.columnRules().scale(column.type(), 0, ""), true);
+            String declared = types.next();
+            Column type = declared.isEmpty() ? null : typesOf(List.of(cast(null, declared))).getFirst();
+            if (type != null && type.type() == column.type()) {
+                setType(field, type, declared);
+            }
         }
     }
 
@@ -215,10 +224,12 @@ final class TableDraft {
                     ? like.withDefaults() && !sharesDefault
                     : like.withIdentity())) {
                 field.identity = original.identity();
-                addSequence(field, sequence.restartedAt(sequence.start()));
-                if (field.identity == Identity.NONE) {
-                    plans.columnRules().warnOfNewSequence(field.label);
-                }
+                int column = i;
+                addSequence(field,
+                        field.identity == Identity.NONE
+                                ? plans.columnRules().copyOfSerial(field.label, sequence,
+                                        () -> plans.position(model, column))
+                                : sequence.restartedAt(sequence.start()));
             } else if (sharesDefault) {
                 setDefault(field, original.initial());
                 field.dialect = original.dialect();
@@ -243,28 +254,11 @@ final class TableDraft {
             } else {
                 setDefault(field, spec.initial());
             }
-            field.source = converted(field.initial, storedType(spec.type(), field.column), field.column.id());
+            field.source = converted(field.initial, ColumnRules.storedType(spec.type(), field.column),
+                    field.column.id());
             field.needsDefault = field.initial != null;
             added.addAll(spec.constraints());
         }
-    }
-
-    /** Returns a declared type without the modifiers that a table ignores, or that it applies itself to the elements of an array. */
-    private static String storedType(String declared, TableColumn column) {
-        TypeName written = StatementParser.type(declared);
-        if (written.name().equals("interval") && written.fields() == null && written.dimensions() == 0) {
-            // In the dialect nokv, the column's type does not show that it was declared as an interval.
-            return written.name();
-        }
-        Column.Type element = column.id().element();
-        Column.Type scalar = element == null ? column.id() : element;
-        boolean ignoresModifiers = switch (scalar) {
-            case TIME, TIMESTAMP, LOCAL_TIMESTAMP -> !column.hasExactTimes();
-            case INTERVAL -> true;
-            case DECIMAL, VARCHAR -> element != null || column.precision() <= 0;
-            default -> false;
-        };
-        return ignoresModifiers ? PostgresType.of(scalar).sqlName() + (element == null ? "" : "[]") : declared;
     }
 
     private Field addField(String name, Column type) {
@@ -278,7 +272,7 @@ final class TableDraft {
         int scale = plans.columnRules().roundingModifier(field.label, type.type(), declared, temporary)
                 .orElseGet(() -> plans.columnRules().scale(type.type(), type.scale(), declared));
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
-        field.setColumn(storable(type), bounded ? type.precision() : 0, scale, field.column.nullable());
+        field.setColumn(ColumnRules.storable(type), bounded ? type.precision() : 0, scale, field.column.nullable());
         field.column = field.column.withChar(isChar(declared) && plans.columnRules().keepsChar(temporary));
         EnumType labels = type.enumName().isEmpty() ? null : plans.enumType(type.enumName());
         if (labels != null && type.type().element() != null) {
@@ -288,18 +282,6 @@ final class TableDraft {
         if (labels != null) {
             field.column = field.column.withEnum(labels);
         }
-    }
-
-    private static Column.Type storable(Column column) {
-        if (column.type().array() == Column.Type.RECORD_ARRAY) {
-            throw SqlState.NOT_SUPPORTED.failure("a table cannot store the row values of column " + column.label())
-                    .withHint("select their fields, or convert them with to_jsonb");
-        }
-        if (column.type().isObjectName() || column.type().hasObjectNames()) {
-            throw SqlState.NOT_SUPPORTED.failure(
-                    "a table cannot have a column of type " + column.type() + "; cast the column to text or oid");
-        }
-        return column.type() == Column.Type.NULL ? Column.Type.TEXT : column.type();
     }
 
     private void addSequence(Field field, SequenceDefinition sequence) {
@@ -500,7 +482,10 @@ final class TableDraft {
         setType(field, typesOf(List.of(cast(null, set.type()))).getFirst(), set.type());
         TableColumn now = field.column;
         constraints.forEachCheck(now.name(),
-                (name, check) -> plans.columnRules().checkConstraint(name, check, old, now));
+                (name, check) -> {
+                    plans.columnRules().checkConstraint(name, check, old, now);
+                    retypedChecks.add(name);
+                });
         if (set.using() == null) {
             plans.columnRules().checkConversion(old, now, set.type());
         }
@@ -521,7 +506,7 @@ final class TableDraft {
             }
         }
         field.source = converted(Objects.requireNonNullElse(set.using(), field.source),
-                now.hasPackedModifier() ? storedType(set.type(), now) : set.type(), now.id());
+                now.hasPackedModifier() ? ColumnRules.storedType(set.type(), now) : set.type(), now.id());
         SequenceDefinition sequence = field.sequence;
         if (sequence != null && (field.identity != Identity.NONE || (SequenceDefinition.TYPES.contains(old.id())
                 && SequenceDefinition.TYPES.indexOf(now.id()) > SequenceDefinition.TYPES.indexOf(old.id())))) {
@@ -677,6 +662,13 @@ final class TableDraft {
         unverifiedChecks(table).forEach(
                 check -> plans.validate("SELECT 1 FROM " + alone + " WHERE (" + check.expression() + "\n)", table,
                         check.dialect()));
+        for (TableDefinition.Check check : table.checks()) {
+            if (before != null && retypedChecks.contains(check.name()) && !constraints.isNew(check.name())
+                    && before.columnNames().containsAll(check.columns().stream().map(names::get).toList())) {
+                plans.columnRules().requireSameMeaning(check.name(), plans.constantsOfCheck(check, before),
+                        plans.constantsOfCheck(check, table));
+            }
+        }
         newDefaults.stream().filter(column -> !temporary && find(column) != null).forEach(
                 column -> plans.validate("UPDATE " + alone + " SET " + CopyStatement.quoted(column) + " = DEFAULT",
                         table, null));

@@ -5,10 +5,12 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.sql.api.TableLock;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
 import java.util.List;
+import java.util.Objects;
 
 /** The execution of LOCK TABLE. The readers' modes hold off DDL in PostgreSQL mode, and otherwise only check that the table exists. */
 record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun run) {
@@ -25,11 +27,15 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
         requests.forEach(request -> plans.prepareStatement("SELECT 1 FROM " + request.written(), List.of()));
         TableLock.Mode mode = requests.getFirst().mode();
         SessionTransaction transaction = context.transaction;
+        // A reader that keeps its snapshot needs no lock, because it sees no later DDL.
+        boolean protectsReader = isOfReaders(mode) && context.isReadCommitted() && transaction.readsLatest();
         if ((isOfReaders(mode) && !context.rules().isPostgresMode())
-                || (!isAboveRowExclusive(mode) && transaction.isReadOnly())) {
+                || (!isAboveRowExclusive(mode) && transaction.isReadOnly() && !protectsReader)) {
             return;
         }
-        transaction.requireWritable("lock a table in this mode");
+        if (!isOfReaders(mode)) {
+            transaction.requireWritable("lock a table in this mode");
+        }
         run.atomically(() -> {
             requests.forEach(this::lock);
             // The previous holder may have changed other tables or files.
@@ -64,10 +70,21 @@ record TableLocking(SessionContext context, SessionPlans plans, DefinitionRun ru
                             + "\" in a mode that blocks other sessions")
                     .withHint("use SELECT ... FOR UPDATE, or an advisory lock");
         }
-        TableDefinition.Stored stored = table == null ? null : table.stored();
-        if (stored == null) {
-            return;
+        if (table == null && context.rules().isPostgresMode()) {
+            // The lock of a view applies to its tables.
+            plans.prepare("SELECT 1 FROM " + request.written(), List.of()).tables()
+                    .forEachRead(source -> lock(
+                            Objects.requireNonNull(DefinitionCodec.decode(context.options().mount(), source).stored()),
+                            request));
         }
+        TableDefinition.Stored stored = table == null ? null : table.stored();
+        if (stored != null) {
+            lock(stored, request);
+        }
+    }
+
+    private void lock(TableDefinition.Stored stored, TableLock request) {
+        boolean isOptional = !isAboveRowExclusive(request.mode());
         if (isOfReaders(request.mode())) {
             run.withLocks((execution, locks) -> locks.lockDefinition(execution, stored.mount(), stored.table(),
                     RowLockRequest.Mode.WRITE, policy(request)));

@@ -119,9 +119,9 @@ final class TempCommands {
     }
 
     /** Returns the empty table for CREATE TABLE AS. */
-    TempRows create(RelationStatement.CreateTableAs statement, List<Column> result) {
+    TempRows create(RelationStatement.CreateTableAs statement, Prepared query, Object[] parameters) {
         TableDraft draft = new TableDraft(statement.table(), statement.onCommit(), plans, this::isTaken);
-        draft.addResult(result, statement.columns());
+        draft.addResult(query, parameters, statement.columns());
         return tables.create(draft.table());
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.sql.expr;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
@@ -13,6 +14,7 @@ public final class NumberFormat {
     }
 
     private final String pattern;
+    private final Dialect dialect;
     private final StringBuilder out = new StringBuilder();
     private boolean trimmed;
     private Sign sign = Sign.BEFORE_DIGITS;
@@ -23,17 +25,18 @@ public final class NumberFormat {
     /** Digits behind the point up to the last '0' of the pattern. */
     private int kept;
 
-    private NumberFormat(String pattern) {
+    private NumberFormat(String pattern, Dialect dialect) {
+        this.dialect = dialect;
         this.pattern = pattern;
     }
 
-    public static String format(Number value, String pattern) {
+    public static String format(Number value, String pattern, Dialect dialect) {
         if (!Double.isFinite(value.doubleValue()) && value instanceof Double) {
             throw SqlState.NOT_SUPPORTED.failure(
                     "to_char of " + value + " is not supported; the number must be finite");
         }
         BigDecimal number = value instanceof Double real ? Casts.toDecimal(real) : Values.decimal(value);
-        NumberFormat format = new NumberFormat(pattern);
+        NumberFormat format = new NumberFormat(pattern, dialect);
         format.measure();
         return Texts.bounded(format.write(number));
     }
@@ -62,7 +65,12 @@ public final class NumberFormat {
                             .failure("to_char does not support the pattern " + refused + " for numbers");
                 }
             }
-            visitor.element(element);
+            if (dialect != Dialect.POSTGRESQL || length > 1 || "90.,DGS".contains(element)) {
+                visitor.element(element);
+            } else if (!element.equals("B") && !element.equals("C")) {
+                // B and C are patterns that print nothing.
+                visitor.element("\"" + pattern.charAt(at));
+            }
             at += length;
         }
     }

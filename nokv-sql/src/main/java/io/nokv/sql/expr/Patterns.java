@@ -1,10 +1,13 @@
 package io.nokv.sql.expr;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.regex.Automaton;
+import io.nokv.sql.regex.Matches;
+import io.nokv.sql.regex.Re2Matches;
 import io.nokv.sql.type.Dialect;
+import java.util.function.Function;
 
 /**
  * Regular expressions, matched in time that is linear in the text whatever the pattern is. Their syntax is that of RE2,
@@ -22,22 +25,28 @@ public final class Patterns {
     public static final class Cache {
         private volatile Compiled last;
 
-        public Pattern get(String pattern, String flags) {
+        private final Dialect dialect;
+
+        public Cache(Dialect dialect) {
+            this.dialect = dialect;
+        }
+
+        public Matches matches(String text, String pattern, String flags) {
             Compiled known = last;
             if (known == null || !known.pattern.equals(pattern) || !known.flags.equals(flags)) {
-                known = new Compiled(pattern, flags, compile(pattern, flags));
+                known = new Compiled(pattern, flags, compile(pattern, flags, dialect));
                 last = known;
             }
-            return known.compiled;
+            return known.compiled.apply(text);
         }
     }
 
-    private record Compiled(String pattern, String flags, Pattern compiled) {}
+    private record Compiled(String pattern, String flags, Function<String, Matches> compiled) {}
 
     private Patterns() {}
 
     /** @param flags letters of PostgreSQL: i, c, n, s; g is the caller's */
-    private static Pattern compile(String pattern, String flags) {
+    private static Function<String, Matches> compile(String pattern, String flags, Dialect dialect) {
         if (pattern.length() > MAX_PATTERN_CHARS) {
             throw SqlState.LIMIT_EXCEEDED
                     .failure("regular expression exceeds the limit of " + MAX_PATTERN_CHARS + " characters");
@@ -56,7 +65,11 @@ public final class Patterns {
             };
         }
         try {
-            return Pattern.compile(translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
+            // RE2 checks the syntax for both dialects.
+            Pattern checked = Pattern.compile(translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
+            return dialect == Dialect.POSTGRESQL
+                    ? new Automaton(pattern, options)::matches
+                    : text -> new Re2Matches(checked.matcher(text), text);
         } catch (PatternSyntaxException e) {
             throw SqlState.INVALID_REGULAR_EXPRESSION
                     .failure("invalid regular expression '" + pattern + "': " + e.getDescription());
@@ -117,16 +130,16 @@ public final class Patterns {
     }
 
     public static boolean isFound(Cache cache, String text, String pattern, String flags) {
-        return cache.get(pattern, flags).matcher(text).find();
+        return cache.matches(text, pattern, flags).exists();
     }
 
     /** The first match, or all with the flag g. In the replacement \1 to \9 are groups and \& is the match. */
     public static String replace(Cache cache, String text, String pattern, String replacement, String flags) {
-        Matcher matcher = cache.get(pattern, flags).matcher(text);
+        Matches matcher = cache.matches(text, pattern, flags);
         boolean all = flags.indexOf('g') >= 0;
         StringBuilder out = new StringBuilder();
         int copied = 0;
-        while (findNext(matcher, text)) {
+        while (matcher.find()) {
             out.append(text, copied, matcher.start());
             append(out, matcher, replacement);
             copied = matcher.end();
@@ -140,17 +153,7 @@ public final class Patterns {
         return out.append(text, copied, text.length()).toString();
     }
 
-    /** Skips the empty match that RE2/J finds between the halves of a surrogate pair. */
-    public static boolean findNext(Matcher matcher, String text) {
-        while (matcher.find()) {
-            if (matcher.start() == text.length() || !Character.isLowSurrogate(text.charAt(matcher.start()))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static void append(StringBuilder out, Matcher matcher, String replacement) {
+    private static void append(StringBuilder out, Matches matcher, String replacement) {
         for (int i = 0; i < replacement.length(); i++) {
             char c = replacement.charAt(i);
             if (c != '\\' || ++i == replacement.length()) {
@@ -169,20 +172,20 @@ public final class Patterns {
 
     /** Returns the first match, or with {@code group} its first group if the pattern has one. Returns null if nothing matches. */
     public static String first(Cache cache, String text, String pattern, boolean group) {
-        Matcher matcher = cache.get(pattern, "").matcher(text);
+        Matches matcher = cache.matches(text, pattern, "");
         return matcher.find() ? matcher.group(group && matcher.groupCount() > 0 ? 1 : 0) : null;
     }
 
     /** Returns the position of the first match in characters from 1, or 0. */
     public static int position(Cache cache, String text, String pattern) {
-        Matcher matcher = cache.get(pattern, "").matcher(text);
+        Matches matcher = cache.matches(text, pattern, "");
         return matcher.find() ? text.codePointCount(0, matcher.start()) + 1 : 0;
     }
 
     public static int count(Cache cache, String text, String pattern) {
-        Matcher matcher = cache.get(pattern, "").matcher(text);
+        Matches matcher = cache.matches(text, pattern, "");
         int count = 0;
-        while (findNext(matcher, text)) {
+        while (matcher.find()) {
             count++;
         }
         return count;

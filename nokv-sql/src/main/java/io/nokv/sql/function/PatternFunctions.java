@@ -52,7 +52,7 @@ final class PatternFunctions {
     private static void add(FunctionTable table, String name, Column.Type result, int arity, Body body) {
         Signature signature = Signature.of(result, Collections.nCopies(arity, VARCHAR),
                 Resolution.Builder.of(new Computed(name, false, (_, operands) -> {
-                    Patterns.Cache cache = new Patterns.Cache();
+                    Patterns.Cache cache = new Patterns.Cache(table.dialect());
                     return Computed.strict(operands,
                             (values, _) -> body.apply(cache, Arrays.copyOf(values, arity, String[].class)));
                 })));

@@ -71,7 +71,7 @@ final class TimeFunctions {
                 v -> emptyAsNull(v[1], TimeFormat.format((Interval) v[0], (String) v[1], table.dialect())));
         for (Column.Type type : List.of(DECIMAL, DOUBLE, BIGINT, INTEGER)) {
             table.addTotal("TO_CHAR", VARCHAR, List.of(type, VARCHAR),
-                    v -> NumberFormat.format((Number) v[0], (String) v[1]));
+                    v -> NumberFormat.format((Number) v[0], (String) v[1], table.dialect()));
         }
         standard(table);
     }

@@ -4,6 +4,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Patterns;
 import io.nokv.sql.json.JsonValue.Kind;
 import io.nokv.sql.json.Jsonb;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -80,9 +81,9 @@ final class Predicates {
 
     /** @param flags those of {@link Patterns} */
     static Condition likeRegex(Path text, String pattern, String flags) {
-        Patterns.Cache cache = new Patterns.Cache();
+        Patterns.Cache cache = new Patterns.Cache(Dialect.POSTGRESQL);
         // An invalid pattern must fail now, because a condition would suppress the error.
-        cache.get(pattern, flags);
+        cache.matches("", pattern, flags);
         return anyPair(text, (_, _, out) -> out.accept(Jsonb.NULL), (a, _) -> a.kind() == Kind.STRING
                 ? Patterns.isFound(cache, (String) a.as(Kind.STRING), pattern, flags)
                 : null);

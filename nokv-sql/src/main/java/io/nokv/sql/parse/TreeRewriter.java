@@ -13,6 +13,7 @@ import io.nokv.sql.row.NullTests;
 import io.nokv.sql.row.RowPredicates;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.IntervalModifier;
 import io.nokv.sql.typing.Assignments;
 import io.nokv.sql.typing.EnumCast;
 import io.nokv.sql.typing.TypedCall;
@@ -201,6 +202,9 @@ final class TreeRewriter extends SqlShuttle {
     static SqlNode cast(SqlNode value, TableColumn column) {
         if (column.enumType() != null) {
             return new EnumCast(column.enumType(), false).of(value);
+        }
+        if (column.hasIntervalFields()) {
+            return Assignments.toInterval(value, IntervalModifier.unpack(column.modifier()));
         }
         boolean isUsersText = column.type() == SqlTypeName.VARCHAR && column.reader() == null;
         if (isUsersText && (value instanceof SqlCall || value instanceof SqlIdentifier)) {

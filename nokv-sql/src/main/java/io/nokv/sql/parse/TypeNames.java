@@ -1,17 +1,18 @@
 package io.nokv.sql.parse;
 
-import org.apache.calcite.sql.SqlIntervalQualifier;
-import org.apache.calcite.avatica.util.TimeUnit;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.typing.IntervalElement;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.apache.calcite.avatica.util.TimeUnit;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlCollectionTypeNameSpec;
 import org.apache.calcite.sql.SqlDataTypeSpec;
+import org.apache.calcite.sql.SqlIntervalQualifier;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperator;
@@ -70,15 +71,16 @@ public final class TypeNames {
             if (!functions.isEmpty()) {
                 return functions.getFirst().createCall(position, value);
             }
-            if (type.fields() != null) {
-                return SqlStdOperatorTable.CAST.createCall(position, value, type.fields());
-            }
-            if (type.name().equals("interval") && type.modifiers().size() == 1) {
-                return SqlStdOperatorTable.CAST.createCall(position, value, new SqlIntervalQualifier(TimeUnit.SECOND,
-                        RelDataType.PRECISION_NOT_SPECIFIED, null, type.modifiers().getFirst(), position));
-            }
         }
-        SqlTypeNameSpec spec = element(type);
+        SqlIntervalQualifier fields = type.fields();
+        if (fields == null && type.name().equals("interval") && type.modifiers().size() == 1) {
+            fields = new SqlIntervalQualifier(TimeUnit.SECOND, RelDataType.PRECISION_NOT_SPECIFIED, null,
+                    type.modifiers().getFirst(), position);
+        }
+        if (fields != null && type.dimensions() == 0) {
+            return SqlStdOperatorTable.CAST.createCall(position, value, fields);
+        }
+        SqlTypeNameSpec spec = fields == null ? element(type) : new IntervalElement(fields, type.position());
         if (type.dimensions() > 0) {
             spec = new SqlCollectionTypeNameSpec(spec, SqlTypeName.ARRAY, type.position());
         }

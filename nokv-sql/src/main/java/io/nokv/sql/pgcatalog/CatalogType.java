@@ -2,6 +2,7 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
+import io.nokv.sql.type.IntervalModifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -102,9 +103,7 @@ record CatalogType(long oid, String name, String sqlName, int size, char categor
             case "varchar", "bpchar" -> length < 0 ? sqlName : sqlName + "(" + length + ")";
             case "numeric" ->
                 length < 0 ? sqlName : "numeric(" + (length >> 16) + "," + PostgresType.numericScale(length) + ")";
-            case "interval" -> modifier == PostgresType.intervalModifier(modifier & 0xFFFF)
-                    ? "interval(" + (modifier & 0xFFFF) + ")"
-                    : sqlName;
+            case "interval" -> IntervalModifier.unpack(modifier).typeName();
             case "time", "timestamp", "timestamptz" ->
                 modifier < 0 ? sqlName : sqlName.replaceFirst(" ", "(" + modifier + ") ");
             default -> sqlName;

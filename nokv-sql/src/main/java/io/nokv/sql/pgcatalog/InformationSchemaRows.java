@@ -160,7 +160,7 @@ final class InformationSchemaRows {
                     .set("numeric_precision_radix", 2).set("numeric_scale", 0);
             case "float4" -> row.set("numeric_precision", 24).set("numeric_precision_radix", 2);
             case "float8" -> row.set("numeric_precision", 53).set("numeric_precision_radix", 2);
-            case "interval" -> row.set("datetime_precision", column.modifier() < 0 ? 6 : column.modifier() & 0xFFFF);
+            case "interval" -> row.set("datetime_precision", Math.min(6, column.modifier() & 0xFFFF));
             case "date" -> row.set("datetime_precision", 0);
             case "time", "timestamp", "timestamptz" -> row.set("datetime_precision", 3);
             default -> {

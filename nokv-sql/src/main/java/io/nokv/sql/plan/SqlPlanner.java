@@ -474,6 +474,7 @@ public final class SqlPlanner {
                 throw SqlState.NOT_SUPPORTED.failure(validated.getKind().sql + " is not supported");
             }
             parameters = validator.parameters().list();
+            relations.validated(validator, validated);
             RelDataType type = validator.getValidatedNodeType(validated);
             List<List<String>> origins = validator.getFieldOrigins(validated);
             deadline.check();

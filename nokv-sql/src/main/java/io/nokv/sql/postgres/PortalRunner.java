@@ -1,5 +1,6 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -161,9 +162,18 @@ final class PortalRunner {
         return transaction.insert(change, List.of(List.of()), false);
     }
 
+    /** Prepares the INSERT of a COPY. It receives intervals as text, because the column's fields give a number its unit. */
+    private PreparedSql prepareInsert(CopyStatement statement, SqlCatalog catalog) {
+        PreparedSql insert = session.prepare(CopyIn.insert(statement, catalog));
+        return CopyFormat.isBinary(statement.options()) || !insert.parameters().contains(Column.Type.INTERVAL)
+                ? insert
+                : session.prepare(insert.sql(), insert.parameters().stream()
+                        .map(type -> type == Column.Type.INTERVAL ? Column.Type.VARCHAR : Column.Type.NULL).toList());
+    }
+
     private CopyReceiver tableRows(CopyStatement statement) {
         SqlCatalog catalog = session.catalog();
-        PreparedSql prepared = session.prepare(CopyIn.insert(statement, catalog));
+        PreparedSql prepared = prepareInsert(statement, catalog);
         transaction.requireWritable("COPY FROM");
         AtomicBoolean hasBegun = new AtomicBoolean();
         ToLongFunction<List<List<Object>>> insert = batch -> transaction.insert(prepared, batch,

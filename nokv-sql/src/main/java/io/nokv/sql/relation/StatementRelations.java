@@ -42,6 +42,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
@@ -60,6 +61,7 @@ import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
+import org.apache.calcite.sql.validate.SqlValidator;
 import org.jspecify.annotations.Nullable;
 
 /** The relations that one statement can name beside the built-in ones. It records the stored views and permanent tables that the statement uses. Used by one thread. */
@@ -77,6 +79,7 @@ public final class StatementRelations implements RelationResolver {
     private final Set<String> absent = new HashSet<>();
     private final Map<String, Boolean> accepted = new HashMap<>();
     private final IdentityHashMap<SqlCharStringLiteral, RelDataType> constants = new IdentityHashMap<>();
+    private BiConsumer<SqlValidator, SqlNode> queryListener = (_, _) -> {};
     private BiFunction<TableDefinition, Integer, @Nullable SqlNode> defaults = (_, _) -> null;
     private int expanded;
     private int samples;
@@ -282,6 +285,15 @@ public final class StatementRelations implements RelationResolver {
     /** Returns whether the statement calls setval. */
     public boolean setsSequence() {
         return setsSequence;
+    }
+
+    /** Makes the planner report each query that it validates. The statement's main query is the last. */
+    public void reportQueriesTo(BiConsumer<SqlValidator, SqlNode> listener) {
+        queryListener = listener;
+    }
+
+    public void validated(SqlValidator validator, SqlNode query) {
+        queryListener.accept(validator, query);
     }
 
     /** Records the type to which the validator converts a string of the statement. */

@@ -10,6 +10,7 @@ import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Interval;
+import io.nokv.sql.type.IntervalModifier;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -58,7 +59,7 @@ public final class Constraints {
         if (column.hasPackedModifier()) {
             return switch (value) {
                 case ArrayValue array -> array.map(array.elementType(), each -> conform(column, each));
-                case Interval interval -> interval.roundSeconds(column.unpacked().precision());
+                case Interval interval -> IntervalModifier.unpack(column.modifier()).restrict(interval);
                 default -> conform(column.unpacked(), value);
             };
         }

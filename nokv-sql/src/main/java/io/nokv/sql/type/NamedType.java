@@ -69,9 +69,9 @@ public final class NamedType extends AbstractSqlType {
     }
 
     /**
-     * Returns the NOT NULL type of a CHAR(n). Different lengths are different types, so a set operation over them removes the padding.
+     * Returns the NOT NULL type of a CHAR(n). Different lengths are different types, whose common type is {@link #unevenlyPadded}.
      *
-     * @param length of a table's column, and otherwise 0
+     * @param length 0 if it is unknown
      */
     public static RelDataType padded(RelDataTypeFactory types, int length) {
         return types.createTypeWithNullability(new NamedType(Column.Type.VARCHAR, Variant.PADDED, null, length, false),
@@ -209,8 +209,8 @@ public final class NamedType extends AbstractSqlType {
         return type instanceof NamedType named && named.length < 0;
     }
 
-    /** Returns whether the values of a type come from a table's CHAR(n) column. */
-    public static boolean hasColumnPadding(RelDataType type) {
+    /** Returns whether the values of a type are padded to a known length, or unevenly. */
+    public static boolean hasKnownPadding(RelDataType type) {
         return type instanceof NamedType named && named.length != 0;
     }
 }

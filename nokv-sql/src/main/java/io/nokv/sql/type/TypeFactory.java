@@ -85,6 +85,9 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
         if (types.stream().allMatch(type -> NamedType.idOf(type) == Column.Type.INTERVAL)) {
             return NamedType.of(this, Column.Type.INTERVAL);
         }
+        if (types.stream().allMatch(type -> NamedType.variantOf(type) == NamedType.Variant.PADDED)) {
+            return NamedType.unevenlyPadded(this);
+        }
         List<Column.@Nullable Type> ids = types.stream().map(NamedType::idOf).toList();
         if (types.stream().allMatch(SqlTypeUtil::isNumeric)) {
             // A NUMERIC without a precision keeps the scale of each value.

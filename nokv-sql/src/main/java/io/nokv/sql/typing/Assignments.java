@@ -1,10 +1,13 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.IntervalModifier;
 import io.nokv.sql.type.NamedType;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.SqlIntervalQualifier;
 import org.apache.calcite.sql.SqlNode;
 
 /** The conversions, beside a cast, of a value that is stored in a user's table. */
@@ -39,5 +42,17 @@ public final class Assignments {
             return new Resolution(List.of(type), resolver.nullable(type, operands.getFirst().isNullable()),
                     Computed.strict(name, values -> conversion.apply(values[0])));
         }).createCall(value.getParserPosition(), value);
+    }
+
+    /** Returns the restrictions of a column that is declared with these fields. */
+    public static IntervalModifier modifierOf(SqlIntervalQualifier fields) {
+        return CastTarget.of(fields, Dialect.POSTGRESQL).interval();
+    }
+
+    /** Returns a cast that reads a number without a unit as the last field of an interval column. */
+    public static SqlNode toInterval(SqlNode value, IntervalModifier column) {
+        return TypedCall.cast(value,
+                new CastTarget(Column.Type.INTERVAL, column.digits(), 0, false, List.of(column.first(), column.last())),
+                value.getParserPosition());
     }
 }

@@ -9,6 +9,7 @@ import io.nokv.sql.expr.TimeValues;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
+import io.nokv.sql.type.IntervalModifier;
 import io.nokv.sql.type.IntervalParser;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.TimeField;
@@ -49,7 +50,14 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         if (type instanceof SqlIntervalQualifier qualifier) {
             TimeField first = field(CallRewriter.unitName(qualifier));
             TimeField last = qualifier.getEndUnit() == null ? first : field(qualifier.getEndUnit().name());
-            return new CastTarget(Column.Type.INTERVAL, qualifier.getFractionalSecondPrecisionPreservingDefault(), 0,
+            int digits = qualifier.getFractionalSecondPrecisionPreservingDefault();
+            int leading = qualifier.getStartPrecisionPreservingDefault();
+            if (dialect == Dialect.POSTGRESQL && first == TimeField.SECOND && digits < 0
+                    && leading <= TimeValues.MAX_DIGITS) {
+                // The standard reads the number in SECOND(p) as the digits before the point, and PostgreSQL as those after it.
+                digits = leading;
+            }
+            return new CastTarget(Column.Type.INTERVAL, digits, 0,
                     false, List.of(first, last));
         }
         return of(((SqlDataTypeSpec) type).getTypeNameSpec(), dialect);
@@ -66,7 +74,10 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
     private static CastTarget of(SqlTypeNameSpec spec, Dialect dialect) {
         if (spec instanceof SqlCollectionTypeNameSpec array) {
             CastTarget element = of(array.getElementTypeName(), dialect);
-            return new CastTarget(element.id.array(), element.precision, element.scale, element.padded, List.of());
+            return new CastTarget(element.id.array(), element.precision, element.scale, element.padded, element.fields);
+        }
+        if (spec instanceof IntervalElement interval) {
+            return of(interval.fields, dialect);
         }
         String name = spec.getTypeName().names.getLast().toUpperCase(Locale.ROOT);
         int precision = spec instanceof SqlBasicTypeNameSpec basic ? basic.getPrecision() : -1;
@@ -131,7 +142,8 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             return new CastTarget(id, precision, scale, padded, List.of(TimeField.SECOND, TimeField.SECOND))
                     .resolve(resolver, operands);
         }
-        boolean counted = !fields.isEmpty() && Coercions.isNumber(operand.id());
+        boolean hasUnit = id == Column.Type.INTERVAL && !fields.isEmpty();
+        boolean counted = hasUnit && Coercions.isNumber(operand.id());
         if (!counted && !Coercions.isExplicit(operand.id(), Coercions.baseOf(id))) {
             return null;
         }
@@ -142,12 +154,12 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
                 : resolver.typeOf(operand);
         Dialect dialect = resolver.dialect();
         String text = operand.text();
-        if (!fields.isEmpty() && text != null) {
+        if (hasUnit && text != null) {
             String canonical = parse(text).toString();
             return new Resolution(List.of(source), result,
                     (rex, type, _) -> Coercions.cast(rex, rex.makeLiteral(canonical), type));
         }
-        if (!fields.isEmpty() && (counted || SqlTypeUtil.inCharFamily(source))) {
+        if (hasUnit && (counted || SqlTypeUtil.inCharFamily(source))) {
             return new Resolution(List.of(source), result, Computed.strict(toString(),
                     values -> counted ? units((Number) values[0]) : parse((String) values[0])));
         }
@@ -164,7 +176,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
     private RelDataType type(Resolver resolver, Operand operand) {
         RelDataTypeFactory types = resolver.types();
         if (padded) {
-            return id.element() == null ? NamedType.padded(types, 0) : resolver.arrayOf(NamedType.padded(types, 0));
+            return id.element() == null ? paddedType(resolver, operand) : resolver.arrayOf(NamedType.padded(types, 0));
         }
         if (id == Column.Type.INTERVAL && resolver.dialect() == Dialect.NOKV) {
             return NamedType.of(types, id, variant(operand));
@@ -180,6 +192,18 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         return id == Column.Type.VARCHAR && precision > 0
                 ? types.createSqlType(SqlTypeName.VARCHAR, precision)
                 : resolver.type(id);
+    }
+
+    private RelDataType paddedType(Resolver resolver, Operand operand) {
+        if (resolver.dialect() != Dialect.POSTGRESQL) {
+            return NamedType.padded(resolver.types(), 0);
+        }
+        if (precision > 0) {
+            return NamedType.padded(resolver.types(), precision);
+        }
+        return operand.variant() == NamedType.Variant.PADDED
+                ? resolver.typeOf(operand)
+                : NamedType.unevenlyPadded(resolver.types());
     }
 
     /** An interval that is known to have only months, or none, is returned as a number. */
@@ -208,13 +232,13 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
     }
 
     private Interval restrict(Interval value) {
-        TimeField last = fields.isEmpty() ? TimeField.SECOND : fields.getLast();
-        if (last.compareTo(TimeField.SECOND) > 0) {
-            return value.truncate(last == TimeField.WEEK ? TimeField.DAY : last);
-        }
-        return precision < 0 || precision >= 6
-                ? value
-                : value.roundSeconds(precision);
+        return interval().restrict(value);
+    }
+
+    IntervalModifier interval() {
+        return fields.isEmpty()
+                ? IntervalModifier.ofDigits(precision)
+                : new IntervalModifier(fields.getFirst(), fields.getLast(), precision);
     }
 
     /** Returns the function that enforces the length or precision, or null if there is nothing to enforce. */

@@ -36,7 +36,10 @@ public final class Computed extends SqlFunction implements SelfCompiled {
     public interface OfCatalog extends SelfCompiled {}
 
     /** The functions whose values depend on the dialect although their operands and types are equal. */
-    private static final Set<String> OF_DIALECT = Set.of("CAST", "CONCAT", "CONCAT_WS", "UPPER", "LOWER");
+    private static final Set<String> OF_DIALECT = Set.of("CAST", "CONCAT", "CONCAT_WS", "UPPER", "LOWER", "TO_CHAR",
+            "~", "!~", "~*", "!~*", "SIMILAR TO", "NOT SIMILAR TO", "SUBSTRING", "REGEXP_LIKE", "REGEXP_REPLACE",
+            "REGEXP_SUBSTR", "REGEXP_INSTR", "REGEXP_COUNT", "regexp_match", "regexp_matches", "regexp_split_to_array",
+            "regexp_split_to_table");
 
     private final boolean dynamic;
     private final SelfCompiled implementation;

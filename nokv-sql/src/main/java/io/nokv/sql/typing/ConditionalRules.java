@@ -1,6 +1,5 @@
 package io.nokv.sql.typing;
 
-import org.apache.calcite.sql.SqlUtil;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Casts;
@@ -20,6 +19,7 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlLibraryOperators;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.type.SqlTypeUtil;
@@ -67,7 +67,7 @@ final class ConditionalRules {
         if (common != null && SqlTypeUtil.inCharFamily(common) && first.variant() == NamedType.Variant.PADDED) {
             List<RelDataType> types = results.stream().filter(result -> !SqlUtil.isNullLiteral(result.node(), false))
                     .map(result -> resolver.nullable(resolver.typeOf(result), false)).distinct().toList();
-            return types.size() > 1 && types.stream().anyMatch(NamedType::hasColumnPadding)
+            return types.size() > 1 && types.stream().anyMatch(NamedType::hasKnownPadding)
                     ? NamedType.unevenlyPadded(resolver.types())
                     : resolver.nullable(resolver.typeOf(first), false);
         }

@@ -58,6 +58,10 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
                 && typed.rule instanceof CastTarget target && target.id() == type;
     }
 
+    Rule rule() {
+        return rule;
+    }
+
     /** Returns the rule of a cast to a type without a length or precision. */
     public static Rule castRule(Column.Type type) {
         return CastTarget.of(type);

@@ -5,6 +5,7 @@ import static io.nokv.sql.engine.RowLocksTest.result;
 import static io.nokv.sql.engine.RowLocksTest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.testing.Tier;
 import java.util.List;
@@ -90,13 +91,67 @@ final class MigrationsTest extends DefinitionFixture {
     void aDefinitionThatChangesItsMeaningCausesAWarning() {
         execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2), ADD c interval(0), ADD d numeric(5, -2)");
         assertEquals(List.of(), notices);
-        execute("ALTER TABLE t ALTER n TYPE text");
-        noticed("t_n_check");
         execute("CREATE TABLE u (LIKE t INCLUDING DEFAULTS)");
         noticed("its own sequence");
-        for (String type : List.of("interval day", "interval hour to minute")) {
-            execute("CREATE TABLE m (v " + type + ")", "DROP TABLE m");
-            noticed("is not rounded");
+        execute("INSERT INTO u TABLE t", "INSERT INTO u (n) VALUES (2)");
+        check("2", "SELECT count(DISTINCT k) FROM u");
+        activeFormat = 6;
+        execute("CREATE TABLE m (v interval day)", "INSERT INTO m VALUES ('3')");
+        noticed("is not rounded");
+        activeFormat = 7;
+        execute("UPDATE m SET v = v + '1'");
+        check("00:00:04", "SELECT v::text FROM m");
+    }
+
+    @Test
+    void aNewTypeMustKeepTheConstantsOfChecks() {
+        fails("42804", "ALTER TABLE t ALTER n TYPE text");
+        execute("ALTER TABLE t ALTER n TYPE numeric", "ALTER TABLE t ALTER n TYPE text, DROP CONSTRAINT t_n_check",
+                "CREATE TYPE e AS ENUM ('b', 'a')",
+                "CREATE TABLE c (a int CHECK (a <> '07'), b timestamp CHECK (b > '2020-01-01 12:00'), d date CHECK (d > '2020-01-01'), s text CHECK (s IN ('a', 'b')))");
+        fails("42804", "ALTER TABLE c ALTER a TYPE text");
+        fails("42804", "ALTER TABLE c ALTER b TYPE date");
+        execute("ALTER TABLE c ALTER b TYPE timestamptz, ALTER d TYPE timestamp, ALTER s TYPE e USING s::e");
+    }
+
+    @Test
+    void aLockingClauseReachesSamplesAndLockingSubqueries() {
+        try (SqlSession other = sql.openSession()) {
+            for (String from : List.of("t TABLESAMPLE BERNOULLI (100)", "(SELECT * FROM t FOR SHARE) s",
+                    "(SELECT t.* FROM t, t AS u FOR SHARE OF u) s")) {
+                execute("BEGIN");
+                check("1", "SELECT n FROM " + from + " FOR UPDATE");
+                assertEquals("55P03", run(other, "SELECT n FROM t FOR SHARE NOWAIT"), from);
+                execute("COMMIT");
+            }
+        }
+    }
+
+    @Test
+    void viewsAndReadOnlyOrLargeTransactionsHoldOffDdl() {
+        execute("CREATE VIEW v AS TABLE t",
+                "CREATE TABLE large AS SELECT generate_series(1, " + RowLockRequest.MAX_WRITE_LOCKS + ") AS n");
+        try (SqlSession other = sql.openSession()) {
+            for (String steps : List.of("BEGIN; LOCK v IN ACCESS SHARE MODE",
+                    "BEGIN READ ONLY; LOCK t IN ACCESS SHARE MODE",
+                    "BEGIN; DELETE FROM large; SELECT n FROM t FOR UPDATE")) {
+                execute(steps.split("; ", -1));
+                run(other, "BEGIN");
+                assertEquals("55P03", run(other, "LOCK t NOWAIT"), steps);
+                run(other, "ROLLBACK");
+                execute("ROLLBACK");
+            }
+        }
+    }
+
+    @Test
+    void aRestartedStatementReleasesAnAdvisoryLockOnce() {
+        try (SqlSession other = sql.openSession()) {
+            run(other, "SELECT pg_advisory_lock(5)");
+            execute("BEGIN", "UPDATE t SET n = 2");
+            CompletableFuture<String> waiting = blocked(other, "UPDATE t SET n = 3 WHERE pg_advisory_unlock(5)");
+            execute("COMMIT");
+            assertEquals("changed 1", result(waiting));
         }
     }
 }

@@ -178,7 +178,8 @@ public final class TransactionLocks implements Leaseholder {
      * @param hasChanged runs once the lock is complete
      */
     public Outcome acquireTable(long mount, byte[] key, Mode mode, Policy policy, BooleanSupplier hasChanged) {
-        return acquireShards(LockIds.claimSpace(mount), LockIds.ofKey(key), mode, policy, hasChanged);
+        return acquireShards(LockIds.claimSpace(mount), LockIds.ofKey(key), mode == Mode.WRITE, mode, policy,
+                hasChanged);
     }
 
     /** See {@link io.nokv.fsmeta.api.TableWriter#lockDefinition}. Its shards follow those of {@link #acquireTable}. */
@@ -191,18 +192,21 @@ public final class TransactionLocks implements Leaseholder {
                 return Outcome.LOCKED;
             }
         }
-        return acquireShards(space, first + TABLE_SHARDS, mode, policy, hasChanged);
+        // A large transaction gets no further WRITE locks, and no commit check would replace this one.
+        return acquireShards(space, first + TABLE_SHARDS, mode == Mode.WRITE, mode == Mode.WRITE ? Mode.SHARE : mode,
+                policy, hasChanged);
     }
 
     private long ownShard() {
         return (owner >>> 1) % TABLE_SHARDS;
     }
 
-    private Outcome acquireShards(long space, long first, Mode mode, Policy policy, BooleanSupplier hasChanged) {
+    private Outcome acquireShards(long space, long first, boolean isOneShard, Mode mode, Policy policy,
+            BooleanSupplier hasChanged) {
         requireNotLost();
-        long from = mode == Mode.WRITE ? ownShard() : 0;
+        long from = isOneShard ? ownShard() : 0;
         List<Long> missing = new ArrayList<>();
-        for (long shard = from; shard < (mode == Mode.WRITE ? from + 1 : TABLE_SHARDS); shard++) {
+        for (long shard = from; shard < (isOneShard ? from + 1 : TABLE_SHARDS); shard++) {
             if (!held.contains(new Lock(space, first + shard, mode))) {
                 missing.add(first + shard);
             }

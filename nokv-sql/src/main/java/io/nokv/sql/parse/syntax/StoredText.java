@@ -52,6 +52,7 @@ public final class StoredText implements ParsedText {
     private final List<SqlIdentifier> relations = new ArrayList<>();
     private final List<SqlIdentifier> types = new ArrayList<>();
     private final List<SqlParserPos> localTimes = new ArrayList<>();
+    private final Set<String> bounds = new HashSet<>();
 
     private StoredText(String text, Function<QueryParser, SqlNode> rule) {
         TokenStream source = new TokenStream(text, () -> {});
@@ -97,6 +98,13 @@ public final class StoredText implements ParsedText {
                             : call.operand(0);
                     if (time instanceof SqlLiteral) {
                         localTimes.add(time.getParserPosition());
+                    }
+                }
+                if (call.getKind() == SqlKind.BETWEEN || Set.of("<", "<=", ">", ">=").contains(Trees.name(call))) {
+                    for (SqlNode operand : call.getOperandList()) {
+                        if (operand instanceof SqlCharStringLiteral string) {
+                            bounds.add(string.getValueAs(String.class));
+                        }
                     }
                 }
                 if (call instanceof SqlSelect select) {
@@ -169,6 +177,11 @@ public final class StoredText implements ParsedText {
     public @Nullable String onlyString() {
         SqlNode value = tree.getKind() == SqlKind.CAST && !types.isEmpty() ? ((SqlCall) tree).operand(0) : tree;
         return value instanceof SqlCharStringLiteral literal ? literal.getValueAs(String.class) : null;
+    }
+
+    /** Returns whether a string is an operand of a comparison that depends on the sort order. */
+    public boolean isBound(String value) {
+        return bounds.contains(value);
     }
 
     /** Returns the values of the strings in their order. */

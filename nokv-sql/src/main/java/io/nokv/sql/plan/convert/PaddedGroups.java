@@ -11,6 +11,7 @@ import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.logical.LogicalSort;
+import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
@@ -27,7 +28,7 @@ final class PaddedGroups {
     static RelNode rewrite(RelNode rel) {
         List<RelNode> inputs = switch (rel) {
             case SetOp set when !set.all || set.kind != SqlKind.UNION ->
-                set.getInputs().stream().map(PaddedGroups::trimmed).toList();
+                set.getInputs().stream().map(input -> trimmed(input, set.getRowType())).toList();
             case LogicalAggregate aggregate -> List.of(trimmed(rewrite(aggregate.getInput())));
             case LogicalSort sort when sort.getSortExps().stream()
                     .anyMatch(key -> NamedType.isUnevenlyPadded(key.getType())) ->
@@ -42,17 +43,23 @@ final class PaddedGroups {
     }
 
     private static RelNode trimmed(RelNode rel) {
-        if (rel.getRowType().getFieldList().stream().noneMatch(field -> NamedType.isUnevenlyPadded(field.getType()))) {
+        return trimmed(rel, rel.getRowType());
+    }
+
+    /** Trims the fields that are unevenly padded in {@code compared}. */
+    private static RelNode trimmed(RelNode rel, RelDataType compared) {
+        if (compared.getFieldList().stream().noneMatch(field -> NamedType.isUnevenlyPadded(field.getType()))) {
             return rel;
         }
         RexBuilder rex = rel.getCluster().getRexBuilder();
         return LogicalProject.create(rel, List.of(),
-                rex.identityProjects(rel.getRowType()).stream().map(field -> trimmed(rex, field)).toList(),
+                compared.getFieldList().stream()
+                        .map(field -> trimmed(rex, rex.makeInputRef(rel, field.getIndex()), field.getType())).toList(),
                 rel.getRowType(), Set.of());
     }
 
-    private static RexNode trimmed(RexBuilder rex, RexNode value) {
-        return NamedType.isUnevenlyPadded(value.getType())
+    private static RexNode trimmed(RexBuilder rex, RexNode value, RelDataType compared) {
+        return NamedType.isUnevenlyPadded(compared)
                 ? Computed.strict("WITHOUT_PADDING", text -> TableColumn.unpadded((String) text[0])).build(rex,
                         value.getType(), List.of(value))
                 : value;
@@ -70,12 +77,12 @@ final class PaddedGroups {
             return new RexShuttle() {
                 @Override
                 public RexNode visitCall(RexCall key) {
-                    return trimmed(rex, key);
+                    return trimmed(rex, key, key.getType());
                 }
 
                 @Override
                 public RexNode visitInputRef(RexInputRef key) {
-                    return trimmed(rex, key);
+                    return trimmed(rex, key, key.getType());
                 }
             }.visitWindow(window);
         }

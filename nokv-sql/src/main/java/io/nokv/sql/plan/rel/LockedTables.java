@@ -15,6 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
@@ -42,6 +43,8 @@ public final class LockedTables {
     private final SqlValidator validator;
     private final IdentityHashMap<SqlNode, Table> byName = new IdentityHashMap<>();
     private final IdentityHashMap<SqlNode, List<Table>> byFetch = new IdentityHashMap<>();
+    /** The clauses of enclosing queries, for each subquery that has clauses of its own. */
+    private final IdentityHashMap<SqlNode, List<Clause>> inherited = new IdentityHashMap<>();
     private int count;
 
     public LockedTables(SqlValidator validator) {
@@ -50,6 +53,7 @@ public final class LockedTables {
 
     /** Resolves the clauses of a validated query, if it has any. */
     public void resolve(SqlSelect select) {
+        List<Clause> outer = inherited.getOrDefault(select, List.of());
         List<Clause> clauses = LockingClauses.of(select.getFetch());
         if (clauses.isEmpty()) {
             return;
@@ -60,8 +64,10 @@ public final class LockedTables {
         List<Table> tables = new ArrayList<>();
         forEachItem(select.getFrom(), false, (item, nullable) -> {
             String alias = SqlValidatorUtil.alias(item);
-            List<Clause> applied = clauses.stream().filter(clause -> clause.tables().isEmpty()
-                    || clause.tables().stream().anyMatch(name -> name.getSimple().equalsIgnoreCase(alias))).toList();
+            List<Clause> applied = Stream
+                    .concat(outer.stream(), clauses.stream().filter(clause -> clause.tables().isEmpty()
+                            || clause.tables().stream().anyMatch(name -> name.getSimple().equalsIgnoreCase(alias))))
+                    .toList();
             boolean named = unmatched.removeIf(name -> name.getSimple().equalsIgnoreCase(alias));
             if (!applied.isEmpty() && !lock(item, nullable, applied, tables) && named) {
                 throw notApplicable(applied.getFirst(), alias + ", which is not a table or a subquery");
@@ -112,6 +118,8 @@ public final class LockedTables {
                 if (LockingClauses.of(select.getFetch()).isEmpty()) {
                     requirePlainRows(select, first);
                     forEachItem(select.getFrom(), nullable, (inner, outer) -> lock(inner, outer, clauses, tables));
+                } else {
+                    inherited.put(select, clauses);
                 }
                 yield true;
             }
@@ -152,7 +160,8 @@ public final class LockedTables {
             throw notApplicable(clauses.getFirst(), "the nullable side of an outer join");
         }
         TableDefinition.Relation own = table.unwrap(TableDefinition.Relation.class);
-        if (own != null && (own.table().isTemporary() || own.form() != TableDefinition.Form.ROWS)) {
+        if (own != null && (own.table().isTemporary()
+                || (own.form() != TableDefinition.Form.ROWS && own.form() != TableDefinition.Form.NUMBERED))) {
             // No other session sees its rows.
             return true;
         }

@@ -62,11 +62,12 @@ public final class LockingRel extends SingleRel {
         if (rel instanceof TableScan scan) {
             TableDefinition.Relation relation = scan.getTable().unwrap(TableDefinition.Relation.class);
             int inode = scan.getRowType().getFieldNames().indexOf("inode");
+            int key = width(scan) - (relation != null && relation.form() == TableDefinition.Form.NUMBERED ? 1 : 0);
             List<Target> own = locking.tables.stream()
                     .filter(table -> scan.getHints().stream().anyMatch(hint -> hint.hintName.equals(table.id())))
                     .map(table -> relation == null
                             ? new Target(null, 0, inode, table.mode(), table.policy(), null)
-                            : new Target(relation.table().stored(), width(scan), width(scan), table.mode(),
+                            : new Target(relation.table().stored(), key, key, table.mode(),
                                     table.policy(),
                                     table.blocksChildren() && !relation.table().references().guarded().isEmpty()
                                             ? relation.table()

@@ -11,6 +11,7 @@ import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 import org.postgresql.util.PGobject;
 import org.postgresql.util.PSQLException;
 
@@ -135,6 +137,55 @@ final class RandomComparisonsTest {
             }
             assertEquals(List.of(), differences);
         });
+    }
+
+    @Test
+    void regularExpressionsGivePostgresMatchesAndGroups() {
+        String query = "SELECT t, t ~ p, regexp_match(t, p)::text, regexp_replace(t, p, '<\\&>', f) FROM (SELECT unnest(string_to_array(?, ';')) AS t, ?::text # AS p, ?::text AS f) s";
+        TestSeed.check(RandomComparisonsTest.class, random -> {
+            for (int i = 0; i < Tier.size(500, 10_000) && differences.size() < 10; i++) {
+                String texts = random.ints(20, 0, 12)
+                        .mapToObj(List.of("a", "a", "a", "b", "b", "É", "é", "😀", "1", "\n", ";", ";")::get)
+                        .collect(Collectors.joining());
+                List<PGobject> values = Stream
+                        .of(texts, regex(random, 2), List.of("g", "gi", "gn").get(random.nextInt(3))).map(text -> {
+                            PGobject value = new PGobject();
+                            value.setType("text");
+                            assertDoesNotThrow(() -> value.setValue(text));
+                            return value;
+                        }).toList();
+                compare(query.replace("#", ""), values, run(postgres, query.replace("#", "COLLATE pg_c_utf8"), values),
+                        "");
+            }
+            assertEquals(List.of(), differences);
+        });
+    }
+
+    private static String regex(Random random, int depth) {
+        List<String> atoms = List.of("a", "a", "b", ".", ".", "é", "\\w", "\\W", "\\s", "\\d", "\\x0e9{1}", "[^a]",
+                "[]a-c-]", "[^\\W\\d]", "[[:upper:][:punct:]]", "^", "$");
+        List<String> quantifiers = List.of("", "", "", "*", "+", "?", "*?", "+?", "??", "{2}", "{0,2}", "{1,2}?",
+                "{2,}");
+        StringBuilder pattern = new StringBuilder();
+        for (int left = random.nextInt(1, 4); left > 0; left--) {
+            String atom = depth > 0 && random.nextBoolean()
+                    ? (random.nextInt(4) == 0 ? "(?:" : "(") + regex(random, depth - 1) + ")"
+                    : atoms.get(random.nextInt(atoms.size()));
+            pattern.append(atom)
+                    .append(atom.matches(".*[$^}]") ? "" : quantifiers.get(random.nextInt(quantifiers.size())))
+                    .append(random.nextInt(8) == 0 ? "|" : "");
+        }
+        return pattern.toString();
+    }
+
+    @Test
+    void copyReadsAnIntervalWithTheFieldsOfItsColumn() throws Exception {
+        inBoth("CREATE TABLE copied (a interval day, b interval minute to second, c interval)");
+        for (Connection each : List.of(postgres, nokv)) {
+            each.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY copied FROM STDIN",
+                    new StringReader("3\t1:30\t3\n"));
+        }
+        inBoth("TABLE copied");
     }
 
     @Test

@@ -2,7 +2,9 @@ package io.nokv.system.expressions;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.testing.LocalServer;
@@ -38,6 +40,7 @@ import java.util.Calendar;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.TimeZone;
 import java.util.TreeMap;
@@ -125,7 +128,7 @@ final class RandomDriverCallsTest {
     void aDateKeepsItsDayInTheZoneOfACalendar() {
         TestSeed.check(RandomDriverCallsTest.class, random -> assertDoesNotThrow(() -> {
             for (String zone : List.of("America/New_York", "Europe/Berlin", "Asia/Tokyo")) {
-                for (int year : List.of(1753, random.nextInt(1583, 2100))) {
+                for (int year : List.of(1500, 1753, random.nextInt(1000, 2100))) {
                     Calendar calendar = new Calendar.Builder().setTimeZone(TimeZone.getTimeZone(zone))
                             .setDate(year, Calendar.FEBRUARY, 1).build();
                     Date date = new Date(calendar.getTimeInMillis());
@@ -139,6 +142,69 @@ final class RandomDriverCallsTest {
                 }
             }
         }));
+    }
+
+    @Test
+    void aLocalTimestampKeepsItsFieldsAndRejectsACalendarOfAnotherZone() throws SQLException {
+        Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
+        try (Connection york = DriverManager
+                .getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default?timeZone=America/New_York");
+                PreparedStatement echo = york.prepareStatement("SELECT ?::timestamp, ?::timestamptz")) {
+            for (int year : List.of(2020, 1, 1582, 1753, 1900, 1901)) {
+                Calendar own = new Calendar.Builder().setTimeZone(TimeZone.getTimeZone("America/New_York"))
+                        .setDate(year, Calendar.JANUARY, 1).build();
+                Timestamp time = new Timestamp(own.getTimeInMillis());
+                assertEquals("22023",
+                        assertThrows(SQLException.class, () -> echo.setTimestamp(1, time, utc)).getSQLState());
+                echo.setTimestamp(1, time, own);
+                echo.setTimestamp(2, time, utc);
+                ResultSet row = echo.executeQuery();
+                assertTrue(row.next());
+                assertEquals(LocalDateTime.of(year, 1, 1, 0, 0), row.getObject(1, LocalDateTime.class));
+                assertEquals(List.of(time, time), List.of(row.getTimestamp(1), row.getTimestamp(2, utc)));
+                assertEquals("22023", assertThrows(SQLException.class, () -> row.getTimestamp(1, utc)).getSQLState());
+            }
+        }
+    }
+
+    @Test
+    void arraysKeepMicrosecondsAndFloatsTheirDigits() throws SQLException {
+        try (Statement statement = nokv.createStatement();
+                ResultSet row = statement
+                        .executeQuery("SELECT ARRAY[timestamptz '2020-01-01 00:00:00.000001'], 0.1::real")) {
+            assertTrue(row.next());
+            assertEquals(1_000, row.getObject(1, Timestamp[].class)[0].getNanos());
+            assertEquals(new BigDecimal("0.1"), row.getBigDecimal(2));
+        }
+    }
+
+    @Test
+    void avaticasDriverLearnsThatItCannotRollBack() throws SQLException {
+        execute("CREATE TABLE t (n int)");
+        try (Connection stock = stockConnection();
+                PreparedStatement insert = stock.prepareStatement("INSERT INTO t VALUES (1)")) {
+            stock.setAutoCommit(false);
+            insert.execute();
+            assertTrue(assertThrows(Exception.class, stock::rollback).toString().contains("getAutoCommit"));
+            assertFalse(stock.getAutoCommit());
+            insert.execute();
+            stock.rollback();
+            assertEquals("1", text(stock, "SELECT count(*) FROM t"));
+        }
+    }
+
+    @Test
+    void avaticasDriverReadsALocalTimeThatItsZoneSkips() throws SQLException {
+        try (Connection stock = stockConnection()) {
+            assertEquals("2026-03-29 02:30:00.000", text(stock, "SELECT timestamp '2026-03-29 02:30'"));
+        }
+    }
+
+    private Connection stockConnection() throws SQLException {
+        Properties properties = new Properties();
+        properties.setProperty("timezone", "Europe/Berlin");
+        return DriverManager.getConnection(
+                "jdbc:avatica:remote:url=http://" + server.jdbcAddress() + ";serialization=protobuf", properties);
     }
 
     @Test
