@@ -204,7 +204,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         // The server marks a timestamp without a time zone as signed.
         if (x != null
                 && (wanted.parameterType == Types.DATE || (wanted.parameterType == Types.TIMESTAMP && wanted.signed))) {
-            owner.times().requireSameOffset(x.getTime(), calendar);
+            owner.times().reportOtherOffset(x.getTime(), calendar);
             if (SessionTimes.isHistorical(x.getTime())) {
                 setLocal(index, SessionTimes.fields(x.getTime(), owner.times().zone()).withNano(x.getNanos()));
                 return;

@@ -251,7 +251,7 @@ final class NokvResultSet extends LabeledResultSet {
         if (type(column) == Types.TIMESTAMP) {
             Instant instant = exact(column);
             if (!wasNull() && isLocal(column)) {
-                times.requireSameOffset(instant.toEpochMilli(), calendar);
+                times.reportOtherOffset(instant.toEpochMilli(), calendar);
                 if (SessionTimes.isHistorical(instant.toEpochMilli())) {
                     return times.timestamp(local(column, null), null);
                 }
@@ -309,12 +309,7 @@ final class NokvResultSet extends LabeledResultSet {
             return null;
         }
         return switch (type) {
-            case Types.TIMESTAMP -> {
-                if (isLocal(column)) {
-                    times.requireSameOffset(value, calendar);
-                }
-                yield timesOf(column).local(exact(column), isLocal(column) ? null : calendar);
-            }
+            case Types.TIMESTAMP -> timesOf(column).local(exact(column), isLocal(column) ? null : calendar);
             case Types.DATE -> LocalDate.ofEpochDay(value).atStartOfDay();
             default -> LocalDateTime.ofInstant(exact(column), ZoneOffset.UTC);
         };

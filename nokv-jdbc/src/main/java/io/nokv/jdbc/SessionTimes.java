@@ -1,8 +1,6 @@
 package io.nokv.jdbc;
 
 import java.sql.Date;
-import java.sql.SQLDataException;
-import java.sql.SQLException;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -15,7 +13,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Calendar;
 import java.util.GregorianCalendar;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TimeZone;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Times between the database and the program. The database and this driver read and write local times in the session's
@@ -30,6 +30,7 @@ record SessionTimes(ZoneId zone) {
     private static final long FIRST_MODERN_MILLIS = LocalDate.of(FIRST_MODERN_YEAR, 1, 1).toEpochDay() * 86_400_000L;
     /** Earlier times stand for -infinity. */
     private static final long MIN_FINITE_MILLIS = Long.MIN_VALUE / 1_000;
+    private static final Set<String> REPORTED_ZONES = ConcurrentHashMap.newKeySet();
     private static final long MICROS_BIAS = 1L << 62;
     private static final DateTimeFormatter TEXT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
@@ -70,7 +71,6 @@ record SessionTimes(ZoneId zone) {
     }
 
     static Date date(LocalDate date, Calendar calendar) {
-
         return calendar == null && date.getYear() > 0
                 ? Date.valueOf(date)
                 : new Date(instant(date.atStartOfDay(), javaZone(calendar)));
@@ -119,16 +119,21 @@ record SessionTimes(ZoneId zone) {
     }
 
     /**
-     * Rejects a calendar that would give a value without a time zone another meaning than the connection's zone does. Applying it would shift the rows that
-     * earlier drivers have stored.
+     * Logs a calendar that would give a value without a time zone another meaning than the connection's zone does, once for each pair of zones.
+     * Applying it would shift the rows that programs have stored with it.
      */
-    void requireSameOffset(long millis, Calendar calendar) throws SQLException {
-        if (calendar != null
-                && calendar.getTimeZone().getOffset(millis) != TimeZone.getTimeZone(zone).getOffset(millis)) {
-            String wanted = calendar.getTimeZone().getID();
-            throw new SQLDataException("a value without a time zone uses the connection's zone " + zone
-                    + ", but the Calendar has " + wanted + "; set the property timeZone=" + wanted
-                    + ", or omit the Calendar for rows that a driver before 0.7.0 has stored", "22023");
+    void reportOtherOffset(long millis, Calendar calendar) {
+        if (calendar == null
+                || calendar.getTimeZone().getOffset(millis) == TimeZone.getTimeZone(zone).getOffset(millis)) {
+            return;
+        }
+        String wanted = calendar.getTimeZone().getID();
+        if (REPORTED_ZONES.add(zone + " " + wanted)) {
+            System.getLogger("io.nokv.jdbc").log(System.Logger.Level.WARNING,
+                    "a value without a time zone uses the connection's zone " + zone
+                            + ", not the Calendar's " + wanted
+                            + "; convert the column to timestamptz, or set the property timeZone=" + wanted
+                            + " if no rows are stored yet");
         }
     }
 

@@ -46,6 +46,7 @@ import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,7 +146,10 @@ final class RandomDriverCallsTest {
     }
 
     @Test
-    void aLocalTimestampKeepsItsFieldsAndRejectsACalendarOfAnotherZone() throws SQLException {
+    void aLocalTimestampKeepsItsFieldsAndReportsACalendarOfAnotherZone() throws SQLException {
+        List<String> warnings = new ArrayList<>();
+        Logger log = Logger.getLogger("io.nokv.jdbc");
+        log.setFilter(record -> warnings.add(record.getMessage()));
         Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
         try (Connection york = DriverManager
                 .getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default?timeZone=America/New_York");
@@ -154,17 +158,18 @@ final class RandomDriverCallsTest {
                 Calendar own = new Calendar.Builder().setTimeZone(TimeZone.getTimeZone("America/New_York"))
                         .setDate(year, Calendar.JANUARY, 1).build();
                 Timestamp time = new Timestamp(own.getTimeInMillis());
-                assertEquals("22023",
-                        assertThrows(SQLException.class, () -> echo.setTimestamp(1, time, utc)).getSQLState());
-                echo.setTimestamp(1, time, own);
+                echo.setTimestamp(1, time, year == 2020 ? utc : own);
                 echo.setTimestamp(2, time, utc);
                 ResultSet row = echo.executeQuery();
                 assertTrue(row.next());
                 assertEquals(LocalDateTime.of(year, 1, 1, 0, 0), row.getObject(1, LocalDateTime.class));
                 assertEquals(List.of(time, time), List.of(row.getTimestamp(1), row.getTimestamp(2, utc)));
-                assertEquals("22023", assertThrows(SQLException.class, () -> row.getTimestamp(1, utc)).getSQLState());
+                assertEquals(time, row.getTimestamp(1, utc));
             }
+        } finally {
+            log.setFilter(null);
         }
+        assertEquals(1, warnings.stream().filter(text -> text.contains("timeZone=UTC")).count());
     }
 
     @Test
