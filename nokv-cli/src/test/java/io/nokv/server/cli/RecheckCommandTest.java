@@ -168,4 +168,35 @@ class RecheckCommandTest {
             assertEquals(2, run.err().lines().filter(line -> line.endsWith("open or mapped")).count(), run::err);
         }
     }
+
+    @Test
+    void aFileThatIsOpenAtAnotherPathIsKept() throws IOException {
+        assumeTrue(Files.readString(Path.of("/proc/self/fdinfo/1")).contains("ino:"), "needs Linux 5.14");
+        try (FileChannel _ = FileChannel.open(Files.createLink(directory.resolve("other"), tree.resolve("read")))) {
+            CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+            assertEquals(tree.resolve("unused") + "\0",
+                    recheck(list("csv", "name IN ('read', 'unused')")).expect(0).out());
+        }
+    }
+
+    @Test
+    void aSocketIsKeptWhileItIsBound() throws IOException {
+        Process server = new ProcessBuilder("python3", "-uc", """
+                import os, socket
+                for name in 'linked/a socket', 'a socket':
+                    server = socket.socket(socket.AF_UNIX)
+                    server.bind(name)
+                    os.utime(name, (1, 1))
+                print('bound')
+                input()
+                """).directory(tree.toFile()).redirectErrorStream(true).start();
+        try {
+            assertEquals("bound", server.inputReader().readLine());
+            CapturedRun.of("import", tree.toString(), "--data", directory + "/data").expect(0);
+            assertEquals(tree.resolve("linked/a socket") + "\0",
+                    recheck(list("csv", "name = 'a socket'")).expect(0).out());
+        } finally {
+            server.destroyForcibly();
+        }
+    }
 }

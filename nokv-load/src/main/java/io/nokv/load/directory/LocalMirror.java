@@ -100,6 +100,7 @@ public final class LocalMirror implements Mirror {
     private final DirectoryMoves moves;
     private final Renames renames;
     private final RecentMoves recent;
+    private final DeniedPaths denied;
     private final Set<MovedLabels> unsettled = ConcurrentHashMap.newKeySet();
     private final @Nullable WatchTree watches;
     private final Arrivals arrivals;
@@ -132,6 +133,7 @@ public final class LocalMirror implements Mirror {
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
         this.calls = new SourceCalls(entries, mountTable, host.opener(), host.hangMillis(), hints::now);
+        this.denied = new DeniedPaths(calls, hints);
         this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
         this.reader = new PathReader(source, entries, calls, mounts, callbacks, this::storedPaths);
         this.monitor = new SourceMonitor(calls, entries, mountTable, mounts, context);
@@ -148,7 +150,8 @@ public final class LocalMirror implements Mirror {
         this.moves = new DirectoryMoves(identities, reader, edits, mover, writer::hasStableInodes,
                 found -> renames.apply(found, problems, this::setAside));
         this.recent = new RecentMoves(
-                () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities), hints::now);
+                () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities), denied,
+                hints::now);
         this.arrivals = new Arrivals(newSweep(), hints);
         this.attached = new AttachedDirectories(edits, entries, calls, mountTable, () -> {
             monitor.check();
@@ -179,7 +182,11 @@ public final class LocalMirror implements Mirror {
                 problems.skipped(BytePaths.shown(tree), String.valueOf(cause.getMessage()));
                 return;
             }
-            comparisons.values().stream().filter(_ -> !cause.isDenied()).forEach(each -> each.isPartial = true);
+            if (cause.isDenied()) {
+                denied.add(tree);
+            } else {
+                comparisons.values().forEach(each -> each.isPartial = true);
+            }
             LocalMirror.this.unreadable(tree, String.valueOf(cause.getMessage()), cause.isDenied());
         }
 
@@ -277,6 +284,7 @@ public final class LocalMirror implements Mirror {
                 if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true)
                         || edits.directory(stored, path) == 0
                         || (old != null && old.attributes().facts().scanState() != SourceFacts.ScanState.READ)) {
+                    denied.forget(path);
                     arrivals.add(path, true, batch.since());
                 }
             }
@@ -289,6 +297,7 @@ public final class LocalMirror implements Mirror {
         writer.write(state, since, comparison, hasFewNames, moves, deferred);
         boolean isSubtree = comparison != null && !comparison.scan.root().isEmpty();
         state.absent().forEach(problems::forget);
+        state.absent().forEach(denied::forget);
         state.absent().removeIf(path -> since != Hints.NEVER && kept.contains(path));
         Absence absence = new Absence(hints.now(), since, comparison);
         state.absent().forEach(path -> absences.merge(path, absence,
@@ -484,9 +493,10 @@ public final class LocalMirror implements Mirror {
         moved.moveLabels(this::protect);
         // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
         boolean deletes = !comparison.lacksEntries;
-        if ((comparison.isPartial || comparison.mayHaveMissedMove) && deletes) {
-            deletes = moved.postpone(comparison.isPartial);
-        } else if (!comparison.isPartial) {
+        boolean keepsLog = comparison.isPartial || denied.endComparison(comparison);
+        if ((keepsLog || comparison.mayHaveMissedMove) && deletes) {
+            deletes = moved.postpone(keepsLog);
+        } else if (!keepsLog) {
             moved.removeLog(deletes);
         }
         if (deletes) {

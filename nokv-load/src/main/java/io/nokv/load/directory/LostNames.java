@@ -26,11 +26,14 @@ final class LostNames {
     /** The kernel names a file of {@code O_TMPFILE} after its inode number. */
     private static final Pattern ANONYMOUS = Pattern.compile("#\\d{1,19}");
 
+    /** A name in a stored directory, which stays valid when that directory moves. */
+    private record Name(long directory, String name) {}
+
     private final IdentityMap identities;
     private final PathReader reader;
     private final TreeEdits edits;
-    /** The least recently hinted path comes first. */
-    private final LinkedHashMap<String, Sources.Identity> lost = new LinkedHashMap<>();
+    /** The least recently hinted name comes first. */
+    private final LinkedHashMap<Name, Sources.Identity> lost = new LinkedHashMap<>();
     private long bytes;
 
     LostNames(IdentityMap identities, PathReader reader, TreeEdits edits) {
@@ -42,25 +45,27 @@ final class LostNames {
     /** Returns the stored names of the files that have lost one of these paths. */
     Set<String> remainingNames(List<String> hinted) {
         List<Sources.Identity> files = new ArrayList<>();
+        Map<String, Entry> stored = edits.find(hinted);
         for (String path : hinted) {
             String name = path.substring(path.lastIndexOf('/') + 1);
-            Sources.Identity former = lost.get(path);
+            Name key = new Name(edits.directory(stored, BytePaths.parent(path)), name);
+            Sources.Identity former = lost.get(key);
             if (former != null) {
                 files.add(former);
-                remember(path, former);
+                remember(key, former);
             } else if (ANONYMOUS.matcher(name).matches()) {
                 files.add(new Sources.Identity(Long.parseUnsignedLong(name.substring(1)), 0));
             }
         }
-        Map<String, Entry> linked = new HashMap<>(edits.find(hinted));
+        Map<String, Entry> linked = new HashMap<>(stored);
         linked.values().removeIf(entry -> !isLinked(entry));
         if (!linked.isEmpty()) {
             reader.read(linked.keySet()).found().forEach(found -> linked.computeIfPresent(found.path(),
                     (_, entry) -> found.entry().hasOtherIdentityThan(entry.attributes()) ? entry : null));
         }
-        linked.forEach((path, entry) -> {
+        linked.values().forEach(entry -> {
             files.add(identityOf(entry));
-            remember(path, identityOf(entry));
+            remember(entry);
         });
         Set<String> names = new HashSet<>();
         identities.find(files, (_, match) -> {
@@ -76,7 +81,7 @@ final class LostNames {
         gone.forEach((path, entry) -> {
             if (entry.attributes().type() == FileType.FILE) {
                 // The file may have got another name just before, which the stored link count does not show.
-                remember(path, identityOf(entry));
+                remember(entry);
             } else if (entry.attributes().isDirectory() && !entry.attributes().facts().isMountPoint()
                     && edits.canScan()) {
                 edits.scan(entry.inode(), page -> edits.remove(extraNames(path, page)));
@@ -97,12 +102,16 @@ final class LostNames {
         return names;
     }
 
-    private void remember(String path, Sources.Identity file) {
-        if (lost.putLast(path, file) == null) {
-            bytes += ENTRY_BYTES + path.length();
+    private void remember(Entry entry) {
+        remember(new Name(entry.parent(), BytePaths.of(entry.name().bytes())), identityOf(entry));
+    }
+
+    private void remember(Name key, Sources.Identity file) {
+        if (lost.putLast(key, file) == null) {
+            bytes += ENTRY_BYTES + key.name.length();
         }
         while (bytes > MAX_BYTES) {
-            bytes -= ENTRY_BYTES + lost.pollFirstEntry().getKey().length();
+            bytes -= ENTRY_BYTES + lost.pollFirstEntry().getKey().name.length();
         }
     }
 

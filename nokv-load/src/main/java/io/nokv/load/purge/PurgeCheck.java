@@ -27,7 +27,7 @@ public final class PurgeCheck implements AutoCloseable {
     public record Objection(String reason, boolean isError) {}
 
     private final Posix posix = Posix.open();
-    private final FilesInUse inUse = new FilesInUse();
+    private final FilesInUse inUse = new FilesInUse(posix);
     private final Instant cutoff;
     private final boolean allowsNoatime;
     private final Consumer<String> warnings;

@@ -1,6 +1,5 @@
 package io.nokv.load.tree;
 
-import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.DirPage;
@@ -244,15 +243,10 @@ final class FileWrites implements Runnable {
         }
     }
 
-    /** Adds the labels of a stored inode to an entry. An ACL is left out, because it would change the mode. */
+    /** Adds the labels of a stored inode to an entry. */
     private void addLabels(PathEntry entry, long inode) {
         List<Xattr> all = new ArrayList<>(entry.xattrs);
-        for (Xattr label : ImportedXattrs.labels(context.readXattrs(List.of(inode)).getOrDefault(inode, List.of()))) {
-            if (!label.name().equals(PosixAcl.ACCESS) && !context.source().managedXattrs().contains(label.name())
-                    && all.stream().noneMatch(own -> own.name().equals(label.name()))) {
-                all.add(label);
-            }
-        }
+        all.addAll(context.labelsOfPath(entry, context.readXattrs(List.of(inode)).getOrDefault(inode, List.of())));
         entry.xattrs = all;
     }
 

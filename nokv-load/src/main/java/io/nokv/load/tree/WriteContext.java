@@ -1,5 +1,6 @@
 package io.nokv.load.tree;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirPage;
@@ -130,6 +131,14 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
     /** Returns whether a stored directory whose path a file has taken must stay until the search for it has ended. */
     boolean defers(byte[] path, Entry stored) {
         return !source.defer(Map.of(BytePaths.of(path), stored), true).isEmpty();
+    }
+
+    /** Returns the stored attributes that a path keeps when it gets another inode. An ACL is left out, because it would change the mode. */
+    List<Xattr> labelsOfPath(PathEntry entry, List<Xattr> stored) {
+        return ImportedXattrs.labels(stored).stream()
+                .filter(label -> !label.name().equals(PosixAcl.ACCESS) && !source.managedXattrs().contains(label.name())
+                        && entry.xattrs.stream().noneMatch(own -> own.name().equals(label.name())))
+                .toList();
     }
 
     /** Returns the stored extended attributes by inode. */

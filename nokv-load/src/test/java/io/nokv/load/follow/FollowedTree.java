@@ -78,6 +78,8 @@ final class FollowedTree implements AutoCloseable {
     Set<Exclusion> excluded = Set.of();
     /** Each read of the status of this name takes longer than {@link #hangMillis}. */
     volatile String slowName = "";
+    /** Each read of the status of this name is denied. */
+    volatile String deniedName = "";
     final AtomicLong statusCalls = new AtomicLong();
     private final Map<String, CompletableFuture<Void>> hung = new ConcurrentHashMap<>();
     private volatile boolean isKilled;
@@ -150,6 +152,12 @@ final class FollowedTree implements AutoCloseable {
             hung.getOrDefault(BytePaths.of(name), CompletableFuture.completedFuture(null)).join();
             if (BytePaths.of(name).equals(slowName)) {
                 Delays.hold(Duration.ofMillis(hangMillis * 3 / 2));
+            }
+            if (BytePaths.of(name).equals(deniedName)) {
+                // Root passes all permission checks, but a path that is too long counts as denied too.
+                try (Posix other = Posix.open()) {
+                    other.status(new byte[Posix.MAX_PATH_BYTES], false);
+                }
             }
             beforeEachStatus.run();
             Runnable action = beforeStatus.remove(BytePaths.of(name));

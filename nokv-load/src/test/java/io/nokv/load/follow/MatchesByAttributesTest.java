@@ -17,6 +17,7 @@ import io.nokv.load.tree.LoadOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -131,5 +132,42 @@ class MatchesByAttributesTest {
             }
             assertEquals(!fails, tree.items().containsKey(path + "/secret"), next);
         }
+    }
+
+    /** Generates each regrouping of three names into hard links, with a label on each name in turn. */
+    @Test
+    void aPathKeepsItsLabelHoweverItsLinksChange() {
+        List<String> groupings = List.of("123", "113", "121", "122", "111");
+        StringBuilder before = new StringBuilder();
+        StringBuilder after = new StringBuilder();
+        List<String> labelled = new ArrayList<>();
+        for (String from : groupings) {
+            for (String to : groupings) {
+                for (int name = 0; name < 3; name++) {
+                    String directory = from + to + name;
+                    for (int i = 0; i < 3; i++) {
+                        String row = directory + "/" + i + ",f,5,7," + directory;
+                        before.append(row).append(from.charAt(i)).append('\n');
+                        after.append(row).append(to.charAt(i)).append('\n');
+                    }
+                    labelled.add(directory + "/" + name);
+                }
+            }
+        }
+        Map<String, String> format = Map.of("printf", "%P,%y,%s,%T@,%i\\n");
+        load(before.toString(), format);
+        labelled.forEach(tree::labelAll);
+        load(after.toString(), format);
+        Map<String, String> labels = tree.labels();
+        assertEquals(List.of(), labelled.stream().filter(path -> !path.equals(labels.get(path))).toList());
+    }
+
+    @Test
+    void aNewHardLinkDoesNotOverwriteALabelOfItsFile() {
+        Map<String, String> format = Map.of("printf", "%P,%y,%s,%T@,%i,%n\\n");
+        load("a,f,5,7,11,1\nb,f,5,7,22,1\n", format);
+        tree.labelAll("a", "b");
+        load("a,f,5,7,11,2\nb,f,5,7,11,2\n", format);
+        assertEquals(Map.of("a", "a", "b", "a"), tree.labels());
     }
 }

@@ -381,7 +381,7 @@ class SharedRulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"'.', os.O_TMPFILE", "'first', os.O_APPEND"})
     void aWriteThroughALostNameReachesTheRemainingOne(String opened) throws IOException {
-        index(Way.EVENTS, "touch first");
+        index(Way.EVENTS, "mkdir d; touch d/first");
         Process writer = new ProcessBuilder("python3", "-uc", """
                 import os
                 file = os.open(%s | os.O_WRONLY)
@@ -389,16 +389,49 @@ class SharedRulesTest {
                 os.unlink('first')
                 print('linked')
                 print(os.write(file, input().encode()))
-                """.formatted(opened)).directory(tree.top.toFile()).redirectErrorStream(true).start();
+                """.formatted(opened)).directory(tree.top.resolve("d").toFile()).redirectErrorStream(true).start();
         try {
             assertEquals("linked", writer.inputReader().readLine());
+            tree.catchUp(false);
+            tree.shell("mv d e");
             tree.catchUp(false);
             writer.outputWriter().append("abc").close();
             assertEquals("3", writer.inputReader().readLine());
             tree.catchUp(false);
-            assertEquals(3, tree.stat("second").size());
+            assertEquals(3, tree.stat("e/second").size());
         } finally {
             writer.destroyForcibly();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void labelsWaitForAFileInAnUnreadableDirectory(boolean hasEvents) {
+        index(Way.COMPARISON, "touch f deleted");
+        tree.labelAll("f", "deleted");
+        tree.deniedName = "hidden";
+        tree.shell("mkdir stage; mv f stage/hidden; rm deleted");
+        if (hasEvents) {
+            tree.hints.add("stage", true);
+            tree.hints.add("f", false);
+            tree.catchUp(false);
+        }
+        tree.catchUp(true);
+        tree.catchUp(true);
+        assertEquals(Map.of(), tree.labels());
+        tree.deniedName = "";
+        change(Way.COMPARISON, "true");
+        assertEquals(Map.of("stage/hidden", "f"), tree.labels());
+    }
+
+    @Test
+    void aSecondCopyOfATemplateKeepsTheGrantWithAWarning() {
+        index(Way.IMPORT, "mkdir -p ../template/out; touch -d 2020-01-01 ../template; cp -a ../template current");
+        long granted = tree.grant("current");
+        try (CapturedLog log = new CapturedLog("io.nokv.load.directory.AttachedDirectories")) {
+            change(Way.IMPORT, "mv current ..; cp -a ../template current; touch current/out/next");
+            assertTrue(log.messages().toString().contains("current was replaced; its grants"));
+        }
+        assertEquals(granted, tree.stat("current").inode());
     }
 }

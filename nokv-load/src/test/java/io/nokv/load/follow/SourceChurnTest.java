@@ -206,6 +206,10 @@ class SourceChurnTest {
                 }
                 if (round % 8 == 1) {
                     changeMount(isStopped);
+                } else if (round % 8 == 3 && !isStopped) {
+                    writeThroughLostName();
+                } else if (round % 8 == 7 && isStopped) {
+                    moveThroughUnreadableDirectory();
                 } else if (round % 8 == 5) {
                     replaceTop();
                 } else {
@@ -386,6 +390,39 @@ class SourceChurnTest {
         history.add("mount: " + isMounted);
         if (!isStopped) {
             tree.catchUp(true);
+        }
+    }
+
+    /** Writes to a file that has lost the name by which it was opened, and whose directory may have moved since. */
+    private void writeThroughLostName() throws IOException {
+        String parent = "n" + names++;
+        history.add("write through a lost name in " + parent);
+        try (var out = Files.newOutputStream(Files.createDirectory(local(parent)).resolve("first"))) {
+            tree.catchUp(false);
+            tree.shell("cd " + parent + "; ln first second; rm first");
+            tree.catchUp(false);
+            if (random.nextBoolean()) {
+                move(parent, "n" + names++);
+                tree.catchUp(false);
+            }
+            out.write(1);
+        }
+    }
+
+    /** Moves a labelled file while the follower is stopped, and runs comparisons that may not read its new path. */
+    private void moveThroughUnreadableDirectory() throws IOException {
+        for (String path : List.copyOf(labels.keySet())) {
+            if (!isAtOrBelow(path, MOUNT_POINT) && isPlainFile(path) && !linked.contains(path)) {
+                String parent = "n" + names++;
+                tree.deniedName = "n" + names++;
+                history.add("hide " + path + " in " + parent);
+                Files.createDirectory(local(parent));
+                move(path, parent + "/" + tree.deniedName);
+                tree.follow(Watching.INOTIFY);
+                tree.stop();
+                tree.deniedName = "";
+                return;
+            }
         }
     }
 
