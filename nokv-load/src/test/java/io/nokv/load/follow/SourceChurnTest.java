@@ -382,7 +382,9 @@ class SourceChurnTest {
         if (isMounted) {
             tree.shell("umount -l " + MOUNT_POINT);
             if (!isStopped) {
-                assertNotNull(tree.obstacle(true));
+                // A mount point without stored entries has nothing to lose.
+                boolean hasEntries = !tree.shell("ls -A ../data").isEmpty();
+                assertEquals(hasEntries, tree.obstacle(true) != null);
                 assertEquals(labels, tree.labels());
             }
         }
