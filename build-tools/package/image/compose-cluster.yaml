@@ -15,9 +15,19 @@ services:
   node1:
     <<: *node
     build: .
+    # Only the first start founds a cluster; after a lost volume, node1 would otherwise serve a second, empty one. `down --volumes` starts anew.
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        if [ "$$1" = server ]; then
+          if [ -e /var/tmp/founded ]; then set -- "$$@" --join node2:7300,node3:7300; else touch /var/tmp/founded; fi
+        fi
+        exec nokv "$$@"
+      - nokv
     command: server --data /var/lib/nokv --listen 0.0.0.0 --insecure --memory 1G --cluster-address node1:7300
     ports: ["127.0.0.1:8765:8765", "127.0.0.1:8432:8432", "127.0.0.1:8090:8090", "127.0.0.1:9101:9101"]
-    volumes: ["node1:/var/lib/nokv"]
+    volumes: ["node1:/var/lib/nokv", "founded:/var/tmp"]
   node2:
     <<: *node
     command: server --data /var/lib/nokv --listen 0.0.0.0 --insecure --memory 1G --cluster-address node2:7300 --join node1:7300
@@ -31,6 +41,7 @@ services:
     volumes: ["node3:/var/lib/nokv"]
     depends_on: [node1]
 volumes:
+  founded:
   node1:
   node2:
   node3:

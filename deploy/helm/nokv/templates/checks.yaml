@@ -20,6 +20,16 @@
 {{- if and .Values.backup.destination .Values.backup.existingClaim -}}
   {{- fail "set either backup.destination or backup.existingClaim" -}}
 {{- end -}}
+{{- with ((.Values.config).backup).destination -}}
+  {{- $directory := printf "%s/" (clean (toString .)) -}}
+  {{- $isTemporary := hasPrefix "/tmp/" $directory -}}
+  {{- range $.Values.extraVolumeMounts -}}
+    {{- if hasPrefix (printf "%s/" (clean .mountPath)) $directory }}{{ $isTemporary = false }}{{ end -}}
+  {{- end -}}
+  {{- if $isTemporary -}}
+    {{- fail (printf "config.backup.destination is %s, which is deleted with its pod; set backup.destination or backup.existingClaim instead" .) -}}
+  {{- end -}}
+{{- end -}}
 {{- range $label, $_ := .Values.podLabels -}}
   {{- if has $label (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "nokv.io/peer") -}}
     {{- fail (printf "podLabels cannot set %s, which the chart's selectors use" $label) -}}

@@ -286,4 +286,12 @@ class ProjectCopiesTest {
         assertContains("its original can still delete", backup.err());
         assertContains("held until", original.ok("backup ./backups").out());
     }
+
+    @Test
+    void aSemicolonInThePathDoesNotSelectAnotherDatabase() throws IOException {
+        UserShell moved = home.cd("a;user=x");
+        moved.ok("init");
+        moved.fails(1, "semicolon", "sql -e VALUES(1)");
+        assertFalse(Files.exists(home.file("a")));
+    }
 }

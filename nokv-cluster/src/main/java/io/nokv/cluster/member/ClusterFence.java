@@ -42,6 +42,13 @@ public final class ClusterFence {
             }
             return false;
         }
+        if (progress.isOfAnotherRestore(node)) {
+            // A starting node stops by itself. These two have started without reaching each other, so the one that does not lead stops.
+            if (node.leaderId() == node.id()) {
+                onFenced.accept(ofAnotherRestore(node));
+            }
+            return false;
+        }
         if (!ClusterIds.differ(own, other)) {
             foreign.remove(address);
             if (own.equals(other)) {
@@ -63,6 +70,13 @@ public final class ClusterFence {
                     + "; the two nodes will not communicate. Check their data directories and addresses");
         }
         return false;
+    }
+
+    /** Returns the reason why this node cannot run together with a member. It is not stored, because the operator may want to keep either node. */
+    static String ofAnotherRestore(NodeStatus node) {
+        return "this node and node " + node.id() + " come from separate restores of one backup, so voting could lose "
+                + "committed changes; to repeat a restore, empty the data directories of all nodes; to keep the later "
+                + "changes, stop the nodes that were restored again, and replace them or run nokv cluster recover";
     }
 
     private void fence(String reason) {

@@ -86,10 +86,18 @@ public final class DirectoryProgress {
     /** Records the mark of a member. */
     void observe(NodeStatus peer) {
         Mark reported = peer.progress().get(peer.directoryId());
-        if (reported != null) {
+        if (reported != null && !isOfAnotherRestore(peer)) {
             seen.merge(peer.directoryId(), reported,
                     (known, next) -> next.isBehind(known) || next.durable < known.durable ? known : next);
         }
+    }
+
+    /** Returns whether this node or a member knows another restore of the other. Both have the same cluster id, but not the same Raft logs. */
+    boolean isOfAnotherRestore(NodeStatus peer) {
+        return peer.clusterId().equals(clusterId.get())
+                && (seen.keySet().stream().anyMatch(id -> NodeIdentity.areSeparateRestores(peer.directoryId(), id))
+                        || peer.progress().keySet().stream()
+                                .anyMatch(id -> NodeIdentity.areSeparateRestores(directory, id)));
     }
 
     /** Returns whether this node has seen a later state of a member's directory. */
@@ -106,12 +114,14 @@ public final class DirectoryProgress {
         return known != null && own().isBehind(known);
     }
 
-    /** Stores changed marks, at most every few seconds unless the node is closing. A failure only loses marks. */
+    /** Stores changed marks, at most every few seconds unless the node is closing or has met a restored peer. A failure only loses marks. */
     void save(boolean isClosing) {
         saving.acquire();
         try {
             long now = ports.clock().monotonicNanos();
-            if ((isClosing || now - savedNanos >= SAVE_NANOS) && !saved.equals(seen)) {
+            boolean isUrgent = isClosing
+                    || seen.keySet().stream().anyMatch(id -> NodeIdentity.isRestored(id) && !saved.containsKey(id));
+            if ((isUrgent || now - savedNanos >= SAVE_NANOS) && !saved.equals(seen)) {
                 savedNanos = now;
                 Map<String, Mark> marks = new TreeMap<>(seen);
                 StringBuilder text = new StringBuilder();

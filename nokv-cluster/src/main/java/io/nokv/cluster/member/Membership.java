@@ -276,6 +276,12 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         addresses().keySet().stream().filter(id -> id != id()).forEach(id -> others.put(id, addressOf(id)));
         for (int attempt = 0; attempt < OUTDATED_CHECKS; attempt++) {
             Map<Long, NodeStatus> responses = peers.statusOfAll(others, CHECK_MILLIS, ports.scheduler());
+            for (NodeStatus node : responses.values()) {
+                if (progress.isOfAnotherRestore(node)) {
+                    onRefused.accept(ClusterFence.ofAnotherRestore(node));
+                    return;
+                }
+            }
             responses.forEach((id, node) -> fence.accepts(others.get(id), node));
             if (responses.values().stream().noneMatch(progress::isOutdated)) {
                 return;

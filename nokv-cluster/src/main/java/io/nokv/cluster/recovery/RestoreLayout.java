@@ -18,7 +18,6 @@ import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
 
@@ -64,8 +63,7 @@ public record RestoreLayout(BackupReader backup, SortedMap<Long, String> members
 
     /** Returns the identity of {@code node}, with a new id for its data directory. */
     public NodeIdentity identityOf(long node, Entropy entropy) {
-        return NodeIdentity.drawn(entropy.nextLong(), Objects.requireNonNull(members.get(node))).joined(node, cluster,
-                members);
+        return NodeIdentity.restored(entropy.nextLong(), node, cluster, members);
     }
 
     /** Divides the rows into regions of equal size, after the root, and deals their replicas to the nodes in turn. */

@@ -4,9 +4,12 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.sql.exec.VersionTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -20,8 +23,10 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
      * A backup, without its list of parts.
      *
      * @param takenAtMillis the time by the clock of the job
+     * @param hasExactVersion false for files before format 7, which can have commits above the version if a stopped node was read
      */
-    public record Entry(String name, long version, int files, long bytes, long takenAtMillis, Backup.Origin origin) {
+    public record Entry(String name, long version, int files, long bytes, long takenAtMillis, Backup.Origin origin,
+            boolean hasExactVersion) {
         /** Returns whether a version is in the backup's continuous history. */
         boolean covers(long other) {
             return Math.min(origin.fromVersion(), version) <= other && other <= version;
@@ -29,7 +34,8 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
 
         static Entry of(Backup backup, Backup.Origin origin) {
             return new Entry(backup.name(), backup.version(), backup.parts().size(), backup.bytes(),
-                    origin.takenAtMillis() == 0 ? backup.created().toEpochMilli() : origin.takenAtMillis(), origin);
+                    origin.takenAtMillis() == 0 ? backup.created().toEpochMilli() : origin.takenAtMillis(), origin,
+                    !backup.layout().matches("nokv [1-6]( node)?"));
         }
     }
 
@@ -48,6 +54,26 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
             }
         }
         return new BackupInventory(entries, unreadable);
+    }
+
+    /**
+     * Returns the backups that have an older state than an earlier backup of their database, such as those of a node that has been down. A held backup
+     * is never outdated, because it follows the commit of its hold.
+     *
+     * @param entries the oldest first
+     */
+    static Set<Entry> outdated(List<Entry> entries) {
+        Map<String, Long> versions = new HashMap<>();
+        Set<Entry> outdated = new LinkedHashSet<>();
+        for (Entry entry : entries) {
+            Long highest = versions.get(entry.origin.incarnation());
+            if (highest != null && entry.hasExactVersion && entry.version < highest && entry.origin.hold().isEmpty()) {
+                outdated.add(entry);
+            } else {
+                versions.put(entry.origin.incarnation(), entry.version);
+            }
+        }
+        return outdated;
     }
 
     /** Returns the newest accepted backup of each database. A restored copy counts as another database. */

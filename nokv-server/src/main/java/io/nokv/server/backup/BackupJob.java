@@ -171,11 +171,16 @@ public final class BackupJob {
 
     /** Drops this location's holds that have no backup, and finishes those that have one. The lock excludes any job that is still running. */
     private void reconcileHolds() {
-        List<BackupHold> own = namespace.contents().holds().stream().filter(
-                hold -> hold.id().startsWith(locationId + "-")
-                        && hold.destination().equals(shortened(options.destination)))
-                .toList();
+        List<BackupHold> ofDestination = namespace.contents().holds().stream()
+                .filter(hold -> hold.destination().equals(shortened(options.destination))).toList();
+        List<BackupHold> own = ofDestination.stream().filter(hold -> hold.id().startsWith(locationId + "-")).toList();
         List<String> names = backups.names();
+        // Such a backup can still exist, on a rotated disk or on another machine.
+        if (options.retention.isScheduled() && ofDestination.stream().anyMatch(hold -> hold.isFinished()
+                && !hold.id().startsWith(locationId + "-") && !names.contains(hold.backup()))) {
+            warnings.add("some held backups are not in " + options.destination + ", which was emptied or replaced, or "
+                    + "differs between the nodes; if they are gone, release their blobs with nokv hold list and nokv hold drop");
+        }
         Map<String, Backup> byHold = own.stream().allMatch(BackupHold::isFinished) ? Map.of() : backupsByHold(names);
         // A renamed list can belong to any finished hold, and is usable again under its own name.
         boolean hasRenamedList = names.stream()

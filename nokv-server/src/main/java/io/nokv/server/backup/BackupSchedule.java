@@ -12,6 +12,7 @@ import io.nokv.server.metrics.Exposition;
 import io.nokv.server.metrics.Metric;
 import io.nokv.server.s3.S3Connection;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -240,6 +241,9 @@ public final class BackupSchedule implements AutoCloseable {
         Optional<String> expired;
         try (S3Connection s3 = location.isBucket() ? connect() : null;
                 BackupDirectory backups = location.openOrCreate(() -> Objects.requireNonNull(s3), clock)) {
+            if (!location.isBucket()) {
+                PrivateTmp.requireOutside(Path.of(location.canonical()));
+            }
             result = BackupJob.run(namespace, backups.trustingParts(),
                     new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis()),
                     clock, progress());

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The deletion of a database's old backups. A restored or copied database counts as another one, because its original may still be running. Backups of releases
@@ -23,7 +24,7 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
     static Pruning run(BackupDirectory backups, Backup newest, Retention retention, Set<String> heldIds) {
         List<String> warnings = new ArrayList<>();
         List<BackupInventory.Entry> surplus = backups.names().size() > retention.keep()
-                ? retention.surplus(candidates(backups, backups.origin(newest), retention, warnings))
+                ? retention.surplus(byState(candidates(backups, backups.origin(newest), retention, warnings), warnings))
                 : List.of();
         List<BackupInventory.Entry> old = new ArrayList<>(surplus);
         spare(old, retention::lacksTierOf,
@@ -41,6 +42,17 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
             warnings.add("no space is freed until this list is repaired or deleted: " + e.getMessage());
         }
         return new Pruning(old.stream().map(BackupInventory.Entry::origin).toList(), warnings);
+    }
+
+    /** Puts the outdated backups first. If the new backup is one of them, it displaces only those. */
+    private static List<BackupInventory.Entry> byState(List<BackupInventory.Entry> own, List<String> warnings) {
+        Set<BackupInventory.Entry> outdated = BackupInventory.outdated(own);
+        if (!own.isEmpty() && outdated.contains(own.getLast())) {
+            warnings.add(
+                    "this backup has an older state than an earlier one, so it replaces only other outdated backups");
+            return List.copyOf(outdated);
+        }
+        return Stream.concat(outdated.stream(), own.stream()).distinct().toList();
     }
 
     private static void spare(List<BackupInventory.Entry> old, Predicate<BackupInventory.Entry> isSpared, String reason,

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
     }
 
     /**
-     * Selects a backup by its name, or else the newest.
+     * Selects a backup by its name, or else the one with the newest state.
      *
      * @throws NokvException INVALID_ARGUMENT without a name, unless all backups are known to be of one database. After a lost disk, the newest can be
      *         that of the empty database which took its place
@@ -58,8 +59,15 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
         Backup backup = backups.find(name);
         if (name == null && backups.names().size() > 1) {
             BackupInventory inventory = BackupInventory.read(backups);
+            Set<BackupInventory.Entry> outdated = BackupInventory.outdated(inventory.entries());
+            List<BackupInventory.Entry> newest = inventory.newestOfEachDatabase(entry -> !outdated.contains(entry));
             requireChoice("the location has backups of several databases, or of a database and its restored copy",
-                    inventory.newestOfEachDatabase(_ -> true), inventory);
+                    newest, inventory);
+            if (outdated.contains(inventory.entries().getLast())) {
+                String chosen = newest.getFirst().name();
+                return new RestorePoint(backups.read(chosen), null, List.of("using backup " + chosen
+                        + ", because the later backup " + backup.name() + " has an older state of the database"));
+            }
         }
         return new RestorePoint(backup, null, List.of());
     }

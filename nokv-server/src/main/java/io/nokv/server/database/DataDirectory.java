@@ -78,9 +78,27 @@ public final class DataDirectory {
         if (!Files.isReadable(directory) || !Files.isWritable(directory) || !Files.isExecutable(directory)) {
             throw new NokvException(FailureCode.IO_ERROR, noPermission(directory));
         }
+        ownerWarning(directory, System.getProperty("user.name"))
+                .ifPresent(warning -> System.getLogger(DataDirectory.class.getName()).log(System.Logger.Level.WARNING,
+                        warning));
         if (!holdsDatabase(directory)) {
             // Whoever made it may have been killed before its name was durable.
             new RealVfs(directory).syncNamesOfRoot();
+        }
+    }
+
+    /** Returns a warning if root is about to leave files that the directory's owner cannot open. */
+    private static Optional<String> ownerWarning(Path directory, String user) {
+        try {
+            String owner = user.equals("root") ? Files.getOwner(directory).getName() : user;
+            return owner.equals(user)
+                    ? Optional.empty()
+                    : Optional
+                            .of("the user " + owner + " cannot open the files that root creates in its data directory; "
+                                    + "before that user opens the database, run chown -R " + owner + " " + directory);
+        } catch (IOException e) {
+            throw new NokvException(FailureCode.IO_ERROR, "the data directory " + directory + " cannot be used: " + e,
+                    e);
         }
     }
 

@@ -43,7 +43,7 @@ public final class ReadOnlyDatabases {
             throw NokvException.invalid(StoppedNode.NO_VERSION + "; back up a running node with --addr");
         }
         // The node may have lagged, so it need not have the latest version.
-        return version.equals(Timestamp.MAX) ? 0 : version.value();
+        return version.equals(Timestamp.MAX) ? node.lastCommit().value() : version.value();
     }
 
     /** Opens a directory like {@link #open}, but keeps the format of an earlier release: its conversion stays in memory. */

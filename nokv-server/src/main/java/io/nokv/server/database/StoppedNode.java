@@ -1,5 +1,6 @@
 package io.nokv.server.database;
 
+import io.nokv.kv.store.ChangeLog;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
@@ -39,6 +40,12 @@ public final class StoppedNode implements AutoCloseable {
     /** Returns the version of the copy: {@link Timestamp#MAX} if it has all that the node has applied, null if its regions may not fit together. */
     Timestamp version() {
         return ReplicaCut.oneVersion(node);
+    }
+
+    /** Returns the version of the newest commit that the node has applied. It reads all keys, because the change log omits some commits. */
+    Timestamp lastCommit() {
+        // A cut at the highest version changes nothing.
+        return Timestamp.max(ReplicaCut.apply(node, Timestamp.MAX).newest(), ChangeLog.last(node));
     }
 
     /** Makes the copy. Keeps the node from starting until closed. LOCKED when it runs. */

@@ -74,7 +74,8 @@ final class StoreCopy implements DatabaseCopy {
         try {
             files = checkpoint.files(source.files).stream()
                     .map(file -> new File(file.name(), file.bytes(), file.checksum())).toList();
-            version = versionOfCheckpoint(present);
+            // Maintenance in the copy of a stopped node does not make its state newer.
+            version = source.directory.equals(StoppedNode.COPY) ? present : versionOfCheckpoint(present);
             complete = true;
         } finally {
             if (!complete) {

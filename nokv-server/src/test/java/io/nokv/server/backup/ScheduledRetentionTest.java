@@ -381,4 +381,28 @@ final class ScheduledRetentionTest {
         backUpManually(1, DAY);
         assertEquals(List.of("0101T02"), held());
     }
+
+    @Test
+    void theHoldsOfAReplacedDestinationStayAndAreReported() throws IOException {
+        BackupSchedule schedule = schedule();
+        schedule.poll();
+        Files.move(destination(), directory.resolve("rotated"));
+        pollAfter(schedule, HOUR);
+        assertEquals(List.of("0101T00", "0101T01"), held());
+        assertTrue(schedule.status().lastAttempt().warnings().toString().contains("nokv hold drop"));
+
+        database.namespace().contents().dropHold(database.namespace().contents().holds().getFirst().id());
+        pollAfter(schedule, HOUR);
+        assertEquals(List.of(), schedule.status().lastAttempt().warnings());
+    }
+
+    @Test
+    void aDestinationThatSystemdDeletesIsRejected() {
+        List<String> mounts = List.of("1 0 8:1 / / rw - ext4 /dev/sda1 rw",
+                "2 1 8:1 /var/tmp/systemd-private-1f-nokv.service-x/tmp /var/tmp rw - ext4 /dev/sda1 rw",
+                "3 2 8:2 / /var/tmp/disk rw - ext4 /dev/sda2 rw");
+        assertThrows(NokvException.class, () -> PrivateTmp.requireOutside(Path.of("/var/tmp/backups"), mounts));
+        List.of("/var/tmp2", "/var/tmp/disk/backups", "/tmp")
+                .forEach(path -> PrivateTmp.requireOutside(Path.of(path), mounts));
+    }
 }

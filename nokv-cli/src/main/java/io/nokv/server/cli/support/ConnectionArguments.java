@@ -138,6 +138,10 @@ public class ConnectionArguments extends ConfigArguments {
             return found.jdbcUrl(chosen);
         }
         requireFiles();
+        if (dataDirectory().toString().contains(";")) {
+            throw new CommandFailure(ExitCode.FAILED, "cannot run SQL in " + dataDirectory()
+                    + " without a server, because its path contains a semicolon; rename the directory, or start nokv server");
+        }
         announceCreation();
         EmbeddedDatabases.useRetentionOf(config(), dataDirectory());
         return "jdbc:nokv:file:" + dataDirectory() + ";mount=" + chosen;

@@ -13,11 +13,13 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.server.backup.WholeNamespace;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,11 +135,55 @@ class SpreadBackupTest {
         }
     }
 
+    @Test
+    void neitherAStoppedNodeNorASecondRestoreReplacesNewerData() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory.resolve("old"))) {
+            cluster.awaitReady();
+            cluster.awaitRows(3);
+            cluster.stop(3);
+            cluster.awaitReady();
+            ClusterChecks.execute(cluster.node(1), ClusterChecks.insert("default", "later"));
+            backUp(cluster.node(1));
+            String errors = CapturedRun.of("backup", backups(), "--keep", "1", "--data", cluster.data(3).toString())
+                    .expect(0).err();
+            assertTrue(errors.contains("has an older state"), errors);
+        }
+        try (TestCluster cluster = TestCluster.stopped(directory.resolve("new"), 3)) {
+            restoreAndStart(cluster);
+            cluster.awaitReady();
+            Await.until("node 3 to see its peers", () -> cluster.node(3).describe().getProgressCount() == 3);
+            List.of(1, 2).forEach(cluster::stop);
+            Path again = directory.resolve("again");
+            restore(cluster, 1, again);
+            assertStops(cluster, 1, again);
+
+            cluster.stop(3);
+            cluster.start(1, again);
+            assertStops(cluster, 3, cluster.data(3));
+
+            cluster.stop(1);
+            cluster.founderIds().forEach(cluster::start);
+            cluster.awaitReady();
+            assertEquals(List.of("later"), ClusterChecks.query(ClusterChecks.url(cluster.node(3)),
+                    "SELECT name FROM files WHERE name = 'later'"));
+        }
+    }
+
+    private static void assertStops(TestCluster cluster, int id, Path data) throws Exception {
+        String reason = cluster.start(id, data).ended().get(1, TimeUnit.MINUTES);
+        assertTrue(reason.contains("separate restores"), reason);
+        cluster.stop(id);
+    }
+
+    private void restore(TestCluster cluster, int id, Path data) throws IOException {
+        Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
+        CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data", data.toString())
+                .expect(0);
+    }
+
     private void restoreAndStart(TestCluster cluster) throws IOException {
         for (int id : cluster.founderIds()) {
-            Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
-            CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data",
-                    cluster.data(id).toString()).expect(0);
+            restore(cluster, id, cluster.data(id));
         }
         cluster.founderIds().forEach(cluster::start);
     }

@@ -99,6 +99,7 @@ class HelmChartTest {
             set follower.source | insecure=true,follower.replicas=1
             requires s3.keySecret | tls.secretName=t,s3.replicas=1
             destination | insecure=true,backup.destination=/tmp/backups
+            deleted with its pod | insecure=true,config.backup.destination=/tmp/backups
             replica | insecure=true,replica=3
             podLabels cannot set | insecure=true,podLabels.nokv\\.io/peer=never
             set restore.source | insecure=true,restore.backup=newest
