@@ -32,6 +32,8 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -170,8 +172,10 @@ class CutLinksTest {
         return transfers("jdbc:nokv:file:" + data);
     }
 
-    private long recoveredTransfers(Path node, String name) throws SQLException {
+    private long recoveredTransfers(Path node, String name) throws SQLException, IOException {
         CapturedRun.of("cluster", "recover", "--yes", "--data", node.toString()).expect(ExitCode.OK);
+        // A recovered node counts as another database, so a shared location would have no default backup.
+        Files.move(directory.resolve("backups"), directory.resolve("before-" + name));
         backup("--data", node.toString()).expect(ExitCode.OK);
         return restoredTransfers(name);
     }
