@@ -142,4 +142,68 @@ class SnapshotLabelsTest {
                 .err();
         assertTrue(warning.contains("quota of ./sub") && !warning.contains("kept"), warning);
     }
+
+    /** Returns the warnings of a script. */
+    private String warnings(String script) {
+        return CapturedRun.of("sql", "-e", script, "--data", directory.toString()).expect(0).err();
+    }
+
+    @Test
+    void aLabelDoesNotSelectTheStateOfADirectoryThatHasTakenItsPath() throws SQLException {
+        String version = sql("INSERT INTO files (path) VALUES ('/ds/good'), ('/origin/half')",
+                "SELECT * FROM CREATE_DRAFT('/origin', '/next')",
+                "SELECT read_version FROM SNAPSHOT_SUBTREE('/ds', label => 'v1', fixed => TRUE)").getFirst();
+        sql("SELECT * FROM SNAPSHOT_SUBTREE('/next', label => 'v2')",
+                "SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'all')",
+                "UPDATE files SET path = '/old' WHERE path = '/ds'",
+                "UPDATE files SET path = '/ds' WHERE path = '/next'");
+        String replaced = "was another directory";
+        for (String function : List.of("RESTORE_SUBTREE", "SNAPSHOT_DIFF", "DRAFT_DIFF", "DRAFT_CONFLICTS",
+                "MERGE_DRAFT")) {
+            assertEquals("NSENT",
+                    assertThrows(SQLException.class, () -> sql("SELECT * FROM " + function + "('/ds', 'v1')"))
+                            .getSQLState());
+        }
+        for (String command : List.of("restore", "diff")) {
+            assertTrue(CapturedRun.of("snapshot", command, "/ds", "v1", "--data", directory.toString()).expect(1).err()
+                    .contains(replaced));
+        }
+        for (String name : List.of(version, "all", "v2")) {
+            assertEquals(!name.equals("v2"),
+                    warnings("SELECT * FROM RESTORE_SUBTREE('/ds', '" + name + "')").contains(replaced), name);
+            assertEquals(!name.equals("v2"),
+                    CapturedRun.of("snapshot", "diff", "/ds", name, "--data", directory.toString()).expect(0).err()
+                            .contains(replaced),
+                    name);
+        }
+    }
+
+    @Test
+    void theLabelZeroIsNotSilentlyTakenForTheLatestVersion() throws SQLException {
+        assertEquals(List.of("a"),
+                sql("INSERT INTO files (path) VALUES ('/d/a')", "SELECT * FROM SNAPSHOT_SUBTREE('/d', label => '0')",
+                        "INSERT INTO files (path) VALUES ('/d/b')",
+                        "SELECT name FROM SUBTREE('/d', snapshot => '/d@0')"));
+        assertTrue(warnings("SELECT name FROM SUBTREE('/d', snapshot => '0')").contains("@0"));
+    }
+
+    @Test
+    void aRollbackOfAnUnchangedSymlinkWarns() throws SQLException {
+        sql("INSERT INTO files (path) VALUES ('/d/a')",
+                "INSERT INTO files (path, type, target) VALUES ('/current', 'SYMLINK', 'd')",
+                "SELECT * FROM SNAPSHOT_SUBTREE('/d', label => 'v1')", "INSERT INTO files (path) VALUES ('/d/b')");
+        assertTrue(warnings("SELECT * FROM ROLLBACK_PATH('/current', 'v1')").contains("symlink"));
+    }
+
+    @Test
+    void aComparisonWarnsThatItOmitsUncommittedChanges() throws SQLException {
+        sql("INSERT INTO files (path) VALUES ('/d/a')", "SELECT * FROM CREATE_DRAFT('/d', '/w')",
+                "SELECT * FROM SNAPSHOT_SUBTREE('/w', label => 'v1')");
+        for (String call : List.of("TREE_DIFF('/d', '/w')", "DRAFT_DIFF('/w')", "DRAFT_CONFLICTS('/w')",
+                "SNAPSHOT_DIFF('/w', 'v1')")) {
+            String query = "SELECT * FROM " + call + ";";
+            assertEquals(1, warnings("BEGIN;" + query + "DELETE FROM files WHERE path = '/w/a';" + query + "ROLLBACK")
+                    .lines().filter(line -> line.contains("uncommitted")).count(), call);
+        }
+    }
 }

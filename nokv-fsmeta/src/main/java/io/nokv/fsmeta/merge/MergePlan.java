@@ -48,6 +48,11 @@ public final class MergePlan<N extends MergeNode<N>> {
         /** Whether both sides have removed one of its files. */
         boolean hasCommonRemoval;
         boolean hasNewName;
+        /** One data file at any depth that both sides have removed. */
+        @Nullable
+        N removedData;
+        /** Whether the source has a new name in a subdirectory. */
+        boolean hasNewNameBelow;
 
         Level(Triple<N> at, N target, boolean isSettled) {
             this.at = at;
@@ -67,6 +72,7 @@ public final class MergePlan<N extends MergeNode<N>> {
     private final Winner winner;
     private final MergeSides<N> trees;
     private final LongConsumer memory;
+    private final Rewrites<N> rewrites;
     private final @Nullable N targetTop;
     private final Deque<Level> levels = new ArrayDeque<>();
 
@@ -77,6 +83,7 @@ public final class MergePlan<N extends MergeNode<N>> {
         this.targetTop = target;
         this.winner = winner;
         this.memory = memory;
+        this.rewrites = new Rewrites<>(trees, memory);
     }
 
     /** Fills the plan. {@code top} has the base as {@code before}, and the source as {@code after}. */
@@ -91,6 +98,9 @@ public final class MergePlan<N extends MergeNode<N>> {
                 level.hasCommonRemoval |= at.target == null && at.pair.after() == null && !MergeNode.isDirectory(base)
                         && !trees.isRenamedInSource(base, null);
                 level.hasNewName |= at.target == null && base == null;
+                if (level.removedData == null && at.target == null && at.pair.after() == null) {
+                    level.removedData = rewrites.findRemoved(at.pair);
+                }
                 visit(at);
             } else if (!fill(level)) {
                 leave(levels.pop());
@@ -111,38 +121,28 @@ public final class MergePlan<N extends MergeNode<N>> {
     /** Replaces the results for a directory by one conflict, if each side has emptied it and has filled it with names of its own. */
     private void leave(Level level) {
         Triple<N> at = level.at;
-        if (level.hasCommonRemoval && level.hasNewName
-                && !keepsData(at.pair) && !keepsData(at.pair.with(at.pair.before(), at.target))
-                && trees.all().anyMatch(at.pair.with(at.pair.after(), at.target), memory,
-                        pair -> pair.before() == null)) {
+        N removed = level.removedData;
+        boolean isFlat = level.hasCommonRemoval && level.hasNewName;
+        boolean hasNewName = level.hasNewName || level.hasNewNameBelow;
+        boolean mayBeRewritten = isFlat || (removed != null && hasNewName);
+        if (mayBeRewritten
+                && (rewrites.keepsData(at.pair) || rewrites.keepsData(at.pair.with(at.pair.before(), at.target)))) {
+            return;
+        }
+        Pair<N> sides = at.pair.with(at.pair.after(), at.target);
+        if ((isFlat && trees.all().anyMatch(sides, memory, pair -> pair.before() == null))
+                || (removed != null && hasNewName && rewrites.replaceDifferently(sides, removed))) {
             for (int i = 0; i < level.marks.size(); i++) {
                 List<?> list = results().get(i);
                 list.subList(level.marks.get(i), list.size()).clear();
             }
             contest(at);
             conflict(at, Kind.CREATED, Kind.CREATED, at.pair.path(), true);
+        } else if (!levels.isEmpty() && Rewrites.isData(at.pair)) {
+            Level parent = levels.element();
+            parent.removedData = parent.removedData == null ? removed : parent.removedData;
+            parent.hasNewNameBelow |= hasNewName;
         }
-    }
-
-    /**
-     * Returns whether a file of the base has stayed below a directory. A rewrite of a table may leave empty subdirectories in place, and names that readers
-     * skip, such as _SUCCESS and .crc.
-     */
-    private boolean keepsData(Pair<N> directory) {
-        Deque<Pair<N>> waiting = new ArrayDeque<>(List.of(directory));
-        boolean isFound = false;
-        while (!isFound && !waiting.isEmpty()) {
-            isFound = trees.all().anyMatch(waiting.pop(), memory, pair -> {
-                byte first = Objects.requireNonNull(pair.name()).bytes()[0];
-                boolean stays = first != '_' && first != '.' && MergeNode.areSameEntry(pair.before(), pair.after());
-                if (stays && pair.hasDirectory()) {
-                    memory.accept(EDIT_BYTES);
-                    waiting.push(pair);
-                }
-                return stays && !pair.hasDirectory();
-            });
-        }
-        return isFound;
     }
 
     /** Returns false at the end of the directory. */

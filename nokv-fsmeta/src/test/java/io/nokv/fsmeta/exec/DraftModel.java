@@ -192,6 +192,26 @@ public final class DraftModel {
         });
     }
 
+    /** Replaces the entries of one directory on both sides by a new partition, as two jobs that rewrite a table do. */
+    void rewriteBoth(Server server) {
+        NamespaceReads now = server.at(server.runner.readVersion());
+        List<TreeImage> sides = List.of(TreeImage.read(now, draft), TreeImage.read(now, origin));
+        String table = any(sides.getFirst().nodes().keySet().stream()
+                .filter(path -> sides.stream().allMatch(side -> side.isDirectory(path))).toList());
+        for (TreeImage side : sides) {
+            List<Mutation> steps = new ArrayList<>();
+            side.nodes().values().stream().filter(node -> node.parent() == side.inode(table))
+                    .forEach(node -> steps.add(new Mutation.RemoveSubtree(MOUNT, node.parent(), node.name())));
+            steps.add(new Mutation.Create(MOUNT, side.inode(table), FileName.of("p" + random.applyAsInt(2)),
+                    NewInode.directory(0755)));
+            steps.add(new Mutation.Create(MOUNT, Mutation.resultOf(steps.size() - 1), FileName.of("f" + counter++),
+                    NewInode.file(0644)));
+            steps.add(write(server.namespace, Mutation.resultOf(steps.size() - 1)));
+            server.namespace.transact(steps, null);
+        }
+        count("Rewrites by both sides");
+    }
+
     private List<Mutation> vacate(Namespace namespace, TreeImage side, String path, boolean removesParent) {
         Node node = side.get(path);
         FileName name = FileName.of("n" + random.applyAsInt(6));

@@ -156,7 +156,9 @@ class DraftModelTest {
             model.createDraft(server);
             for (int round = 0; round < rounds; round++) {
                 boolean meets = random.nextInt(3) == 0;
-                if (meets) {
+                if (meets && random.nextInt(5) == 0) {
+                    model.rewriteBoth(server);
+                } else if (meets) {
                     model.changeBoth(server);
                 }
                 change(meets ? 2 : 6, true);

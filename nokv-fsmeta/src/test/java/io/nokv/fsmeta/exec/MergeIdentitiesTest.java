@@ -90,6 +90,12 @@ class MergeIdentitiesTest {
             put t/0            | put t/1                  | rm t, put t/2            | [t]    | t/0 t/1
             put t/0, bare t/_S | rm t/0, put t/1          | rm t/0, put t/2          | [t]    | t/1 t/_S
             put t/0, put t/e/0, rm t/e/0 | rm t/0, put t/1 | rm t/0, put t/2         | [t]    | t/1
+            put t/y/0, put k   | rm t/y, put t/a/1        | rm t/y, put t/b/2        | [t]    | k t/a/1
+            put t/y/0          | rm t/y/0, put t/a/1      | rm t/y/0, put t/a/2      | [t]    | t/a/1
+            put t/0            | rm t/0, put t/a/1        | rm t/0, put t/a/2        | [t]    | t/a/1
+            put t/y/m/0        | rm t/y, put t/1          | rm t/y, put t/2          | [t]    | t/1
+            put t/y/0, put t/z/0 | rm t/y, put t/a/1      | rm t/y, put t/b/2        | []     | t/a/1 t/b/2 t/z/0
+            put t/_tmp/0       | rm t/_tmp, put t/1       | rm t/_tmp, put t/2       | []     | t/1 t/2
             put t/0, put t/e/0 | rm t/0, put t/1          | rm t/0, put t/2          | []     | t/1 t/2 t/e/0
             put in/1           | mv in/1 train/1, rm in   | mv in/1 test/1, rm in    | [in/1] | train/1
             bare in/1          | mv in/1 train/1, rm in   | mv in/1 test/1, rm in    | [in/1] | train/1

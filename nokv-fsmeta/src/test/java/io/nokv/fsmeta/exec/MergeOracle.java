@@ -67,6 +67,25 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
                         && !isChanged(side, path));
     }
 
+    /** Returns whether both sides have deleted everything in a directory that had data, and each has written a file that the other lacks. */
+    private boolean isRewrittenByBoth(String directory) {
+        List<String> below = TreeImage.paths(base, draft, origin).stream()
+                .filter(path -> path.startsWith(directory + "/")).toList();
+        List<String> old = below.stream().filter(path -> base.get(path) != null).toList();
+        return old.stream().anyMatch(path -> !base.isDirectory(path)) && old.stream().allMatch(this::isDeletedByBoth)
+                && below.stream().anyMatch(
+                        path -> origin.get(path) == null && draft.get(path) != null && !draft.isDirectory(path))
+                && below.stream().anyMatch(
+                        path -> draft.get(path) == null && origin.get(path) != null && !origin.isDirectory(path));
+    }
+
+    private boolean isDeletedByBoth(String path) {
+        List<BlobId> blobs = base.get(path).blobs();
+        return draft.get(path) == null && origin.get(path) == null && draft.pathsOf(base.inode(path)).isEmpty()
+                && (base.isDirectory(path)
+                        || (!blobs.isEmpty() && draft.pathsOf(blobs).isEmpty() && origin.pathsOf(blobs).isEmpty()));
+    }
+
     /** Returns whether the origin has the base's entry of one path at another path. */
     private boolean isMovedInOrigin(String from, String to) {
         return origin.get(to) != null
@@ -117,7 +136,8 @@ record MergeOracle(TreeImage base, TreeImage draft, TreeImage origin, TreeImage 
             }
         }
         return TreeImage.paths(base, draft, origin).stream()
-                .filter(path -> (mustConflict(path) || isOverwritten(path))
+                .filter(path -> (mustConflict(path) || isOverwritten(path)
+                        || (conflicts.isEmpty() && isRewrittenByBoth(path)))
                         && conflicts.stream().noneMatch(one -> decides(one, path)))
                 .map(path -> "the conflict at " + path + " is missing from " + conflicts).findFirst().orElse(null);
     }

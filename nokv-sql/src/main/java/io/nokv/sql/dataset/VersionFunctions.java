@@ -89,7 +89,8 @@ public final class VersionFunctions {
         return x.memos().<Map<Request, Long>>stateOf(Request.class, HashMap::new).computeIfAbsent(
                 new Request((String) arguments[0], arguments.length > 1 ? (String) arguments[1] : null, isArgument),
                 request -> {
-                    VersionNames names = new VersionNames(x.namespace(), x.mount(), x.zone(), x::versionAsOf);
+                    VersionNames names = new VersionNames(x.namespace(), x.mount(), x.zone(), x::versionAsOf,
+                            x.terms().session()::warn);
                     return request.isArgument
                             ? names.resolve(request.text, request.place,
                                     path -> SnapshotPaths.of(x).resolve(request.text, path))

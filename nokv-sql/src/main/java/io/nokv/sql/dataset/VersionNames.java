@@ -14,6 +14,7 @@ import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.TimeValues;
 import java.time.ZoneId;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param mount the session's mount
  * @param versionAt returns the version at a time in milliseconds
  */
-public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, LongUnaryOperator versionAt) {
+public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, LongUnaryOperator versionAt,
+        Consumer<String> warnings) {
     /** The numbers that the namespace does not take for versions. */
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}");
     private static final Pattern QUALIFIED = Pattern.compile("((?:[^:/]+:)?/.*)@([^@]+)", Pattern.DOTALL);
@@ -44,13 +46,20 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
 
     /** Resolves a text like the overload above, with {@code forPath} for a label whose place is a path. */
     long resolve(String text, @Nullable String place, ToLongFunction<NamespacePath> forPath) {
-        if (text.equals("0") || LabelResolver.literalVersion(text) != 0) {
+        if (LabelResolver.literalVersion(text) != 0) {
             return Long.parseLong(text);
         }
         NamespacePath path = place != null && (place.startsWith("/") || place.contains(":/"))
                 ? NamespacePath.parse(place, mount)
                 : null;
         String in = path != null ? path.mount() : place != null && !place.isEmpty() ? place : mount;
+        if (text.equals("0")) {
+            if (versionOfLabelZero(in, path) != 0) {
+                warnings.accept(
+                        "'0' means the current version, not the snapshot with the label 0; write '/DIRECTORY@0' for that snapshot");
+            }
+            return 0;
+        }
         try {
             return path == null ? namespace.resolveVersion(in, text, null).version() : forPath.applyAsLong(path);
         } catch (NamespaceException e) {
@@ -65,7 +74,12 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
         }
         Matcher qualified = QUALIFIED.matcher(text);
         if (qualified.matches()) {
-            return new VersionNames(namespace, in, zone, versionAt).resolve(qualified.group(2), qualified.group(1));
+            NamespacePath directory = NamespacePath.parse(qualified.group(1), in);
+            long labelled = qualified.group(2).equals("0") ? versionOfLabelZero(directory.mount(), directory) : 0;
+            return labelled != 0
+                    ? labelled
+                    : new VersionNames(namespace, in, zone, versionAt, warnings).resolve(qualified.group(2),
+                            qualified.group(1));
         }
         if (NUMBER.matcher(text).matches()) {
             return (Long) DataTypes.of(Column.Type.BIGINT).parse(text, zone);
@@ -76,5 +90,21 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
         throw SqlState.SNAPSHOT_NOT_FOUND.failure(
                 "mount " + in + " has no snapshot with the label '" + Casts.shorten(text)
                         + "'; the table \"snapshots\" lists the existing labels");
+    }
+
+    /** Returns the version of a snapshot with the label 0 that the user can use for a path, or 0 if there is none. */
+    private long versionOfLabelZero(String in, @Nullable NamespacePath path) {
+        try {
+            return path == null
+                    ? SnapshotInfo.labelled(namespace.snapshots(in), "0").stream().mapToLong(SnapshotInfo::readVersion)
+                            .max().orElse(0)
+                    : namespace.resolveVersion(in, "0", EntryPath.of(NameEscapes.unescape(path.path()))).version();
+        } catch (NamespaceException e) {
+            if (!e.reason().isConclusive() && e.reason() != Reason.NOT_PERMITTED
+                    && e.reason() != Reason.MOUNT_NOT_FOUND) {
+                throw e;
+            }
+            return 0;
+        }
     }
 }

@@ -37,7 +37,8 @@ final class SnapshotPin {
         if (version == null) {
             WaitFree.refuse();
             long resolved = new VersionNames(namespace, mount, state.get().zone(),
-                    time -> VersionTime.versionAsOf(time, clock.wallMillis(), namespace.readVersion(), clock))
+                    time -> VersionTime.versionAsOf(time, clock.wallMillis(), namespace.readVersion(), clock),
+                    state.get()::warn)
                     .resolve(name, null);
             version = resolved == 0 ? namespace.readVersion() : resolved;
         }

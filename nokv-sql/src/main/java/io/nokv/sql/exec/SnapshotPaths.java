@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ReplacedDirectory;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.sql.setting.SettingRegistry;
 import java.util.HashMap;
@@ -41,6 +42,14 @@ public final class SnapshotPaths {
     /** Returns the path that {@link #resolve} has found, or null if no label has led to this version. */
     public @Nullable NamespacePath recorded(NamespacePath path, long version) {
         return former.get(new Argument(path, version));
+    }
+
+    /** Fails or warns if a path argument meant another directory at a version than the one that the function uses. */
+    public void checkSameDirectory(NamespacePath path, long version, long directory) {
+        NamespacePath known = recorded(path, version);
+        ReplacedDirectory.check(execution.namespace(), path.mount(),
+                EntryPath.of(NameEscapes.unescape((known == null ? path : known).path())), version, known != null,
+                directory).ifPresent(execution.terms().session()::warn);
     }
 
     /** Returns the directory that a path argument means in a view. */

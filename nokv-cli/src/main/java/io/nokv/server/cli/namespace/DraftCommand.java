@@ -121,7 +121,9 @@ public final class DraftCommand implements Runnable {
 
         /** Returns 0 for the latest version. */
         long version(Namespace namespace, DraftInfo draft) {
-            return at == null ? 0 : SnapshotVersion.find(namespace, mount(), path, draft.inode(), at);
+            return at == null
+                    ? 0
+                    : SnapshotVersion.findByInode(namespace, mount(), path, draft.inode(), at, this::printWarning);
         }
     }
 

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ReplacedDirectory;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +35,15 @@ public final class SnapshotVersion {
      * @param present the inode that is at the path now, which may have had another path in the snapshot; 0 to go by the path alone
      * @throws CommandFailure if no snapshot with the label covers the directory
      */
-    public static long find(Namespace namespace, String mount, String path, long present, String text) {
-        return find(namespace, mount, path, present, text, REMEDY).version();
+    static long findByInode(Namespace namespace, String mount, String path, long present, String text,
+            Consumer<String> warnings) {
+        ResolvedPath found = find(namespace, mount, path, present, text, REMEDY);
+        SnapshotInfo snapshot = found.snapshot();
+        if (present != 0) {
+            ReplacedDirectory.check(namespace, mount, found.path(), found.version(),
+                    snapshot != null && snapshot.label().equals(text), present).ifPresent(warnings);
+        }
+        return found.version();
     }
 
     /** Returns the version that {@code text} names, or 0 if it is null, and the path that the entry at {@code path} had then. */

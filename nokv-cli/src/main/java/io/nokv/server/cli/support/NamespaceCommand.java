@@ -20,6 +20,10 @@ public abstract class NamespaceCommand implements Callable<Integer> {
         this.terminal = terminal;
     }
 
+    protected final void printWarning(String text) {
+        terminal.err().println("warning: " + text);
+    }
+
     protected abstract Table ask(Namespace namespace);
 
     /** Whether a data directory that does not exist is made rather than refused. */

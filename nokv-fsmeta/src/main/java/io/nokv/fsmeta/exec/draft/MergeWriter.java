@@ -65,6 +65,7 @@ final class MergeWriter {
     /** The paths of the deep edits. It is filled when first needed. */
     private final Set<ByteBuffer> editedPaths = new HashSet<>();
     private final List<Edit> edits;
+    private final LinkCache<Boolean> isOnlyInTarget;
     private final Map<EntryKey, Move> movesByDestination = new HashMap<>();
     private final Map<EntryKey, Move> movesByOldName = new HashMap<>();
     /** The inodes of the target that stand for hard-linked inodes of the source. */
@@ -84,6 +85,7 @@ final class MergeWriter {
         this.edits = edits;
         this.differing = differing;
         this.memory = memory;
+        this.isOnlyInTarget = new LinkCache<>(memory);
     }
 
     /** @param renames from the base to the source */
@@ -261,7 +263,8 @@ final class MergeWriter {
 
     private boolean hasNoOutsideName(TreeNode file) {
         return file.attributes().linkCount() == 1
-                || placesOf(file, tops.before()).size() == file.attributes().linkCount();
+                || isOnlyInTarget.get(file,
+                        () -> placesOf(file, tops.before()).size() == file.attributes().linkCount());
     }
 
     private static List<Place> placesOf(TreeNode file, @Nullable TreeNode top) {

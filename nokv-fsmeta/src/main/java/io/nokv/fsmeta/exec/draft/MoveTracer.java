@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.merge.Pair;
@@ -63,6 +64,9 @@ final class MoveTracer {
     private final Consumer<Trace> traces;
     private final Map<TreeNode, TreeSide> sides = new HashMap<>();
     private final List<Trace> batch = new ArrayList<>();
+    /** The first new name of a file, by the later tree. */
+    private final Map<TreeNode, LinkCache<Optional<Place>>> newNames = new HashMap<>();
+    private final LinkCache<Boolean> twins;
     private long batchBytes;
     private long reservedBytes;
     private final Map<TreeNode, ChangedEntries> changedInOrigin = new HashMap<>();
@@ -79,6 +83,7 @@ final class MoveTracer {
         this.changed = changed;
         this.history = history;
         this.memory = memory;
+        this.twins = new LinkCache<>(memory);
         this.traces = traces;
     }
 
@@ -175,17 +180,28 @@ final class MoveTracer {
 
     /** Returns the path that an entry has in a later version of its tree, or null. The other hard links that it already had do not count. */
     private byte @Nullable [] follow(TreeNode entry, TreeNode earlier, TreeNode later) {
-        List<Place> places = places(later, entry);
-        Optional<Place> found = places.stream().filter(place -> place.key().equals(entry.key())).findFirst();
-        if (found.isEmpty() && !places.isEmpty()) {
-            found = ChangedEntries.without(places, places(earlier, entry)).stream().findFirst();
+        if (entry.inode() == later.inode()) {
+            // The top directory has no name in its tree.
+            return null;
         }
-        return found.map(Place::path).orElse(null);
+        Place kept = side(later).place(entry.key().parent(), entry.key().name());
+        NamespaceReads.Found there = kept == null ? null : later.reader().reads().dentry(kept.parent(), kept.name());
+        if (kept != null && there != null && there.inode() == entry.inode()) {
+            return kept.path();
+        }
+        return newNames.computeIfAbsent(later, _ -> new LinkCache<>(memory)).get(entry, () -> {
+            List<Place> places = places(later, entry);
+            return (places.isEmpty() ? places : ChangedEntries.without(places, places(earlier, entry))).stream()
+                    .findFirst();
+        }).map(Place::path).orElse(null);
+    }
+
+    private TreeSide side(TreeNode top) {
+        return sides.computeIfAbsent(top, _ -> new TreeSide(top.reader().reads(), top.inode()));
     }
 
     private List<Place> places(TreeNode top, TreeNode entry) {
-        TreeSide.State state = sides.computeIfAbsent(top, _ -> new TreeSide(top.reader().reads(), top.inode()))
-                .state(entry.inode());
+        TreeSide.State state = side(top).state(entry.inode());
         return state == null ? List.of() : state.places();
     }
 
@@ -246,6 +262,7 @@ final class MoveTracer {
     private boolean isTwin(TreeNode file, byte[] path) {
         Stream<byte[]> earlier = Stream.concat(Stream.of(base), history.tops().stream())
                 .flatMap(top -> places(top, file).stream()).map(Place::path);
-        return Stream.concat(Stream.of(path), earlier).anyMatch(at -> FileIdentity.match(file, base.resolve(at)));
+        return FileIdentity.match(file, base.resolve(path))
+                || twins.get(file, () -> earlier.anyMatch(at -> FileIdentity.match(file, base.resolve(at))));
     }
 }

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.MergeResult;
@@ -348,7 +349,10 @@ public final class TreeMerges {
         long count = write(changes, tops, edits, changed, changed, work);
         NamespaceReads result = changes.on(mount).reads;
         if (!TreeNode.isDirectory(source)) {
-            return new RollbackResult(0, count, List.of());
+            return new RollbackResult(0, count, count == 0 && source.type() == FileType.SYMLINK
+                    ? List.of(
+                            "the files behind the unchanged symlink (end the path with / to roll back a directory there)")
+                    : List.of());
         }
         TreeNode top = new TreeNode.Reader(result)
                 .inode(name == null ? directory : result.requireDentry(directory, name).inode());

@@ -27,13 +27,18 @@ import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +73,10 @@ final class Restoration {
     /** The trash directory that holds everything a trial removes; 0 before the first removal. */
     private long trialHolder;
     private int count;
+    // These caches keep a transaction from reading all names of a file once for each name.
+    private final Map<Long, Deque<EntryKey>> spareNames = new HashMap<>();
+    /** The inodes that this transaction has given a name in the tree. */
+    private final Set<Long> placed = new HashSet<>();
 
     /** @param then what is wanted; @param fromItself whether nothing else comes back than what is in the tree or was removed there */
     Restoration(String mount, TreeSide then, Missing missing, boolean fromItself) {
@@ -86,6 +95,8 @@ final class Restoration {
         kept.drop();
         touched.clear();
         aside.clear();
+        spareNames.clear();
+        placed.clear();
         count = 0;
         changes = next;
         reads = next.shared.mounts.reads(next.txn, mount);
@@ -153,7 +164,9 @@ final class Restoration {
                     Mutation.RenameMode.NO_REPLACE));
             removeIfEmptyHolder(from.parent());
             touched.add(from.parent());
-        } else if (isLinkable(row.inode(), inode)) {
+            placed.add(inode);
+        } else if (placed.contains(inode) || isLinkable(row.inode(), inode)) {
+            placed.add(inode);
             putAside(there);
             apply(new Mutation.Link(mount, inode, parent, wanted.name()));
         } else {
@@ -182,18 +195,29 @@ final class Restoration {
 
     /** A name of the inode in the tree or in the trash that {@code original}, for which it may stand, did not have; null when there is none. */
     private EntryKey spareName(long original, long inode) {
+        Deque<EntryKey> names = spareNames.get(inode);
+        if (names == null || (!names.isEmpty() && (!has(names.element(), inode) || isWanted(names.element(), inode)))) {
+            names = new ArrayDeque<>(readSpareNames(original, inode));
+            if (placed.contains(inode)) {
+                spareNames.put(inode, names);
+            }
+        }
+        return names.poll();
+    }
+
+    private List<EntryKey> readSpareNames(long original, long inode) {
         FoundInode found = reads.inode(inode);
         if (found == null) {
-            return null;
+            return List.of();
         }
-        List<EntryKey> had = then.state(original).places().stream()
+        Set<EntryKey> had = then.state(original).places().stream()
                 .map(place -> new EntryKey(standIns.getOrDefault(place.parent(), place.parent()), place.name()))
-                .toList();
+                .collect(Collectors.toSet());
         Stream<EntryKey> has = found.record() instanceof InodeRecord.Located at
                 ? Stream.of(new EntryKey(at.parent(), at.name()))
                 : reads.linkNames(inode, Integer.MAX_VALUE).stream()
                         .map(name -> new EntryKey(name.parent(), name.name()));
-        return has.filter(name -> !had.contains(name) && isWithin(name.parent(), true)).findFirst().orElse(null);
+        return has.filter(name -> !had.contains(name) && isWithin(name.parent(), true)).toList();
     }
 
     /** Whether a directory is in the tree now, or, when that will do, in the trash, unless the tree is there itself. */

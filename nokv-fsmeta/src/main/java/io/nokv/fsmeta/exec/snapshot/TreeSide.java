@@ -148,8 +148,8 @@ public final class TreeSide {
         return places.isEmpty() ? null : new State(places, whole.links(), body, row.version());
     }
 
-    /** Null when it is elsewhere. */
-    private Place place(long parent, FileName name) {
+    /** Returns the place of a name, or null if its directory is outside the tree. */
+    public Place place(long parent, FileName name) {
         byte[] directory = pathOf(parent);
         return directory == null ? null : new Place(parent, name, below(directory, name));
     }

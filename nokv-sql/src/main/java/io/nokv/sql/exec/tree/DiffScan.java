@@ -2,6 +2,7 @@ package io.nokv.sql.exec.tree;
 
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.TableFunction.DiffRow;
@@ -26,9 +27,26 @@ final class DiffScan implements Source {
         long from = FunctionScans.number(a[1], "from_version");
         NamespaceView to = x.views().ofSnapshot(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        return new DiffScan(x.namespace().diff(path.mount(), SnapshotPaths.of(x).directory(path, to).inode(),
-                x.views().at(from).version(),
-                to.version(), charging(x)), path.base());
+        long directory = SnapshotPaths.of(x).directory(path, to).inode();
+        SnapshotPaths.of(x).checkSameDirectory(path, from, directory);
+        warnOfUncommittedChanges(x, to.version());
+        return new DiffScan(
+                x.namespace().diff(path.mount(), directory, x.views().at(from).version(), to.version(), charging(x)),
+                path.base());
+    }
+
+    /** Sends a warning if a comparison reads the version of a transaction that has written. It checks once for each statement. */
+    static void warnOfUncommittedChanges(Execution x, long version) {
+        NamespaceTxn txn = x.views().transaction();
+        if (txn != null && txn.version() == version) {
+            x.memos().stateOf(DiffScan.class, () -> {
+                if (!txn.isReadOnly()) {
+                    x.terms().session().warn(
+                            "a comparison of trees omits the uncommitted changes of this transaction; SUBTREE includes them");
+                }
+                return true;
+            });
+        }
     }
 
     /** Returns the progress callback of a comparison, which charges its memory to the statement. */

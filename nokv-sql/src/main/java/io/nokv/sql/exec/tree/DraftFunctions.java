@@ -62,10 +62,20 @@ final class DraftFunctions {
     /** @param a path, version, by_checksum */
     static Source draftDiff(Execution x, Object[] a) {
         DraftInfo draft = draft(x, a[0]);
-        return diff(x, draft.base(), draft.at(x.views().ofSnapshot(a[1]).version()), Boolean.TRUE.equals(a[2]));
+        return diff(x, draft.base(), draft.at(version(x, a, draft)), Boolean.TRUE.equals(a[2]));
+    }
+
+    /** Returns the version of a draft that the arguments path and version select. */
+    private static long version(Execution x, Object[] a, DraftInfo draft) {
+        long version = x.views().ofSnapshot(a[1]).version();
+        if (a[1] != null) {
+            SnapshotPaths.of(x).checkSameDirectory(path(x, a[0]), version, draft.inode());
+        }
+        return version;
     }
 
     private static Source diff(Execution x, TreeRef before, TreeRef after, boolean byChecksum) {
+        DiffScan.warnOfUncommittedChanges(x, Math.max(before.version(), after.version()));
         Rows<Difference> rows = x.namespace().diffTrees(before, after, DiffScan.charging(x));
         return new Source() {
             @Override
@@ -159,6 +169,7 @@ final class DraftFunctions {
 
     /** @param a path, version */
     static List<MergeConflict> conflicts(Execution x, Object[] a) {
+        DiffScan.warnOfUncommittedChanges(x, x.views().current().version());
         List<MergeConflict> conflicts = run(x, a, MergeOptions.DEFAULT.asDryRun(), null).conflicts();
         conflicts.forEach(
                 one -> x.budget().charge((long) CONFLICT_BYTES + one.path().length + one.changedPath().length));
@@ -213,7 +224,7 @@ final class DraftFunctions {
 
     private static MergeResult run(Execution x, Object[] a, MergeOptions options, @Nullable NamespaceTxn txn) {
         DraftInfo draft = draft(x, a[0]);
-        MergeOptions reviewed = options.withVersion(x.views().ofSnapshot(a[1]).version());
+        MergeOptions reviewed = options.withVersion(version(x, a, draft));
         return txn == null
                 ? x.namespace().drafts().merge(draft.mount(), draft.inode(), reviewed, _ -> x.tickOfEffect())
                 : txn.mergeDraft(draft.mount(), draft.inode(), reviewed, _ -> x.tickOfEffect());

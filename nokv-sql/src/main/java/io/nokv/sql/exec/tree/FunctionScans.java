@@ -361,9 +361,10 @@ public final class FunctionScans {
             default -> throw SqlState.INVALID_PARAMETER.failure(
                     "the argument missing_files must be SKIP or RECREATE, not " + a[2]);
         };
-        return x.namespace().restoreSubtree(path.mount(), path.directory(x.views().current()).inode(),
-                number(a[1], "version"),
-                missing, _ -> x.tickOfEffect());
+        long directory = path.directory(x.views().current()).inode();
+        long version = number(a[1], "version");
+        SnapshotPaths.of(x).checkSameDirectory(path, version, directory);
+        return x.namespace().restoreSubtree(path.mount(), directory, version, missing, _ -> x.tickOfEffect());
     }
 
     /** (path, to_path, version) */
