@@ -82,7 +82,13 @@ def plan(origin: AbstractFileSystem, source: Any, destination: AbstractFileSyste
         if (recursive and is_pattern(origin, source_name)) or os.path.basename(source_name) == posixpath.basename(target):
             source = source_name
     copies = []
-    fsspec_copy(source, target, recursive=recursive, _planned=copies)
+    try:
+        fsspec_copy(source, target, recursive=recursive, _planned=copies)
+    except TypeError:
+        if not isinstance(source, os.PathLike):
+            raise
+        # Older releases of fsspec reject a path object.
+        return plan(origin, os.fspath(source), destination, target, recursive, maxdepth, fsspec_copy)
     if isinstance(source, os.PathLike) and len(copies) == 1 and _creates_directory(destination, target, copies[0][1]):
         warnings.warn(f"fsspec copies a path object into a directory, so {source} becomes {copies[0][1]}; pass the source as a string "
                       "to name the copy, or end the target with a slash", RuntimeWarning)
