@@ -209,6 +209,10 @@ def replaces_only_with_types_that_fit():
     execute("UPDATE shares SET n = n * 100")
     spark.sql(rewrite)
     assert query("SELECT (n * 1e18)::int FROM shares") == ["1"]
+    execute("CREATE TABLE stamped (t timestamptz(0))")
+    stamp = "REPLACE TABLE nokv.default.stamped AS SELECT timestamp_millis({}) AS t"
+    spark.sql(stamp.format(1000))
+    fails("would round the new values", stamp.format(1500))
 
 
 def applies_defaults():
@@ -255,7 +259,8 @@ def keeps_rows_that_arrive_during_an_overwrite():
         spark.sparkContext.parallelize([9], 1).map(after_the_gate).toDF("id INT").createTempView("delayed")
         source = " SELECT id FROM nokv.default.BUSY UNION ALL SELECT id FROM delayed"
         for statement, change in (("INSERT OVERWRITE nokv.default.busy", "INSERT INTO busy VALUES (2)"),
-                                  ("REPLACE TABLE nokv.default.busy AS", "UPDATE busy SET id = 3 WHERE id = 2")):
+                                  ("REPLACE TABLE nokv.default.busy AS", "UPDATE busy SET id = 3 WHERE id = 2"),
+                                  ("INSERT OVERWRITE nokv.default.busy", "ALTER TABLE busy ADD note text; UPDATE busy SET note = id")):
             write = pool.submit(fails, "run the job again (SQLSTATE 55000)", statement + source)
             with gate.accept()[0]:
                 execute(change)

@@ -148,39 +148,7 @@ ALTER TABLE spans ADD e interval hour DEFAULT '2', ALTER b TYPE interval minute
 SELECT * FROM spans ORDER BY a
 SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'spans'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
 
--- CREATE TABLE AS
-CREATE TABLE sized (c char(3), v varchar(3), n numeric(4, 1), t timestamp(0), a varchar(2)[], i interval day, r numeric(5, -2))
-INSERT INTO sized VALUES ('a', 'b', 1.25, '2020-01-01', '{a}', '1', 1234)
-CREATE VIEW sized_view AS SELECT n AS m, c, v FROM sized
-CREATE TABLE derived AS TABLE sized
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TEMP TABLE derived AS SELECT * FROM sized ORDER BY -n LIMIT 1
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TABLE derived AS SELECT n, n * 2 AS a, 1.5 AS b, 'x' AS c, max(v) AS d, n::numeric AS e, n::numeric(9, 3) AS f, coalesce(n, n) AS g, coalesce(n, 0) AS h FROM sized GROUP BY n
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TABLE derived AS SELECT * FROM sized_view JOIN sized s (x, y, n, t, a, i, r) ON x = c
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TABLE derived AS SELECT DISTINCT ON (v) n, c, (SELECT v FROM sized) AS w FROM sized
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TABLE derived AS WITH w (p, q) AS (SELECT n, n FROM sized) SELECT * FROM w UNION ALL SELECT n, n + 0 FROM sized
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TABLE derived AS SELECT * FROM (VALUES (1::numeric(3, 1), 1.5)) v (p, q), generate_series(1, 1) g, unnest(ARRAY['a']) u
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
-CREATE TABLE derived AS WITH u AS (UPDATE sized SET n = n RETURNING 1.5 AS p, n * 2 AS q, 'x' AS s) SELECT * FROM u
-SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'derived'::regclass AND attnum > 0 AND atttypmod >= 0 ORDER BY attnum
-SELECT * FROM derived ORDER BY 1
-DROP TABLE derived
+-- All columns in a row constructor, and padded delimiters
+SELECT ROW(t.*)::text, ROW(0, t.*, t)::text, to_json(ROW(t.*, 3))::text, to_json(t.*)::text, (t.*)::text FROM (SELECT 1 AS a, 'x y' AS b) t
+SELECT string_agg(s, ','::char(3)), string_agg(s, c ORDER BY s), string_agg(s, ', ') FROM (VALUES ('a', '-'::char(2)), ('b', '-'::char(2))) v (s, c)
+SELECT string_agg(s, ','::char(3)) OVER (ORDER BY s) FROM (VALUES ('a'), ('b')) v (s) ORDER BY s

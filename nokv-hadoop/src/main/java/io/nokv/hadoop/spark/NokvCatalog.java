@@ -203,7 +203,7 @@ public final class NokvCatalog implements StagingTableCatalog, SupportsNamespace
                         + "; cast them, alter the column, or drop the table first");
             }
         }
-        return new PendingTable(new StagedWrite(versions, nameOf(table), matched, StagedWrite.Mode.OVERWRITE));
+        return new PendingTable(new StagedWrite(versions, nameOf(table), matched, StagedWrite.Mode.REPLACE));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.nokv.hadoop.spark;
 
-import org.apache.spark.sql.types.DecimalType;
 import io.nokv.fsmeta.api.Query;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +17,7 @@ import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.types.DecimalType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +29,17 @@ final class StagedWrite implements BatchWrite {
     private static final int MAX_LISTED_ATTEMPTS = 1_000;
 
     enum Mode {
-        CREATE, APPEND("INSERT"), OVERWRITE("INSERT", "TRUNCATE");
+        CREATE, APPEND("INSERT"), OVERWRITE("INSERT", "TRUNCATE"), REPLACE("INSERT", "TRUNCATE");
 
         @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
         final List<String> privileges;
 
         Mode(String... privileges) {
             this.privileges = List.of(privileges);
+        }
+
+        boolean truncates() {
+            return this == OVERWRITE || this == REPLACE;
         }
     }
 
@@ -171,7 +175,7 @@ final class StagedWrite implements BatchWrite {
 
     /** Returns the checksum of the rows from which an overwrite was computed, or null if it does not read its own table. */
     private @Nullable String checksumAsRead() throws SQLException {
-        if (mode != Mode.OVERWRITE || source == null || !source.readsLatest(table)) {
+        if (!mode.truncates() || source == null || !source.readsLatest(table)) {
             return null;
         }
         long version = source.versionOf(table.mount(), null).number();
@@ -200,10 +204,25 @@ final class StagedWrite implements BatchWrite {
         }
     }
 
-    /** Returns the number of the table's rows, and the sum of their 64-bit hashes. */
+    /** Fails if a column would round a staged timestamp. Spark's types have no precision, so only the values show that. */
+    private void requireUnroundedTimes(Connection connection, String staging) throws SQLException {
+        for (SqlColumn column : columns) {
+            String name = Sql.name(column.name());
+            if (column.sqlType().startsWith("timestamp(") && !Sql.values(connection,
+                    "SELECT 1 FROM " + staging + " WHERE " + name + " <> " + name + "::" + column.sqlType()
+                            + " LIMIT 1")
+                    .isEmpty()) {
+                throw new SQLException("its column " + column.name() + " of type " + column.sqlType()
+                        + " would round the new values; round them, alter the column, or drop the table first",
+                        "22003");
+            }
+        }
+    }
+
+    /** Returns the number of the table's rows, and the sum of their 64-bit hashes. It includes the columns that were added during the job. */
     private String checksum(Connection connection) throws SQLException {
         return Sql.values(connection, "SELECT concat(count(*), ' ', sum(hashtextextended(ROW("
-                + columns.stream().map(column -> Sql.name(column.name())).collect(Collectors.joining(", "))
+                + table.columnNames(connection).stream().map(Sql::name).collect(Collectors.joining(", "))
                 + ")::text, 0)::numeric)) FROM " + table.sql()).get(0);
     }
 
@@ -240,7 +259,10 @@ final class StagedWrite implements BatchWrite {
                             "55000");
                 }
             }
-            if (mode == Mode.OVERWRITE) {
+            if (mode == Mode.REPLACE) {
+                requireUnroundedTimes(connection, staging);
+            }
+            if (mode.truncates()) {
                 Sql.execute(connection, "TRUNCATE " + table.exact(connection).sql());
             }
             if (tasks.stream().anyMatch(task -> task.rows() > 0)) {

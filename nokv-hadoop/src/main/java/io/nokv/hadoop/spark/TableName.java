@@ -51,6 +51,13 @@ record TableName(String mount, String name) {
         return columns;
     }
 
+    List<String> columnNames(Connection connection) throws SQLException {
+        return Sql.values(connection,
+                "SELECT a.attname FROM pg_catalog.pg_attribute a JOIN pg_catalog.pg_class c ON c.oid = a.attrelid WHERE "
+                        + hasName() + " AND " + IS_PERMANENT
+                        + " AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum");
+    }
+
     private String hasName() {
         return "lower(c.relname) = " + Sql.literal(name.toLowerCase(Locale.ROOT));
     }

@@ -49,6 +49,9 @@ public record S3Events(S3Address source, Hints hints) {
                     add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);
                 }
             }
+            if (event.at("/detail/requestParameters/bucketName").asText().equals(source.bucket())) {
+                return addCall(event.path("detail"));
+            }
             addEitherForm(event.path("detail"), event.path("detail-type").asText(),
                     event.at("/detail/requester").asText(""));
             return event.isMissingNode() || event.path("Records").isArray() || event.has("detail")
@@ -56,6 +59,15 @@ public record S3Events(S3Address source, Hints hints) {
         } catch (IOException | IllegalArgumentException _) {
             return false;
         }
+    }
+
+    /** Adds the key of a call that CloudTrail has recorded. Returns false for a bulk deletion, whose record names no keys. */
+    private boolean addCall(JsonNode call) {
+        String key = call.at("/requestParameters/key").asText();
+        if (!call.path("readOnly").asBoolean() && isInSource(key)) {
+            hints.add(pathOf(key), false);
+        }
+        return !call.path("eventName").asText().equals("DeleteObjects");
     }
 
     private static String keyOf(JsonNode change) {
@@ -73,9 +85,8 @@ public record S3Events(S3Address source, Hints hints) {
     }
 
     private void add(JsonNode change, String key, String type, String principal) {
-        if (change.at("/bucket/name").asText().equals(source.bucket()) && key.startsWith(source.key())
-                && key.length() > source.key().length()) {
-            String path = BytePaths.of(key.substring(source.key().length()).getBytes(UTF_8));
+        if (change.at("/bucket/name").asText().equals(source.bucket()) && isInSource(key)) {
+            String path = pathOf(key);
             boolean isDeletion = DELETION.matcher(type).find();
             if (isDeletion || WRITE.matcher(type).find()) {
                 // A name that cannot be stored is left out, so that it cannot fail the change.
@@ -86,5 +97,13 @@ public record S3Events(S3Address source, Hints hints) {
                 hints.add(path, false);
             }
         }
+    }
+
+    private boolean isInSource(String key) {
+        return key.startsWith(source.key()) && key.length() > source.key().length();
+    }
+
+    private String pathOf(String key) {
+        return BytePaths.of(key.substring(source.key().length()).getBytes(UTF_8));
     }
 }

@@ -25,6 +25,8 @@ public final class Hints {
     private static final int HINT_BYTES = 96;
     /** Anyone who can reach a webhook can cause rejections, so they cause at most one comparison in this time. */
     private static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The shortest retention period that an SQS queue can have. */
+    private static final long MIN_RETENTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** A rename in the source. */
     public record Move(String from, String to) {}
@@ -56,6 +58,8 @@ public final class Hints {
     /** Why the last event was rejected; empty once events are accepted again. */
     private volatile String rejection = "";
     private long nextRecovery;
+    /** The time from which an unreadable queue may have lost events. */
+    private long queueExpiry = NEVER;
     private long rejectedEvents;
     private volatile long lastEventAtMillis;
 
@@ -163,9 +167,19 @@ public final class Hints {
         return isOpen;
     }
 
-    /** Sets why no events arrive at present, or an empty string. */
-    public void setProblem(String cause) {
+    /** Records why the queue of events cannot be read. A deleted queue has lost its events. */
+    public synchronized void queueFailed(String cause, boolean isDeleted) {
         problem = cause;
+        queueExpiry = Math.min(queueExpiry, now() + (isDeleted ? 0 : MIN_RETENTION_NANOS));
+    }
+
+    /** Records that the queue can be read. If it may have lost events, a comparison finds their changes. */
+    public synchronized void queueRecovered() {
+        if (now() >= queueExpiry) {
+            lose();
+        }
+        queueExpiry = NEVER;
+        problem = "";
     }
 
     String problem() {

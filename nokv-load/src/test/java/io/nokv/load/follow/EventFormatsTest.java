@@ -2,8 +2,10 @@ package io.nokv.load.follow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.load.bucket.S3Events;
 import io.nokv.load.bucket.Webhook;
@@ -71,5 +73,28 @@ class EventFormatsTest {
         new LineEvents(new ByteArrayInputStream("/p/../link/a\n/real/b\n/really/c\n/real\n".getBytes(UTF_8)),
                 List.of("/p/../link/", "/real/"), '\n', hints, _ -> {}).run();
         assertEquals(Map.of("a", false, "b", false, "", false), hints.take().paths());
+    }
+
+    @Test
+    void aCallFromCloudTrailIsAppliedOrRejected() {
+        String call = """
+                {"detail": {"eventName": "NAME", "requestParameters": {"bucketName": "b", "key": "a+b"}}}""";
+        assertTrue(events.accept(call.replace("NAME", "PutObject").getBytes(UTF_8)));
+        assertEquals(Set.of("a+b"), hints.take().paths().keySet());
+        assertFalse(events.accept(call.replace("NAME", "DeleteObjects").replace("key", "delete").getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 59999, false", "false, 60000, true", "true, 0, true"})
+    void aQueueLosesEventsIfItIsDeletedOrTheyExpire(boolean isDeleted, long millis, boolean isLost) {
+        ManualClock clock = new ManualClock();
+        Hints queued = new Hints(1_000, clock);
+        queued.queueFailed("first", isDeleted);
+        clock.passMillis(millis);
+        queued.queueFailed("second", false);
+        queued.queueRecovered();
+        assertEquals(isLost, queued.takeLoss());
+        queued.queueRecovered();
+        assertFalse(queued.takeLoss());
     }
 }

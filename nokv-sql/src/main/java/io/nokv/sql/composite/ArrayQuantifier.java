@@ -214,7 +214,8 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
             return (text, frame) -> like.matches(text, frame::tick);
         }
         Patterns.Cache cache = new Patterns.Cache(dialect);
-        return (text, _) -> Patterns.isFound(cache, text, pattern, comparison.endsWith("*") ? "i" : "");
+        return (text, frame) -> Patterns.isFound(cache, frame::tick, text, pattern,
+                comparison.endsWith("*") ? "i" : "");
     }
 
     /** Returns an expression for the list of the elements that are not NULL. Each index converts them to its own type. */

@@ -23,7 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions that split a text into an array or a set. */
@@ -71,7 +70,8 @@ final class TextSplitting {
                     throw SqlState.INVALID_PARAMETER.failure(name + " does not support the flag g"
                             + " (global); remove it");
                 }
-                return body.apply((String) v[0], cache.matches((String) v[0], (String) v[1], flags(v)), frame);
+                return body.apply((String) v[0], cache.matches(frame::tick, (String) v[0], (String) v[1], flags(v)),
+                        frame);
             });
         }));
     }
@@ -85,7 +85,7 @@ final class TextSplitting {
         return signature(arity, new Computed("regexp_matches", false, (_, operands) -> {
             Patterns.Cache cache = new Patterns.Cache(table.dialect());
             return Computed.strict(operands, (v, frame) -> {
-                Matches matcher = cache.matches((String) v[0], (String) v[1], flags(v));
+                Matches matcher = cache.matches(frame::tick, (String) v[0], (String) v[1], flags(v));
                 List<ArrayValue> matches = new ArrayList<>();
                 for (long bytes = 0; (matches.isEmpty() || flags(v).contains("g"))
                         && matcher.find(); frame.tick()) {
@@ -102,8 +102,15 @@ final class TextSplitting {
     }
 
     private static ArrayValue groups(Matches match) {
-        return array(IntStream.rangeClosed(Math.min(1, match.groupCount()), match.groupCount()).mapToObj(match::group)
-                .toList());
+        List<@Nullable String> groups = new ArrayList<>();
+        long bytes = 0;
+        for (int number = Math.min(1, match.groupCount()); number <= match.groupCount(); number++) {
+            // Each of several nested groups copies the same text.
+            String group = match.group(number);
+            bytes = CompositeLimit.check(bytes + (group == null ? 0 : group.length()));
+            groups.add(group);
+        }
+        return array(groups);
     }
 
     /** The arguments are a text, a delimiter (NULL: between all characters), and optionally the text of NULL. */

@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
+import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.Assignments;
 import io.nokv.sql.typing.TypedCall;
 import java.util.ArrayList;
@@ -154,8 +155,9 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
         }
         List<SqlNode> operands = new ArrayList<>(object.getOperandList());
         if (operand instanceof SqlCall row) {
-            for (int i = 0; i < row.operandCount(); i++) {
-                operands.set(2 * i + 2, Objects.requireNonNullElse(recordOf(row.operand(i)), row.operand(i)));
+            List<SqlNode> fields = fieldsOf(row);
+            for (int i = 0; i < fields.size(); i++) {
+                operands.set(2 * i + 2, Objects.requireNonNullElse(recordOf(fields.get(i)), fields.get(i)));
             }
         }
         return new TypedCall("nokv_record", RowValues::resolve).createCall(object.getParserPosition(), operands);
@@ -179,11 +181,28 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
             return operand instanceof SqlIdentifier name ? ofTable(name, position) : null;
         }
         List<SqlNode> operands = new ArrayList<>(List.of(SqlLiteral.createBoolean(true, position)));
-        for (SqlNode field : ((SqlCall) operand).getOperandList()) {
+        for (SqlNode field : fieldsOf((SqlCall) operand)) {
             operands.add(SqlLiteral.createCharString("f" + (operands.size() / 2 + 1), position));
             operands.add(Objects.requireNonNullElse(objectOf(field), field));
         }
         return new TypedCall("nokv_row", JsonBuilders.ROW).createCall(position, operands);
+    }
+
+    /** Returns the fields of a row constructor. In the dialect postgresql, {@code t.*} stands for the columns of the table. */
+    private List<SqlNode> fieldsOf(SqlCall row) {
+        boolean expands = Dialect.of(scope.getValidator().getTypeFactory()) == Dialect.POSTGRESQL;
+        List<SqlNode> fields = new ArrayList<>();
+        for (SqlNode field : row.getOperandList()) {
+            if (expands && field instanceof SqlIdentifier name && name.isStar()
+                    && objectOf(name) instanceof SqlCall table) {
+                for (int i = 2; i < table.operandCount(); i += 2) {
+                    fields.add(table.operand(i));
+                }
+            } else {
+                fields.add(field);
+            }
+        }
+        return fields;
     }
 
     /** Returns the row of the table that a name denotes, or null if it denotes a column or nothing. */

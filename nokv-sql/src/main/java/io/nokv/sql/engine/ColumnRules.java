@@ -91,6 +91,12 @@ record ColumnRules(SessionContext context) {
         return OptionalInt.empty();
     }
 
+    /** Warns that a column of CREATE TABLE AS lacks the length or precision that PostgreSQL would copy. */
+    void warnOfDroppedModifier(String column, String declared) {
+        context.state().warn("column \"" + column + "\" does not keep the limits of " + declared
+                + ", so later values are stored whole; use ALTER COLUMN ... TYPE to set them");
+    }
+
     /** Returns the sequence for the copy of a serial column. PostgreSQL shares the original's, so in its mode the copy skips the numbers that are used. */
     SequenceDefinition copyOfSerial(String column, SequenceDefinition original,
             Supplier<SequenceDefinition.Position> position) {

@@ -353,19 +353,13 @@ final class SessionPlans {
                 unbound);
     }
 
-    /** Returns the types with modifiers that CREATE TABLE AS gives the columns of a query. The others are empty. */
+    /** Returns the types with modifiers that the columns of a query have in PostgreSQL. The others are empty. */
     List<String> declaredTypes(Prepared query, Object[] values) {
         if (!context.rules().isPostgresMode() || query.dialect() != Dialect.POSTGRESQL) {
             return Collections.nCopies(query.columns().size(), "");
         }
-        StoredRelations stored = bound(query, values);
-        List<String> types = context.engine.plans().declaredTypes(query,
-                new StatementRelations(query.temporary(), stored), context.active::isEnding);
-        if (!query.tables().areCurrent(stored) || !query.hasCurrentViews(stored)) {
-            throw SqlState.STALE_DEFINITION
-                    .failure("a concurrent transaction has altered a relation of the query; run the statement again");
-        }
-        return types;
+        return context.engine.plans().declaredTypes(query,
+                new StatementRelations(query.temporary(), bound(query, values)), context.active::isEnding);
     }
 
     Constants constantsOfView(ViewDefinition view, StatementRelations relations) {

@@ -163,17 +163,17 @@ final class TableDraft {
         added.addAll(statement.constraints());
     }
 
-    /** Adds the columns of a query, without constraints. {@code names} rename the first ones. */
+    /** Adds the columns of a query, without lengths and constraints. {@code names} rename the first ones. */
     void addResult(Prepared query, Object[] parameters, List<String> names) {
         Iterator<String> types = plans.declaredTypes(query, parameters).iterator();
         for (Column column : renamed(query.columns(), names)) {
             Field field = addField(column.label(), column);
             field.setColumn(field.column.id(), 0,
                     plans.columnRules().scale(column.type(), 0, ""), true);
-            String declared = types.next();
-            Column type = declared.isEmpty() ? null : typesOf(List.of(cast(null, declared))).getFirst();
-            if (type != null && type.type() == column.type()) {
-                setType(field, type, declared);
+            // Concurrent DDL can remove a column before the query is planned again.
+            String declared = types.hasNext() ? types.next() : "";
+            if (!declared.isEmpty()) {
+                plans.columnRules().warnOfDroppedModifier(field.label, declared);
             }
         }
     }

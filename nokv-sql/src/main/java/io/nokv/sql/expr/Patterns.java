@@ -7,7 +7,8 @@ import io.nokv.sql.regex.Automaton;
 import io.nokv.sql.regex.Matches;
 import io.nokv.sql.regex.Re2Matches;
 import io.nokv.sql.type.Dialect;
-import java.util.function.Function;
+import java.lang.ref.SoftReference;
+import java.util.function.BiFunction;
 
 /**
  * Regular expressions, matched in time that is linear in the text whatever the pattern is. Their syntax is that of RE2,
@@ -23,7 +24,8 @@ public final class Patterns {
 
     /** The pattern compiled last: mostly it is a literal, and every row has the same. One for each expression. */
     public static final class Cache {
-        private volatile Compiled last;
+        /** A short pattern with nested counts takes megabytes, to which no budget applies, so the garbage collector may drop it. */
+        private volatile SoftReference<Compiled> last = new SoftReference<>(null);
 
         private final Dialect dialect;
 
@@ -31,22 +33,23 @@ public final class Patterns {
             this.dialect = dialect;
         }
 
-        public Matches matches(String text, String pattern, String flags) {
-            Compiled known = last;
+        /** @param tick runs regularly during a search, and fails if the statement is cancelled */
+        public Matches matches(Runnable tick, String text, String pattern, String flags) {
+            Compiled known = last.get();
             if (known == null || !known.pattern.equals(pattern) || !known.flags.equals(flags)) {
                 known = new Compiled(pattern, flags, compile(pattern, flags, dialect));
-                last = known;
+                last = new SoftReference<>(known);
             }
-            return known.compiled.apply(text);
+            return known.compiled.apply(text, tick);
         }
     }
 
-    private record Compiled(String pattern, String flags, Function<String, Matches> compiled) {}
+    private record Compiled(String pattern, String flags, BiFunction<String, Runnable, Matches> compiled) {}
 
     private Patterns() {}
 
     /** @param flags letters of PostgreSQL: i, c, n, s; g is the caller's */
-    private static Function<String, Matches> compile(String pattern, String flags, Dialect dialect) {
+    private static BiFunction<String, Runnable, Matches> compile(String pattern, String flags, Dialect dialect) {
         if (pattern.length() > MAX_PATTERN_CHARS) {
             throw SqlState.LIMIT_EXCEEDED
                     .failure("regular expression exceeds the limit of " + MAX_PATTERN_CHARS + " characters");
@@ -69,7 +72,7 @@ public final class Patterns {
             Pattern checked = Pattern.compile(translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
             return dialect == Dialect.POSTGRESQL
                     ? new Automaton(pattern, options)::matches
-                    : text -> new Re2Matches(checked.matcher(text), text);
+                    : (text, tick) -> Re2Matches.of(checked, text, tick);
         } catch (PatternSyntaxException e) {
             throw SqlState.INVALID_REGULAR_EXPRESSION
                     .failure("invalid regular expression '" + pattern + "': " + e.getDescription());
@@ -129,13 +132,14 @@ public final class Patterns {
         return i;
     }
 
-    public static boolean isFound(Cache cache, String text, String pattern, String flags) {
-        return cache.matches(text, pattern, flags).exists();
+    public static boolean isFound(Cache cache, Runnable tick, String text, String pattern, String flags) {
+        return cache.matches(tick, text, pattern, flags).exists();
     }
 
     /** The first match, or all with the flag g. In the replacement \1 to \9 are groups and \& is the match. */
-    public static String replace(Cache cache, String text, String pattern, String replacement, String flags) {
-        Matches matcher = cache.matches(text, pattern, flags);
+    public static String replace(Cache cache, Runnable tick, String text, String pattern, String replacement,
+            String flags) {
+        Matches matcher = cache.matches(tick, text, pattern, flags);
         boolean all = flags.indexOf('g') >= 0;
         StringBuilder out = new StringBuilder();
         int copied = 0;
@@ -154,7 +158,7 @@ public final class Patterns {
     }
 
     private static void append(StringBuilder out, Matches matcher, String replacement) {
-        for (int i = 0; i < replacement.length(); i++) {
+        for (int i = 0; i < replacement.length() && out.length() <= Texts.MAX_CHARS; i++) {
             char c = replacement.charAt(i);
             if (c != '\\' || ++i == replacement.length()) {
                 out.append(c);
@@ -171,19 +175,19 @@ public final class Patterns {
     }
 
     /** Returns the first match, or with {@code group} its first group if the pattern has one. Returns null if nothing matches. */
-    public static String first(Cache cache, String text, String pattern, boolean group) {
-        Matches matcher = cache.matches(text, pattern, "");
+    public static String first(Cache cache, Runnable tick, String text, String pattern, boolean group) {
+        Matches matcher = cache.matches(tick, text, pattern, "");
         return matcher.find() ? matcher.group(group && matcher.groupCount() > 0 ? 1 : 0) : null;
     }
 
     /** Returns the position of the first match in characters from 1, or 0. */
-    public static int position(Cache cache, String text, String pattern) {
-        Matches matcher = cache.matches(text, pattern, "");
+    public static int position(Cache cache, Runnable tick, String text, String pattern) {
+        Matches matcher = cache.matches(tick, text, pattern, "");
         return matcher.find() ? text.codePointCount(0, matcher.start()) + 1 : 0;
     }
 
-    public static int count(Cache cache, String text, String pattern) {
-        Matches matcher = cache.matches(text, pattern, "");
+    public static int count(Cache cache, Runnable tick, String text, String pattern) {
+        Matches matcher = cache.matches(tick, text, pattern, "");
         int count = 0;
         while (matcher.find()) {
             count++;

@@ -19,7 +19,7 @@ final class PatternFunctions {
     @FunctionalInterface
     private interface Body {
         @Nullable
-        Object apply(Patterns.Cache cache, String[] arguments);
+        Object apply(Patterns.Cache cache, Runnable tick, String[] arguments);
     }
 
     private PatternFunctions() {}
@@ -27,25 +27,25 @@ final class PatternFunctions {
     static void register(FunctionTable table) {
         for (boolean negated : new boolean[]{false, true}) {
             add(table, negated ? "!~" : "~", BOOLEAN, 2,
-                    (cache, v) -> Patterns.isFound(cache, v[0], v[1], "") != negated);
+                    (cache, tick, v) -> Patterns.isFound(cache, tick, v[0], v[1], "") != negated);
             add(table, negated ? "!~*" : "~*", BOOLEAN, 2,
-                    (cache, v) -> Patterns.isFound(cache, v[0], v[1], "i") != negated);
+                    (cache, tick, v) -> Patterns.isFound(cache, tick, v[0], v[1], "i") != negated);
             for (int arity = 2; arity <= 3; arity++) {
                 add(table, negated ? "NOT SIMILAR TO" : "SIMILAR TO", BOOLEAN, arity,
-                        (cache, v) -> Patterns.isFound(cache, v[0],
+                        (cache, tick, v) -> Patterns.isFound(cache, tick, v[0],
                                 Patterns.ofSimilar(v[1], v.length > 2 ? v[2] : "\\", table.dialect()), "") != negated);
             }
         }
         for (int flags = 0; flags <= 1; flags++) {
             add(table, "REGEXP_LIKE", BOOLEAN, 2 + flags,
-                    (cache, v) -> Patterns.isFound(cache, v[0], v[1], v.length > 2 ? v[2] : ""));
+                    (cache, tick, v) -> Patterns.isFound(cache, tick, v[0], v[1], v.length > 2 ? v[2] : ""));
             add(table, "REGEXP_REPLACE", VARCHAR, 3 + flags,
-                    (cache, v) -> Patterns.replace(cache, v[0], v[1], v[2], v.length > 3 ? v[3] : ""));
+                    (cache, tick, v) -> Patterns.replace(cache, tick, v[0], v[1], v[2], v.length > 3 ? v[3] : ""));
         }
-        add(table, "REGEXP_SUBSTR", VARCHAR, 2, (cache, v) -> Patterns.first(cache, v[0], v[1], false));
-        add(table, "SUBSTRING", VARCHAR, 2, (cache, v) -> Patterns.first(cache, v[0], v[1], true));
-        add(table, "REGEXP_INSTR", INTEGER, 2, (cache, v) -> Patterns.position(cache, v[0], v[1]));
-        add(table, "REGEXP_COUNT", INTEGER, 2, (cache, v) -> Patterns.count(cache, v[0], v[1]));
+        add(table, "REGEXP_SUBSTR", VARCHAR, 2, (cache, tick, v) -> Patterns.first(cache, tick, v[0], v[1], false));
+        add(table, "SUBSTRING", VARCHAR, 2, (cache, tick, v) -> Patterns.first(cache, tick, v[0], v[1], true));
+        add(table, "REGEXP_INSTR", INTEGER, 2, (cache, tick, v) -> Patterns.position(cache, tick, v[0], v[1]));
+        add(table, "REGEXP_COUNT", INTEGER, 2, (cache, tick, v) -> Patterns.count(cache, tick, v[0], v[1]));
     }
 
     /** Adds a function of texts. Each of its calls caches the pattern that it compiled last. */
@@ -54,7 +54,8 @@ final class PatternFunctions {
                 Resolution.Builder.of(new Computed(name, false, (_, operands) -> {
                     Patterns.Cache cache = new Patterns.Cache(table.dialect());
                     return Computed.strict(operands,
-                            (values, _) -> body.apply(cache, Arrays.copyOf(values, arity, String[].class)));
+                            (values, frame) -> body.apply(cache, frame::tick,
+                                    Arrays.copyOf(values, arity, String[].class)));
                 })));
         table.add(name, result == VARCHAR ? signature : signature.asTotal());
     }

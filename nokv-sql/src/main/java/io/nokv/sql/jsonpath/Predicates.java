@@ -83,10 +83,11 @@ final class Predicates {
     static Condition likeRegex(Path text, String pattern, String flags) {
         Patterns.Cache cache = new Patterns.Cache(Dialect.POSTGRESQL);
         // An invalid pattern must fail now, because a condition would suppress the error.
-        cache.matches("", pattern, flags);
-        return anyPair(text, (_, _, out) -> out.accept(Jsonb.NULL), (a, _) -> a.kind() == Kind.STRING
-                ? Patterns.isFound(cache, (String) a.as(Kind.STRING), pattern, flags)
-                : null);
+        cache.matches(() -> {}, "", pattern, flags);
+        return (context,
+                current) -> anyPair(text, (_, _, out) -> out.accept(Jsonb.NULL), (a, _) -> a.kind() == Kind.STRING
+                        ? Patterns.isFound(cache, context.tick(), (String) a.as(Kind.STRING), pattern, flags)
+                        : null).test(context, current);
     }
 
     /** Tests all pairs of items. One true pair suffices, but in strict mode an unknown pair makes the result unknown. */

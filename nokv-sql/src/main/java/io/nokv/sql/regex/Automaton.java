@@ -38,6 +38,8 @@ public final class Automaton {
 
     final Fragment root;
     final int groups;
+    /** Whether every match starts at the start of the text. */
+    final boolean isAnchored;
     int states;
 
     /** Compiles a pattern that RE2 accepts with the same options. */
@@ -45,11 +47,22 @@ public final class Automaton {
         TermParser parser = new TermParser(pattern, options);
         Term term = parser.choice();
         groups = parser.groups();
+        isAnchored = isAnchored(term);
         root = fragment(term, state());
     }
 
-    public Matches matches(String text) {
-        return new Search(this, text);
+    public Matches matches(String text, Runnable tick) {
+        return new Search(this, text, tick);
+    }
+
+    private static boolean isAnchored(Term term) {
+        return switch (term) {
+            case Term.Anchor anchor -> anchor == Term.Anchor.TEXT_START;
+            case Term.Group group -> isAnchored(group.body());
+            case Term.Sequence sequence -> !sequence.items().isEmpty() && isAnchored(sequence.items().getFirst());
+            case Term.Choice choice -> choice.branches().stream().allMatch(Automaton::isAnchored);
+            default -> false;
+        };
     }
 
     private State state() {

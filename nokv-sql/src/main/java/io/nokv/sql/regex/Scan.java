@@ -13,8 +13,13 @@ import java.util.Arrays;
  */
 final class Scan {
     static final int NONE = -1;
+    /** The visited states that cost about as much as a row. */
+    static final int STATES_PER_TICK = 1_024;
+    private static final int INITIAL_PATHS = 16;
 
     private final String text;
+    private final Runnable tick;
+    private int statesSinceTick;
     /** The last step in which each state was active. */
     private final int[] visited;
     private State[] active;
@@ -32,13 +37,14 @@ final class Scan {
     /** The origin of the path that has reached the target at this position, or {@link #NONE}. */
     int arrival;
 
-    Scan(Automaton automaton, String text) {
+    Scan(Automaton automaton, String text, Runnable tick) {
+        this.tick = tick;
         this.text = text;
         visited = new int[automaton.states];
-        active = new State[automaton.states];
-        previous = new State[automaton.states];
-        origins = new int[automaton.states];
-        previousOrigins = new int[automaton.states];
+        active = new State[INITIAL_PATHS];
+        previous = new State[INITIAL_PATHS];
+        origins = new int[INITIAL_PATHS];
+        previousOrigins = new int[INITIAL_PATHS];
         source = automaton.root.entry();
         target = automaton.root.exit();
     }
@@ -54,6 +60,9 @@ final class Scan {
     }
 
     private void clear() {
+        for (statesSinceTick += count + 1; statesSinceTick >= STATES_PER_TICK; statesSinceTick -= STATES_PER_TICK) {
+            tick.run();
+        }
         count = 0;
         arrival = NONE;
         if (++step == Integer.MAX_VALUE) {
@@ -127,6 +136,10 @@ final class Scan {
         if (state.id == target.id) {
             arrival = origin;
         } else {
+            if (count == active.length) {
+                active = Arrays.copyOf(active, 2 * count);
+                origins = Arrays.copyOf(origins, 2 * count);
+            }
             active[count] = state;
             origins[count++] = origin;
         }

@@ -22,20 +22,22 @@ final class Search implements Matches {
     private boolean isDivided;
     private int next;
 
-    Search(Automaton automaton, String text) {
+    Search(Automaton automaton, String text, Runnable tick) {
         this.automaton = automaton;
         this.text = text;
-        scan = new Scan(automaton, text);
+        scan = new Scan(automaton, text, tick);
         bounds = new int[2 * automaton.groups + 2];
     }
 
     @Override
     public boolean exists() {
         scan.begin(automaton.root.entry(), automaton.root.exit(), next, true);
-        while (scan.arrival == Scan.NONE && scan.position < text.length()) {
+        while (scan.arrival == Scan.NONE && scan.hasPaths() && scan.position < text.length()) {
             scan.move();
             scan.continuePaths(Integer.MAX_VALUE);
-            scan.startPath();
+            if (!automaton.isAnchored) {
+                scan.startPath();
+            }
         }
         return scan.arrival != Scan.NONE;
     }

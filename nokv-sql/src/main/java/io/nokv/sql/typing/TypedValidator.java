@@ -121,11 +121,17 @@ public abstract class TypedValidator extends SqlValidatorImpl {
             }
         }
         SqlNode function = node.getKind() == SqlKind.OVER ? ((SqlCall) node).operand(0) : node;
-        if (function instanceof SqlCall call && UNPADDING.contains(call.getOperator().getName())
-                && call.operandCount() > 0
-                && !(call.operand(0) instanceof SqlIdentifier name && name.isStar())
-                && operand(scope, call.operand(0)).variant() == NamedType.Variant.PADDED) {
-            call.setOperand(0, TypedCall.cast(call.operand(0), Column.Type.VARCHAR));
+        if (function instanceof SqlCall call && UNPADDING.contains(call.getOperator().getName())) {
+            boolean hasDelimiter = call.getOperator().getName().equalsIgnoreCase("string_agg")
+                    && Dialect.of(getTypeFactory()) == Dialect.POSTGRESQL;
+            for (int i = 0; i < call.operandCount(); i++) {
+                if ((i == 0 || (i == 1 && hasDelimiter
+                        && (call.operand(i) instanceof SqlCall || call.operand(i) instanceof SqlIdentifier)))
+                        && !(call.operand(i) instanceof SqlIdentifier name && name.isStar())
+                        && operand(scope, call.operand(i)).variant() == NamedType.Variant.PADDED) {
+                    call.setOperand(i, TypedCall.cast(call.operand(i), Column.Type.VARCHAR));
+                }
+            }
         }
         return super.deriveType(scope, node);
     }

@@ -154,4 +154,29 @@ final class MigrationsTest extends DefinitionFixture {
             assertEquals("changed 1", result(waiting));
         }
     }
+
+    @Test
+    void aTableFromAQueryStoresLongerValuesAndWarnsOfThat() {
+        execute("CREATE TABLE sized (v varchar(3), n numeric(4, 1))", "CREATE VIEW shown AS TABLE sized");
+        for (String query : List.of("SELECT v, n * 2 AS n FROM shown", "SELECT 'x' AS v, n FROM sized GROUP BY n",
+                "WITH w AS (TABLE sized) SELECT * FROM w UNION ALL SELECT v, 1.5 FROM sized",
+                "SELECT * FROM (VALUES ('a'::char(2), 1.5)) s (v, n) LIMIT 0")) {
+            execute("CREATE TABLE derived AS " + query);
+            noticed("does not keep the limits");
+            execute("INSERT INTO derived VALUES ('longer', 1.25)");
+            check("longer1.25", "SELECT concat(v, n) FROM derived");
+            execute("DROP TABLE derived");
+        }
+    }
+
+    @Test
+    void nestedSubqueriesOverAJoinDoNotCopyTheirExpressions() {
+        for (String join : List.of("", " JOIN t USING (k)")) {
+            String query = "SELECT k, t.n::bigint AS x FROM t JOIN t u USING (k)";
+            for (int depth = 0; depth < 26; depth++) {
+                query = "SELECT k, x + x AS x FROM (" + query + ") q" + join;
+            }
+            check(Integer.toString(1 << 26), "SELECT x FROM (" + query + ") q WHERE x > 0 ORDER BY k LIMIT 1");
+        }
+    }
 }

@@ -1,12 +1,14 @@
 package io.nokv.sql.expr;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.type.Dialect;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +31,7 @@ final class PatternsTest {
         Patterns.Cache cache = new Patterns.Cache(dialect);
         try {
             return List.of("", "a", "A", "aab", "b-a", "]", "a{01}", ":\t.").stream()
-                    .filter(text -> Patterns.isFound(cache, text, pattern, "")).toList().toString();
+                    .filter(text -> Patterns.isFound(cache, () -> {}, text, pattern, "")).toList().toString();
         } catch (SqlFailure e) {
             return e.sqlState();
         }
@@ -38,6 +40,29 @@ final class PatternsTest {
     @Test
     void theGroupsOfALongMatchNeedNoBacktracking() {
         assertEquals("a",
-                Patterns.first(new Patterns.Cache(Dialect.POSTGRESQL), "a".repeat(200_000), "(a|a.*b|(a*)*c)*", true));
+                Patterns.first(new Patterns.Cache(Dialect.POSTGRESQL), () -> {}, "a".repeat(200_000),
+                        "(a|a.*b|(a*)*c)*", true));
+    }
+
+    @Test
+    void aLongSearchCanBeCancelledAndAnAnchoredOneEndsEarly() {
+        Runnable cancelled = () -> {
+            throw new CancellationException();
+        };
+        String text = "a".repeat(100_000);
+        for (Dialect dialect : List.of(Dialect.NOKV, Dialect.POSTGRESQL)) {
+            Patterns.Cache cache = new Patterns.Cache(dialect);
+            assertThrows(CancellationException.class, () -> Patterns.first(cache, cancelled, text, "a|a.*b", false));
+            assertEquals(1, Patterns.count(cache, cancelled, text, "^a"));
+            assertEquals(0, Patterns.count(cache, cancelled, text, "(^b)c"));
+            assertEquals("c", Patterns.first(cache, () -> {}, text + "bc", "ab(.)", true));
+        }
+    }
+
+    @Test
+    void aReplacementStopsAtTheLimitOfAText() {
+        assertEquals("54000",
+                assertThrows(SqlFailure.class, () -> Patterns.replace(new Patterns.Cache(Dialect.POSTGRESQL), () -> {},
+                        "a".repeat(100_000), ".*", "\\&".repeat(100_000), "")).sqlState());
     }
 }

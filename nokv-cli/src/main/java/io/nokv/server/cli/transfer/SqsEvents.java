@@ -21,6 +21,7 @@ import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.SqsClientBuilder;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
 
 /**
  * Receives the event notifications of a bucket from an SQS queue, while the follower is active. A message is deleted once it is a hint: if the follower
@@ -74,11 +75,11 @@ final class SqsEvents implements AutoCloseable {
                     LockSupport.parkNanos(IDLE_NANOS);
                 }
                 if (reports) {
-                    events.hints().setProblem("");
+                    events.hints().queueRecovered();
                 }
             } catch (SdkException | CredentialsUnavailableException | IllegalStateException e) {
                 if (reports && !closed) {
-                    events.hints().setProblem(failure(e));
+                    events.hints().queueFailed(failure(e), e instanceof QueueDoesNotExistException);
                 }
                 LockSupport.parkNanos(RETRY_NANOS);
             }

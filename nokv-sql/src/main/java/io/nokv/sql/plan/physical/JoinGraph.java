@@ -7,6 +7,7 @@ import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.LockingRel;
 import io.nokv.sql.plan.rel.Volatility;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +44,8 @@ final class JoinGraph {
 
     /** Each pair of equal columns costs a plan for a lookup. */
     private static final int MAX_EQUAL_COLUMNS = 4;
+    /** Flattening copies a computed field for each of its uses, which is exponential for nested subqueries. A projection with more copies becomes an input. */
+    private static final int MAX_COPIES = 256;
 
     /**
      * One input.
@@ -117,9 +120,34 @@ final class JoinGraph {
             };
             case LogicalFilter filter -> isJoin(filter.getInput()) && RexUtil.isDeterministic(filter.getCondition());
             case LogicalProject project -> !project.containsOver() && isJoin(project.getInput())
-                    && project.getProjects().stream().allMatch(RexUtil::isDeterministic);
+                    && project.getProjects().stream().allMatch(RexUtil::isDeterministic)
+                    && copies(project).stream().allMatch(count -> count <= MAX_COPIES);
             default -> false;
         };
+    }
+
+    /** Returns, for each field of a node, how many copies of computed fields it has after flattening. The counts stop above the limit. */
+    private static List<Integer> copies(RelNode rel) {
+        return switch (rel) {
+            case LogicalProject project -> {
+                List<Integer> below = copies(project.getInput());
+                yield project.getProjects().stream()
+                        .map(each -> Math.max(each instanceof RexCall ? 1 : 0, copies(each, below))).toList();
+            }
+            case LogicalJoin _,LogicalFilter _ -> rel.getInputs().stream().flatMap(input -> copies(input).stream())
+                    .limit(rel.getRowType().getFieldCount()).toList();
+            default -> Collections.nCopies(rel.getRowType().getFieldCount(), 0);
+        };
+    }
+
+    private static int copies(RexNode node, List<Integer> ofFields) {
+        int count = node instanceof RexInputRef field ? ofFields.get(field.getIndex()) : 0;
+        if (node instanceof RexCall call) {
+            for (RexNode operand : call.getOperands()) {
+                count += copies(operand, ofFields);
+            }
+        }
+        return Math.min(count, MAX_COPIES + 1);
     }
 
     List<Input> inputs() {
