@@ -226,22 +226,40 @@ final class EntryReads {
 
     /** Sums a tree from the totals that the server maintains. A file with several names counts once. */
     ContentSummary summary(MountPath path) {
-        DiskUsage usage = totals(path);
-        return new ContentSummary.Builder().length(usage.bytes()).fileCount(usage.files())
-                .directoryCount(usage.directories()).spaceConsumed(usage.bytes()).build();
-    }
-
-    private DiskUsage totals(MountPath path) {
         ResolvedPath resolved = path.resolve(namespace);
         if (!resolved.children().isEmpty()) {
-            return children(path, resolved).map(this::totals).reduce(new DiskUsage(0, 1, 0),
-                    (a, b) -> new DiskUsage(a.files() + b.files(), a.directories() + b.directories(),
-                            a.bytes() + b.bytes()));
+            return summary(children(path, resolved).map(this::summary)
+                    .map(child -> new DiskUsage(child.getFileCount(), child.getDirectoryCount(), child.getLength()))
+                    .reduce(new DiskUsage(0, 1, 0), (a, b) -> new DiskUsage(a.files() + b.files(),
+                            a.directories() + b.directories(), a.bytes() + b.bytes())))
+                    .build();
         }
         Stat found = stat(path, resolved);
         Attributes attributes = found.entry().attributes();
-        return attributes.isDirectory()
-                ? namespace.du(path.mount(), resolved.path(), found.version())
-                : new DiskUsage(1, 0, attributes.size());
+        if (!attributes.isDirectory()) {
+            return summary(new DiskUsage(1, 0, attributes.size())).build();
+        }
+        ContentSummary.Builder summary = summary(namespace.du(path.mount(), resolved.path(), found.version()));
+        if (path.snapshot() == null) {
+            addQuota(summary, path.mount(), attributes.inode());
+        }
+        return summary.build();
+    }
+
+    private static ContentSummary.Builder summary(DiskUsage usage) {
+        return new ContentSummary.Builder().length(usage.bytes()).fileCount(usage.files())
+                .directoryCount(usage.directories()).spaceConsumed(usage.bytes());
+    }
+
+    private void addQuota(ContentSummary.Builder summary, String mount, long directory) {
+        try {
+            Quota quota = namespace.quota(mount, directory);
+            summary.spaceQuota(quota.limitBytes() == 0 ? -1 : quota.limitBytes())
+                    .quota(quota.limitInodes() == 0 ? -1 : quota.limitInodes());
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
     }
 }

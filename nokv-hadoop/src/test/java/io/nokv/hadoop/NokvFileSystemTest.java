@@ -2,6 +2,7 @@ package io.nokv.hadoop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.CuttingProxy;
 import io.nokv.testing.Await;
+import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -585,5 +587,46 @@ class NokvFileSystemTest {
         ((NokvFileSystem) files).rename(path("/d/a"), path("/d/b"), Options.Rename.OVERWRITE);
         assertFalse(files.exists(path("/d/a")));
         assertEquals("bytes", text("/d/b"));
+    }
+
+    @Test
+    void aContentSummaryHasTheQuotaOfItsDirectory() throws IOException {
+        write("/set/a/1", "123");
+        namespace.setQuota(mount, namespace.stat(mount, EntryPath.of("/set"), 0).entry().inode(), 100, 7);
+        ContentSummary summary = files.getContentSummary(path("/set"));
+        assertEquals(List.of(100L, 7L), List.of(summary.getSpaceQuota(), summary.getQuota()));
+        for (String unlimited : List.of("", "/set/a", "/set/a/1")) {
+            assertEquals(-1, files.getQuotaUsage(path(unlimited)).getSpaceQuota(), unlimited);
+        }
+    }
+
+    @Test
+    void randomSymlinksNeitherRepeatAListingNorReplaceTheirTarget() {
+        TestSeed.check(NokvFileSystemTest.class, random -> {
+            for (int round = 0; round < Tier.size(8, 200); round++) {
+                String top = "/" + round;
+                assertDoesNotThrow(() -> checkRandomSymlinks(random, top));
+            }
+        });
+    }
+
+    private void checkRandomSymlinks(Random random, String top) throws IOException {
+        List<String> targets = List.of(".", "..", "f", "../a", "../b", "../a/f", "../b/f", "../a/l", "../b/l");
+        for (String directory : List.of(top + "/a", top + "/b")) {
+            write(directory + "/f", "bytes");
+            namespace.apply(Change.create(mount, EntryPath.of(directory + "/l"),
+                    NewInode.symlink(targets.get(random.nextInt(targets.size())).getBytes(UTF_8))), null);
+        }
+        for (var listing = files.listFiles(path(top), true); listing.hasNext();) {
+            Path listed = listing.next().getPath();
+            assertTrue(listed.depth() - path(top).depth() <= 3, listed + " has entered a directory twice");
+        }
+        Path replaced = path(top + (random.nextBoolean() ? "/a/f" : "/b/f"));
+        try {
+            ((NokvFileSystem) files).rename(path(top + "/a/l"), replaced, Options.Rename.OVERWRITE);
+        } catch (IOException e) {
+            assertTrue(e.toString().contains("would lead to no file"), e::toString);
+        }
+        assertTrue(files.exists(replaced));
     }
 }

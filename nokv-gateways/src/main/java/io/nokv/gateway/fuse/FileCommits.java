@@ -85,8 +85,9 @@ final class FileCommits {
     /** Returns the step that stores the bytes, after uploading them unless they are the whole of a small file. */
     private ContentChange store(Attributes file, WriteBatch batch) throws IOException {
         long end = batch.writes.end();
-        if (file.size() > 0 || file.version() == 0 || batch.needsBlobs || end > contents.inlineBytes()) {
-            return new ContentChange.Write(batch.writes.seal());
+        if (file.size() > 0 || batch.isDisplaced(0) || file.version() == 0 || batch.needsBlobs
+                || end > contents.inlineBytes()) {
+            return batch.seal();
         }
         byte[] bytes = new byte[(int) end];
         batch.writes.overlay(bytes, 0);

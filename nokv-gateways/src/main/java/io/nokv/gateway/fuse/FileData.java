@@ -108,6 +108,7 @@ final class FileData {
     /** Puts {@code length} bytes into a buffer, or fewer at the end of the file. */
     void read(Node node, long handle, long offset, int length, ByteBuffer out) throws IOException {
         requireCurrent(node.file().handle(handle));
+        flushIfDisplaced(node);
         out.position(out.position() + fill(node, handle, offset, out.slice(out.position(), length)));
     }
 
@@ -143,7 +144,8 @@ final class FileData {
         limitMemory();
         file.lock.writeLock().lock();
         try {
-            if (file.pending != null && (file.pending.commit != null || file.pending.writes.isFull())) {
+            if (file.pending != null && (file.pending.commit != null || file.pending.writes.isFull()
+                    || (!appends && file.pending.isDisplaced(node.committed().size())))) {
                 flush(node);
             }
             requireNoError(file, handle);
@@ -155,11 +157,13 @@ final class FileData {
             beginChange(node, reply);
             if (pending == null) {
                 pending = new WriteBatch(contents.pendingWrites(node.inode()), handle.restoreId,
-                        node.known().size() == 0);
+                        node.known().size());
                 file.pending = pending;
                 dirty.put(node.inode(), node);
             }
-            long at = appends ? node.known().size() : offset;
+            pending.onlyAppends &= appends;
+            long end = pending.onlyAppends ? Math.max(pending.baseSize, pending.writes.end()) : node.known().size();
+            long at = appends ? end : offset;
             int length = bytes.remaining();
             pending.writes.write(bytes, at);
             node.written(at + length);
@@ -271,6 +275,21 @@ final class FileData {
         }
     }
 
+    /** Commits pending appends that would hide the bytes of another client from a reader. */
+    void flushIfDisplaced(Node node) {
+        FileState file = node.file();
+        boolean isDisplaced;
+        file.lock.readLock().lock();
+        try {
+            isDisplaced = file.pending != null && file.pending.isDisplaced(node.committed().size());
+        } finally {
+            file.lock.readLock().unlock();
+        }
+        if (isDisplaced) {
+            flush(node);
+        }
+    }
+
     long dirtyFiles() {
         return dirty.size();
     }
@@ -347,9 +366,13 @@ final class FileData {
             return;
         }
         Attributes committed = commits.commit(node, batch, attributes);
+        boolean hasMoved = batch.onlyAppends && committed.size() != batch.writes.end();
         batch.writes.committed();
         endBatch(node, committed);
-        if (!batch.isFirst) {
+        if (hasMoved) {
+            cache.discard(node);
+        }
+        if (batch.baseSize > 0 || hasMoved) {
             contents.compactLater(node.inode());
         }
     }

@@ -52,7 +52,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
         this.lookups = new SharedLookups(namespace, mount, LOOKUP_WAIT_MILLIS);
-        this.xattrs = new XattrRequests(namespace, mount, inodes);
+        this.xattrs = new XattrRequests(namespace, mount, inodes, data);
     }
 
     @Override

@@ -104,6 +104,7 @@ final class OpenFiles {
                 throw new Errno.Refusal(Errno.ESTALE);
             }
             data.dropStaleWrites(node);
+            data.flushIfDisplaced(node);
             return addHandle(node, session.current(), reads);
         } finally {
             closeIfUnused(node);

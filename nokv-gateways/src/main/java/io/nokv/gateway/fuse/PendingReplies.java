@@ -24,10 +24,10 @@ final class PendingReplies {
         switch (reply.opcode) {
             case Protocol.LOOKUP, Protocol.GETATTR, Protocol.SETATTR, Protocol.OPEN, Protocol.FSYNC, Protocol.STATFS,
                     Protocol.READDIR, Protocol.READDIRPLUS, Protocol.GETXATTR, Protocol.LISTXATTR, Protocol.GETLK,
-                    Protocol.LINK, Protocol.RENAME, Protocol.RENAME2 ->
+                    Protocol.LINK, Protocol.RENAME, Protocol.RENAME2, Protocol.SETXATTR ->
                 awaitChanges(reply, PendingReply.Stage.REPEATABLE);
             case Protocol.CREATE, Protocol.MKNOD, Protocol.MKDIR, Protocol.SYMLINK, Protocol.UNLINK, Protocol.RMDIR,
-                    Protocol.SETXATTR, Protocol.REMOVEXATTR ->
+                    Protocol.REMOVEXATTR ->
                 awaitChanges(reply, PendingReply.Stage.CHANGING);
             // EINTR would become SIGBUS in a mapping, and programs take it for success from close(2).
             case Protocol.READ, Protocol.FLUSH -> reply.enter(PendingReply.Stage.KILLABLE);

@@ -94,7 +94,8 @@ final class Protocol {
     /** Returns whether a request can wait for the blob store, or for the lock of a file that does. */
     static boolean mayUseBlobs(int opcode) {
         return switch (opcode) {
-            case READ, WRITE, FLUSH, FSYNC, RELEASE, SETATTR, LINK, RENAME, RENAME2, GETLK -> true;
+            case READ, WRITE, FLUSH, FSYNC, RELEASE, SETATTR, LINK, RENAME, RENAME2, GETLK, SETXATTR, COPY_FILE_RANGE ->
+                true;
             default -> false;
         };
     }

@@ -1,10 +1,13 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.content.PendingWrites;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Session;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +27,6 @@ final class WriteBatch {
     final PendingWrites writes;
     /** The {@link Session#restoreId} of the handles that have written. */
     final long restoreId;
-    /** Whether the file was empty before, so that there is nothing to compact afterwards. */
-    final boolean isFirst;
     /** Null unless a commit is in flight or its outcome is unknown. The batch accepts no more writes then. */
     @Nullable
     Commit commit;
@@ -35,10 +36,31 @@ final class WriteBatch {
     boolean isLate;
     /** Whether the bytes cannot be stored inline, because they have been uploaded or another client has changed the file first. */
     boolean needsBlobs;
+    /** The size of the file when the batch began. */
+    final long baseSize;
+    /**
+     * Whether all writes are appends. They are then contiguous from {@link #baseSize}, and the server stores them at the end of the file. For example, bytes 10
+     * to 12 become bytes 15 to 17 if another client has appended five meanwhile.
+     */
+    boolean onlyAppends = true;
 
-    WriteBatch(PendingWrites writes, long restoreId, boolean isFirst) {
+    WriteBatch(PendingWrites writes, long restoreId, long baseSize) {
         this.writes = writes;
         this.restoreId = restoreId;
-        this.isFirst = isFirst;
+        this.baseSize = baseSize;
+    }
+
+    /** Returns whether these are unsent appends to a file whose end has moved. */
+    boolean isDisplaced(long committedSize) {
+        return onlyAppends && commit == null && committedSize != baseSize;
+    }
+
+    /** Uploads the bytes, and returns the change that stores them. */
+    ContentChange seal() throws IOException {
+        List<Extent> extents = writes.seal();
+        return onlyAppends
+                ? new ContentChange.Append(
+                        extents.stream().map(extent -> extent.at(extent.offset() - baseSize)).toList())
+                : new ContentChange.Write(extents);
     }
 }

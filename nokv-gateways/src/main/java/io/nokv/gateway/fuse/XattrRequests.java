@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
@@ -19,11 +20,13 @@ final class XattrRequests {
     private final Namespace namespace;
     private final String mount;
     private final Inodes inodes;
+    private final FileData data;
 
-    XattrRequests(Namespace namespace, String mount, Inodes inodes) {
+    XattrRequests(Namespace namespace, String mount, Inodes inodes, FileData data) {
         this.namespace = namespace;
         this.mount = mount;
         this.inodes = inodes;
+        this.data = data;
     }
 
     /** Returns whether an inode is known to have no extended attributes. */
@@ -106,6 +109,10 @@ final class XattrRequests {
         };
         Node node = inodes.get(r.inode());
         Mutation set = new Mutation.SetXattr(mount, r.inode(), name, r.nextBytes(size), how);
+        if (node.isOpen() && UploadHeaders.describesBytes(name)) {
+            data.flush(node); // A later commit of earlier writes would remove the attribute.
+        }
+        r.reply().enter(PendingReply.Stage.CHANGING);
         int mode = node.known().mode();
         MutationResult result = clearsSetgid && name.equals(PosixAcl.ACCESS) && (mode & Node.SETGID) != 0
                 ? inodes.transact(List.of(

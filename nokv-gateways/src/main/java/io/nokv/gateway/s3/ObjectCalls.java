@@ -112,7 +112,8 @@ final class ObjectCalls {
                 ? Tags.of(request)
                 : Tags.of(from.xattrs()));
         try (ObjectData data = ObjectData.copy(objects, from,
-                ChecksumAlgorithm.named(request.header("x-amz-checksum-algorithm")))) {
+                ChecksumAlgorithm.named(request.header("x-amz-checksum-algorithm")),
+                bytes -> uploads.limitByQuotas(request, bytes))) {
             Attributes made = objects.put(request.bucket(), request.key(), data, xattrs, conditions, List.of());
             answer.xml(copyResult("CopyObjectResult", made, data));
         }
@@ -160,7 +161,8 @@ final class ObjectCalls {
                         + source.size() + " bytes of the source, not " + text);
             }
         }
-        try (ObjectData data = ObjectData.copyPart(objects, source, from, to, number, upload.algorithm())) {
+        try (ObjectData data = ObjectData.copyPart(objects, source, from, to, number, upload.algorithm(),
+                bytes -> uploads.limitByQuotas(request, bytes))) {
             answer.xml(copyResult("CopyPartResult", uploads.put(upload, number, data), data));
         }
     }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The durable bytes of an object or a part that is not published yet. Closing it before {@link #published} aborts its upload. Not thread-safe. */
@@ -77,8 +78,14 @@ final class ObjectData implements AutoCloseable {
         }
     }
 
-    /** Copies an object. {@code algorithm} is null to keep that of the source. */
-    static ObjectData copy(Objects objects, StoredObject source, @Nullable ChecksumAlgorithm algorithm)
+    /**
+     * Copies an object.
+     *
+     * @param algorithm null to keep that of the source
+     * @param beforeUpload receives the bytes before they are written to new blobs, if they cannot be shared
+     */
+    static ObjectData copy(Objects objects, StoredObject source, @Nullable ChecksumAlgorithm algorithm,
+            Consumer<PayloadBody> beforeUpload)
             throws IOException {
         ObjectChecksum old = source.checksum();
         ChecksumAlgorithm before = old == null ? null : old.algorithm();
@@ -88,7 +95,7 @@ final class ObjectData implements AutoCloseable {
         try (PayloadBody bytes = PayloadBody.of(objects.read(source, 0, source.size())).storing(after)) {
             return shared != null && source.storedEtag() != null && after == before
                     ? of(shared, source.storedEtag(), old, source.ofBytes(StoredObject.PARTS))
-                    : copy(objects, shared, bytes, objects.contents.inlineBytes());
+                    : copy(objects, shared, bytes, objects.contents.inlineBytes(), beforeUpload);
         }
     }
 
@@ -97,11 +104,11 @@ final class ObjectData implements AutoCloseable {
      * bytes, so the blobs of a large object are read only for a checksum.
      */
     static ObjectData copyPart(Objects objects, StoredObject source, long from, long to, int number,
-            @Nullable ChecksumAlgorithm algorithm) throws IOException {
+            @Nullable ChecksumAlgorithm algorithm, Consumer<PayloadBody> beforeUpload) throws IOException {
         Content shared = shared(objects, source, from, to, Uploads.maxExtents(to - from));
         if (shared == null || algorithm != null || source.size() < LARGE_BYTES) {
             try (PayloadBody bytes = PayloadBody.of(objects.read(source, from, to)).storing(algorithm)) {
-                return copy(objects, shared, bytes, 0);
+                return copy(objects, shared, bytes, 0, beforeUpload);
             }
         }
         objects.read(source, from, from + 1).close(); // Fails if the blob is missing.
@@ -123,10 +130,11 @@ final class ObjectData implements AutoCloseable {
                 ChecksumAlgorithm.MD5.newDigest().digest((ofObject + " " + piece).getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static ObjectData copy(Objects objects, @Nullable Content shared, PayloadBody bytes, int inlineBytes)
+    private static ObjectData copy(Objects objects, @Nullable Content shared, PayloadBody bytes, int inlineBytes,
+            Consumer<PayloadBody> beforeUpload)
             throws IOException {
         if (shared == null) {
-            return receive(objects, bytes, inlineBytes, () -> {});
+            return receive(objects, bytes, inlineBytes, () -> beforeUpload.accept(bytes));
         }
         bytes.compute(ChecksumAlgorithm.MD5);
         bytes.transferTo(OutputStream.nullOutputStream());

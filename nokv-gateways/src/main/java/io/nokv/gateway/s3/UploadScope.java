@@ -37,7 +37,7 @@ record UploadScope(long bucket, List<Long> quotas) {
         return text.toString();
     }
 
-    /** Returns the size above which no commit would accept the object. Even above a quota, an object can replace one of its size. */
+    /** Returns the size above which a body is rejected early. Up to the size of the replaced object, only the commit checks the quotas. */
     static long maxObjectBytes(Objects gateway, Objects user, Request request) {
         Attributes old = replaced(gateway, request);
         return Math.max(old == null ? 0 : old.size(),

@@ -140,8 +140,8 @@ final class NameModel {
                 return files.putIfAbsent(argument, file) == null ? DONE : EXISTS;
             }
             case RENAME -> {
-                // A rename between two links of one file does nothing.
-                if (files.put(argument, file) != file) {
+                // A rename between two links of one file does nothing, except in Hadoop.
+                if (files.put(argument, file) != file || client.name().equals("hadoop")) {
                     files.remove(name);
                 }
             }

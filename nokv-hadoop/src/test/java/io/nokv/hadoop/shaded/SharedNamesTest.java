@@ -4,11 +4,17 @@ import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.DEFAULT_PROTECTION;
 import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.DIRECTORY;
 import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.FILE;
 import static io.nokv.hadoop.shaded.EmptiedDirectoryModel.QUOTA_BYTES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.hadoop.NokvFileSystem;
 import io.nokv.hadoop.shaded.NameCall.Action;
@@ -22,8 +28,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -48,6 +56,9 @@ class SharedNamesTest {
     private static final int SHOWN_CALLS = 40;
     private static final String USER = "ada";
     private static final String GATEWAY_USER = "gateway";
+    /** user::rwx, user:7:r-x, group::---, mask::r-x, other::--- */
+    private static final byte[] ACL = HexFormat.of().parseHex("02000000" + "01000700ffffffff" + "0200050007000000"
+            + "04000000ffffffff" + "10000500ffffffff" + "20000000ffffffff");
 
     @TempDir
     private Path directory;
@@ -118,6 +129,8 @@ class SharedNamesTest {
             }
             if (++rounds % ROUNDS_BETWEEN_FULL_READS == 0) {
                 grow(model, all);
+                inherit(model, all, "inheriting" + rounds);
+                renameOverLink(model, all);
                 model.readAll().forEach(call -> check(model, client, call));
             }
         }
@@ -166,6 +179,39 @@ class SharedNamesTest {
         step.accept(all.fuse, new NameCall(Action.STAT, DIRECTORY, ""));
         if (model.pick(List.of(true, false))) {
             step.accept(model.pick(List.of(all.fuse, all.hadoop)), new NameCall(Action.UNLINK, DIRECTORY, ""));
+        }
+    }
+
+    private void renameOverLink(NameModel model, Clients all) {
+        NameCall link = model.next(Action.LINK, model.anyPath());
+        if (!link.name().equals(link.argument())) {
+            check(model, all.fuse, model.next(Action.WRITE, link.name()));
+            check(model, all.fuse, model.next(Action.UNLINK, link.argument()));
+            check(model, all.fuse, link);
+            check(model, model.pick(List.of(all.fuse, all.hadoop, all.python)),
+                    new NameCall(Action.RENAME, link.name(), link.argument()));
+        }
+    }
+
+    /** Checks that any client's new file gets the group and the default ACL of its directory, and keeps them when it is overwritten. */
+    private void inherit(NameModel model, Clients all, String name) {
+        boolean isSetgid = model.pick(List.of(true, false));
+        boolean hasAcl = model.pick(List.of(true, false));
+        long inode = all.admin.apply(
+                Change.create("default", EntryPath.of("/shared/" + name), NewInode.directory(isSetgid ? 02755 : 0755)),
+                null).entry().inode();
+        if (hasAcl) {
+            all.admin.apply(new Mutation.SetXattr("default", inode, PosixAcl.DEFAULT, ACL, Mutation.XattrMode.ANY),
+                    null);
+        }
+        check(NameCall.DONE, all.hadoop, new NameCall(Action.PROTECT, name, "775 54321"));
+        for (Action action : List.of(Action.CREATE, Action.WRITE)) {
+            check(NameCall.DONE, model.pick(all.weighted()), new NameCall(action, name + "/new", model.newBytes()));
+            Stat file = all.admin.stat("default", EntryPath.of("/shared/" + name + "/new"), Set.of(Stat.Part.XATTRS),
+                    0);
+            assertEquals(isSetgid ? 54321 : 0, file.entry().attributes().gid(), history.getLast());
+            assertEquals(hasAcl, file.xattrs().stream().anyMatch(xattr -> xattr.name().equals(PosixAcl.ACCESS)),
+                    history.getLast());
         }
     }
 

@@ -95,10 +95,15 @@ public final class WireJournals {
     }
 
     public static JournalQuery query(ReadChangesRequest q) {
-        return new JournalQuery(q.getAfterId(), q.getLastId() == 0 ? Long.MAX_VALUE : q.getLastId(),
-                q.getAfterVersion(), q.getLastVersion() == 0 ? Long.MAX_VALUE : q.getLastVersion(),
+        return new JournalQuery(q.getAfterId(), upperBound(q.getLastId()),
+                q.getAfterVersion(), upperBound(q.getLastVersion()),
                 q.getPathPrefix().isEmpty() ? null : q.getPathPrefix().toByteArray(), q.hasUser() ? q.getUser() : null,
                 q.getRequiresComplete());
+    }
+
+    /** Decodes an unsigned upper bound. Both 0 and a value above all ids and versions select everything. */
+    private static long upperBound(long unsigned) {
+        return unsigned <= 0 ? Long.MAX_VALUE : unsigned;
     }
 
     static FinishChangesRequest finish(FinishChanges step) {

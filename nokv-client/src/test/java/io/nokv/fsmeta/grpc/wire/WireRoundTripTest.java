@@ -25,6 +25,7 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.proto.fsmeta.v1.InodeInfo;
 import io.nokv.proto.fsmeta.v1.MountInfo;
+import io.nokv.proto.fsmeta.v1.ReadChangesRequest;
 import io.nokv.testing.RunSeed;
 import java.util.EnumSet;
 import java.util.List;
@@ -245,6 +246,15 @@ class WireRoundTripTest {
                 new ContentChange.SetChecksum(""))) {
             Mutation write = new Mutation.WriteContent("m", Mutation.resultOf(0), change);
             assertEquals(write, WireRequests.operation(WireRequests.step(write), 1));
+        }
+    }
+
+    @Test
+    void theUpperBoundsOfAJournalQueryAreUnsigned() {
+        for (long bound : new long[]{0, Long.MAX_VALUE, Long.MIN_VALUE, -1}) {
+            var query = WireJournals
+                    .query(ReadChangesRequest.newBuilder().setLastId(bound).setLastVersion(bound).build());
+            assertEquals(List.of(Long.MAX_VALUE, Long.MAX_VALUE), List.of(query.lastId(), query.lastVersion()));
         }
     }
 }

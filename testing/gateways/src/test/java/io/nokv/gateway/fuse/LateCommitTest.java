@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 class LateCommitTest {
     private static final Duration RESULT_LIFETIME = Duration.ofMinutes(15);
+    private static final int F_SETFL = 4;
 
     /** The network faults that a transaction can meet. */
     private enum Loss {
@@ -112,5 +113,13 @@ class LateCommitTest {
         writeDuring(Loss.REQUESTS);
         assertEquals(0, syncAfter(RESULT_LIFETIME));
         assertEquals("one", Files.readString(file));
+    }
+
+    @Test
+    void aRetriedAppendIsAppliedOnce() throws IOException {
+        assertEquals(0, writer.call("fcntl", F_SETFL, Descriptor.APPEND));
+        writeDuring(Loss.RESPONSES);
+        assertEquals(0, syncAfter(RequestId.RETRY_WINDOW.minusSeconds(1)));
+        assertEquals("oldone", Files.readString(file));
     }
 }
