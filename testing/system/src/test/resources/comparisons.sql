@@ -152,3 +152,16 @@ SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attreli
 SELECT ROW(t.*)::text, ROW(0, t.*, t)::text, to_json(ROW(t.*, 3))::text, to_json(t.*)::text, (t.*)::text FROM (SELECT 1 AS a, 'x y' AS b) t
 SELECT string_agg(s, ','::char(3)), string_agg(s, c ORDER BY s), string_agg(s, ', ') FROM (VALUES ('a', '-'::char(2)), ('b', '-'::char(2))) v (s, c)
 SELECT string_agg(s, ','::char(3)) OVER (ORDER BY s) FROM (VALUES ('a'), ('b')) v (s) ORDER BY s
+
+-- Sets beside DISTINCT ON
+CREATE TABLE tagged (run int, step int, tags text[])
+INSERT INTO tagged VALUES (1, 1, '{a}'), (1, 2, '{c,b,d}'), (2, 1, '{e}'), (2, 2, '{}'), (3, 1, '{g,f}')
+SELECT DISTINCT ON (run) run, unnest(tags) FROM tagged ORDER BY run, step DESC
+SELECT DISTINCT ON (run) upper(unnest(tags)) || step, count(*) OVER () FROM tagged ORDER BY run, step DESC, random() LIMIT 3 OFFSET 1
+SELECT DISTINCT ON (run) run, generate_series(1, (SELECT t.step + 1)) FROM tagged t ORDER BY run DESC, step FETCH FIRST 1 ROW WITH TIES
+SELECT DISTINCT ON (run) run, unnest(tags) AS tag FROM tagged ORDER BY run, tag
+SELECT count(*) FROM (SELECT DISTINCT ON (run) run, unnest(tags) FROM tagged) t
+SELECT tag FROM (SELECT DISTINCT ON (run) run, unnest(tags) AS tag FROM tagged ORDER BY run, step DESC) t WHERE tag <> 'c' ORDER BY tag
+
+-- Deeply nested groups
+SELECT 'a' ~ (repeat('(', 499) || 'a' || repeat(')', 499))

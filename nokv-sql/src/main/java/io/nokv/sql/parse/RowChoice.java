@@ -28,7 +28,7 @@ public final class RowChoice {
     public static final String DISTINCT_ON = "NOKV_DISTINCT_ON";
     public static final String WITH_TIES = "NOKV_WITH_TIES";
 
-    /** (how many leading keys of the order are distinct, whether ties of the last row follow, how many rows or NULL) */
+    /** (how many leading keys of the order are distinct, whether ties of the last row follow, how many rows or NULL, whether the query has an ORDER BY) */
     public static final SqlFunction OF_SORTED = new SqlFunction("NOKV_OF_SORTED", SqlKind.OTHER_FUNCTION,
             ReturnTypes.BIGINT, null, OperandTypes.VARIADIC, SqlFunctionCategory.SYSTEM);
 
@@ -84,7 +84,7 @@ public final class RowChoice {
         SqlParserPos pos = ordered.getParserPosition();
         SqlNode rows = ordered.fetch == null ? SqlLiteral.createNull(pos) : ordered.fetch;
         SqlNode fetch = OF_SORTED.createCall(pos, SqlLiteral.createExactNumeric(Integer.toString(keys), pos),
-                SqlLiteral.createBoolean(ties, pos), rows);
+                SqlLiteral.createBoolean(ties, pos), rows, SqlLiteral.createBoolean(!ordered.orderList.isEmpty(), pos));
         return new SqlOrderBy(pos, ordered.query, new SqlNodeList(order, ordered.orderList.getParserPosition()),
                 ordered.offset, fetch);
     }

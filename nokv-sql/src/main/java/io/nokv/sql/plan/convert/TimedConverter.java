@@ -21,8 +21,10 @@ import io.nokv.sql.typing.TypedCall;
 import io.nokv.sql.typing.ViewAlias;
 import io.nokv.sql.unnest.SetProjections;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptTable;
@@ -61,6 +63,7 @@ import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.RelBuilderFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * From a validated tree to relations, within the time that a plan may take: a WITH that is named twice by the next one, and so
@@ -82,6 +85,7 @@ public final class TimedConverter extends SqlToRelConverter {
     /** The lock for the item of FROM that is being converted, or null. */
     private LockedTables.Table lockOfItem;
     private int choices;
+    private final Map<RexNode, SetProjections.SplitFetch> splitFetches = new HashMap<>();
 
     /** @param deadline throws when the statement has had its time */
     public TimedConverter(ParameterValidator validator, CalciteCatalogReader catalog, RelOptCluster cluster,
@@ -182,7 +186,7 @@ public final class TimedConverter extends SqlToRelConverter {
     protected RelRoot convertQueryRecursive(SqlNode query, boolean top, RelDataType targetRowType) {
         deadline.run();
         RelRoot root = super.convertQueryRecursive(query, top, targetRowType);
-        return root.withRel(SetProjections.expand(root.rel));
+        return root.withRel(SetProjections.expand(root.rel, splitFetches));
     }
 
     /** Converts the columns of each input to the common type, which Calcite leaves to the executor. */
@@ -229,9 +233,20 @@ public final class TimedConverter extends SqlToRelConverter {
             return super.convertExpression(node);
         }
         SqlNode rows = choice.operand(2);
-        return new SortedChoice(typeFactory.createSqlType(SqlTypeName.BIGINT), choices++,
-                ((SqlLiteral) choice.operand(0)).intValue(true), ((SqlLiteral) choice.operand(1)).booleanValue(),
-                SqlUtil.isNullLiteral(rows, false) ? null : ComputedCount.unwrap(convertExpression(rows)));
+        RexNode count = SqlUtil.isNullLiteral(rows, false) ? null : convertExpression(rows);
+        int keys = ((SqlLiteral) choice.operand(0)).intValue(true);
+        boolean ties = ((SqlLiteral) choice.operand(1)).booleanValue();
+        RexNode fetch = sortedChoice(keys, ties, count);
+        if (keys > 0 && ((SqlLiteral) choice.operand(3)).booleanValue()) {
+            splitFetches.put(fetch, new SetProjections.SplitFetch(sortedChoice(keys, false, null),
+                    ties ? sortedChoice(0, true, count) : count));
+        }
+        return fetch;
+    }
+
+    private RexNode sortedChoice(int distinctKeys, boolean ties, @Nullable RexNode count) {
+        return new SortedChoice(typeFactory.createSqlType(SqlTypeName.BIGINT), choices++, distinctKeys, ties,
+                count == null ? null : ComputedCount.unwrap(count));
     }
 
     /** Whoever rewrites makes calls. */
