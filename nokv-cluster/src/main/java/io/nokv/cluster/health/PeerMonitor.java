@@ -31,6 +31,8 @@ public final class PeerMonitor implements AutoCloseable {
     private static final long RETRY_NANOS = 200_000_000L;
     /** Each failed poll counts for at most its timeout, so that a pause of this process disconnects nobody. */
     private static final long DISCONNECT_NANOS = 2_000_000_000L;
+    /** The time doubles up to this limit for a member that is alive. A node that is short of CPU would otherwise abandon every handshake. */
+    private static final long MAX_DISCONNECT_NANOS = 8 * DISCONNECT_NANOS;
 
     private final Membership membership;
     private final Peers peers;
@@ -75,6 +77,11 @@ public final class PeerMonitor implements AutoCloseable {
         return silentNanos >= 0 && silentNanos < HEARD_NANOS;
     }
 
+    private boolean wasHeardSince(long id, long nanos) {
+        long silentNanos = store.silentNanos(id);
+        return silentNanos >= 0 && silentNanos < ports.clock().monotonicNanos() - nanos;
+    }
+
     /** Returns whether a member that responds knows a leader. */
     boolean anyKnowsLeader() {
         return responses.values().stream().anyMatch(node -> node.leaderId() != 0);
@@ -83,6 +90,8 @@ public final class PeerMonitor implements AutoCloseable {
     private void poll(long id) {
         long silentNanos = 0;
         boolean disconnected = false;
+        long disconnectNanos = DISCONNECT_NANOS;
+        long disconnectedAt = 0;
         try {
             for (String address = addressOf(id); address != null; address = addressOf(id)) {
                 long begun = ports.clock().monotonicNanos();
@@ -100,6 +109,7 @@ public final class PeerMonitor implements AutoCloseable {
                     responses.put(id, node);
                     failing.remove(id);
                     silentNanos = 0;
+                    disconnectNanos = DISCONNECT_NANOS;
                     awaitNextPoll(id);
                     continue;
                 }
@@ -110,11 +120,16 @@ public final class PeerMonitor implements AutoCloseable {
                     ports.scheduler().pause(RETRY_NANOS);
                 }
                 silentNanos += Math.clamp(tookNanos, RETRY_NANOS, TIMEOUT_MILLIS * 1_000_000L);
-                if (silentNanos >= DISCONNECT_NANOS && !closed) {
+                if (silentNanos >= disconnectNanos && !closed) {
+                    boolean isSlow = disconnected && node == null && wasHeardSince(id, disconnectedAt);
                     silentNanos = 0;
                     disconnected = true;
+                    disconnectedAt = ports.clock().monotonicNanos();
+                    disconnectNanos = isSlow ? Math.min(2 * disconnectNanos, MAX_DISCONNECT_NANOS) : DISCONNECT_NANOS;
                     peers.disconnect(address);
-                    reconnectRaft.accept(id);
+                    if (!isSlow) {
+                        reconnectRaft.accept(id);
+                    }
                 }
             }
         } finally {

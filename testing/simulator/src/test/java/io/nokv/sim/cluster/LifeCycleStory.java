@@ -51,7 +51,7 @@ final class LifeCycleStory {
     enum Scenario {
         JOIN(4, LifeCycleStory::join), EMPTY_MAJORITY(3, LifeCycleStory::emptyMajority),
         FENCE(3, LifeCycleStory::fence), SPREAD_RECOVERY(5, LifeCycleStory::spreadRecovery),
-        SPREAD_BACKUP(5, LifeCycleStory::spreadBackup);
+        SPREAD_BACKUP(5, LifeCycleStory::spreadBackup), SLOW_HANDSHAKES(3, LifeCycleStory::slowHandshakes);
 
         private final int machines;
         @SuppressWarnings("ImmutableEnumChecker") // A method reference has no state.
@@ -115,6 +115,16 @@ final class LifeCycleStory {
         cluster.start(lost);
         cluster.awaitReady(List.of(1L, 2L, 3L, 4L));
         assertEquals(List.of("before", "meanwhile"), cluster.names(Namespace.ROOT_INODE));
+    }
+
+    /** A majority restarts while new connections take longer than a node waits for a silent peer. */
+    private void slowHandshakes() {
+        List<Long> majority = others(beginWithFile());
+        FOUNDERS.forEach(id -> stores.machine(id).crash());
+        cluster.delayHandshakes(random.between(7, 11) * SECOND);
+        majority.forEach(cluster::start);
+        cluster.awaitReady(majority);
+        assertEquals(List.of("before"), cluster.names(Namespace.ROOT_INODE));
     }
 
     /** Two of three disks are lost. Their nodes wait until the survivor is recovered, and then join it. */

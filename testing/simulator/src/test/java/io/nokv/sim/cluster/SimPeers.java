@@ -16,6 +16,8 @@ import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.rpc.Patience;
 import io.nokv.sim.world.SimNet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,6 +31,8 @@ final class SimPeers implements Peers {
     private final long machine;
     private final Scheduler scheduler;
     private final Supplier<String> clusterId;
+    /** The time at which the handshake of the connection to each address ends. */
+    private final Map<String, Long> connectedAt = new TreeMap<>();
 
     SimPeers(SimulatedNodes cluster, long machine, Scheduler scheduler, Supplier<String> clusterId) {
         this.cluster = cluster;
@@ -86,25 +90,40 @@ final class SimPeers implements Peers {
             scheduler.pause(MILLI);
             return null;
         }
+        long handshakeNanos = remainingHandshakeNanos(address);
+        if (handshakeNanos >= timeoutMillis * MILLI) {
+            scheduler.pause(timeoutMillis * MILLI);
+            return null;
+        }
         Promise<T> response = scheduler.promise();
         SimNet net = cluster.world().net();
         BooleanSupplier isConnected = () -> !net.isCut(machine, callee.id()) && !net.isCut(callee.id(), machine);
-        callee.node().scheduler().after(net.reliableDelayNanos(machine, callee.id()), "peer-request", () -> {
-            if (isConnected.getAsBoolean()) {
-                T result = handler.apply(callee);
-                scheduler.after(net.reliableDelayNanos(callee.id(), machine), "peer-response", () -> {
+        callee.node().scheduler().after(handshakeNanos + net.reliableDelayNanos(machine, callee.id()), "peer-request",
+                () -> {
                     if (isConnected.getAsBoolean()) {
-                        response.complete(result);
+                        T result = handler.apply(callee);
+                        scheduler.after(net.reliableDelayNanos(callee.id(), machine), "peer-response", () -> {
+                            if (isConnected.getAsBoolean()) {
+                                response.complete(result);
+                            }
+                        });
                     }
                 });
-            }
-        });
         return Patience.await(scheduler, response, timeoutMillis * MILLI) ? response.await() : null;
     }
 
-    /** The simulated connections break by themselves. */
+    private long remainingHandshakeNanos(String address) {
+        if (cluster.handshakeNanos() == 0) {
+            return 0;
+        }
+        long now = cluster.world().driver().clock().monotonicNanos();
+        return Math.max(0, connectedAt.computeIfAbsent(address, _ -> now + cluster.handshakeNanos()) - now);
+    }
+
     @Override
-    public void disconnect(String address) {}
+    public void disconnect(String address) {
+        connectedAt.remove(address);
+    }
 
     @Override
     public void disconnectForwarded(String address) {}

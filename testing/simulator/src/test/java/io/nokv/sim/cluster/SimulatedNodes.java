@@ -43,6 +43,7 @@ final class SimulatedNodes extends SimulatedCluster {
     private final Map<Long, String> exitReasons = new TreeMap<>();
     /** The data directory that has taken part under each cluster id and node id. */
     private final Map<String, String> directories = new TreeMap<>();
+    private long handshakeNanos;
 
     /** Machines 1 to 3 are the founders, and the others are configured to join them. All are off. */
     SimulatedNodes(World world, int machines, CoordinatorOptions coordinator, LifeCycleBug bug) {
@@ -74,6 +75,15 @@ final class SimulatedNodes extends SimulatedCluster {
 
     void configure(long machine, NodeSettings settings) {
         configured.put(machine, settings);
+    }
+
+    /** Makes each new connection for polls and joins take this long. */
+    void delayHandshakes(long nanos) {
+        handshakeNanos = nanos;
+    }
+
+    long handshakeNanos() {
+        return handshakeNanos;
     }
 
     LifeCycleBug lifeCycleBug() {
