@@ -13,6 +13,7 @@ public final class AccessControl {
     private final boolean open;
     final JournalCommits.Cache largeCommits = new JournalCommits.Cache();
     private final GrantHistory.Cache grantHistories = new GrantHistory.Cache();
+    private final ListableHistory.Cache listableHistories = new ListableHistory.Cache();
 
     /**
      * @param open whether everybody may do everything while there is no user; else nobody may do anything then
@@ -20,6 +21,10 @@ public final class AccessControl {
     public AccessControl(LocalNamespace all, boolean open) {
         this.all = all;
         this.open = open;
+    }
+
+    ListableHistory listableHistory(ListableHistory.Key key, Runnable tick) {
+        return listableHistories.latest(all, key, tick);
     }
 
     GrantHistory grantHistory(String mount) {

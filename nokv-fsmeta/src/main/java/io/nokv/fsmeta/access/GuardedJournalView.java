@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.JournalConsumer;
@@ -23,22 +23,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The journals as one user may read them. A path is visible if it was below a directory that is granted now. A user with a uid must also be able to
- * list each directory on it now. A state is visible if the entry was also visible at that end of the transaction. Safe for one thread at a time.
+ * list each directory on it now, or from the change on if it was removed.
+ * A state is visible if the entry was also visible at that end of the transaction. Safe for one thread at a time.
  */
 final class GuardedJournalView implements JournalView {
     private static final String HIDDEN_ERROR = "the error is hidden, because another user's worker reported it";
+    private static final long MAX_LISTABLE_BYTES = 5 << 20;
 
     private final JournalView all;
     private final Rights rights;
     /** Returns the part of a mount that the user may see, or null for the whole mount. */
     private final Function<String, @Nullable SubtreeView> parts;
     private final Map<Map.Entry<String, Long>, byte[]> grantedPrefixes = new HashMap<>();
-    private final Map<Map.Entry<String, Long>, Long> grantedSince = new HashMap<>();
+    private final Map<Map.Entry<String, Long>, LongPredicate> grantedAt = new HashMap<>();
+    private final Map<ListableHistory.Key, ListableHistory> histories = new HashMap<>();
+    private final BoundedCache<Map.Entry<SubtreeView, Long>, Long> listableSince = new BoundedCache<>(
+            MAX_LISTABLE_BYTES, (_, _) -> 4L * BoundedCache.LONG_BYTES);
 
     GuardedJournalView(JournalView all, Rights rights, Function<String, @Nullable SubtreeView> parts) {
         this.all = all;
@@ -105,36 +111,65 @@ final class GuardedJournalView implements JournalView {
         if (part == null) {
             return e;
         }
-        Place place = shown(part, e.place(), e.inode());
-        Place oldPlace = shown(part, e.oldPlace(), e.inode());
+        LongPredicate lists = directory -> part.showsWholeTrees()
+                || e.version() >= listableSince.get(Map.entry(part, directory),
+                        _ -> listableSince(part, directory, commits.tick()));
+        Place place = shown(part, lists, e.place(), e.inode());
+        Place oldPlace = shown(part, lists, e.oldPlace(), e.inode());
         if (place == null && oldPlace == null) {
             return null;
         }
         CommitMoves moves = commits.at(e.version());
         Place source = e.oldPlace() == null ? place : oldPlace;
-        boolean showsBefore = source != null && isVisible(part, moves.directoriesBefore(e, source), e.inode());
-        boolean showsAfter = place != null && isVisible(part, moves.directoriesAfter(e, place), e.inode());
+        boolean showsBefore = source != null && isVisible(part, lists, moves.directoriesBefore(e, source), e.inode());
+        boolean showsAfter = place != null && isVisible(part, lists, moves.directoriesAfter(e, place), e.inode());
         // The delta can depend on hidden names of the inode, and on hidden changes of the same commit.
         boolean showsTree = showsBefore && (part.showsWholeTrees() || !Inodes.mayBeDirectory(e.inode()));
         return new JournalEntry(e.id(), e.version(), e.kind(), e.cause(), e.user(), e.inode(),
-                withKnownPath(part, place, e), withKnownPath(part, oldPlace, e),
+                withKnownPath(part, lists, place, e), withKnownPath(part, lists, oldPlace, e),
                 showsBefore ? shown(part, e.before()) : null, showsAfter ? shown(part, e.after()) : null,
                 part.showsWholeTrees() ? e.details() : Map.of(), e.principal(), null,
                 showsTree ? e.treeBytes() : null, e.attempts(), e.requeued());
     }
 
-    private static @Nullable Place shown(SubtreeView part, @Nullable Place place, long inode) {
-        return place != null && isVisible(part, place.directories(), inode) ? place : null;
+    /** Returns the first version whose changes in a directory a user with a uid may see. */
+    private long listableSince(SubtreeView part, long directory, Runnable tick) {
+        if (part.exists(directory)) {
+            if (part.lists(directory)) {
+                return 0;
+            }
+            return part.isListable(directory) && part.isInTrash(directory)
+                    ? history(part, false, tick).listableSince(directory)
+                    : ListableHistory.NEVER;
+        }
+        ListableHistory history = history(part, false, tick);
+        if (!history.contains(directory)) {
+            // A directory within a tree that has expired from the trash has no deletion of its own.
+            history = history(part, true, tick);
+        }
+        long since = history.contains(directory) ? history.listableSince(directory) : ListableHistory.NEVER;
+        // A grant outlives its directory, which keeps its last permissions.
+        return part.isGranted(directory) && since != ListableHistory.NEVER ? 0 : since;
+    }
+
+    private ListableHistory history(SubtreeView part, boolean recordsAll, Runnable tick) {
+        return histories.computeIfAbsent(new ListableHistory.Key(part.mount(), part.identity(), recordsAll),
+                key -> rights.listableHistory(key, tick));
+    }
+
+    private static @Nullable Place shown(SubtreeView part, LongPredicate lists, @Nullable Place place, long inode) {
+        return place != null && isVisible(part, lists, place.directories(), inode) ? place : null;
     }
 
     /** Hides a path if its granted directory has moved since, unless the user had the grant at the time of the change. */
-    private @Nullable Place withKnownPath(SubtreeView part, @Nullable Place place, JournalEntry change) {
+    private @Nullable Place withKnownPath(SubtreeView part, LongPredicate lists, @Nullable Place place,
+            JournalEntry change) {
         byte[] path = place == null ? null : place.path();
         if (place == null || path == null) {
             return place;
         }
         List<Long> granted = new ArrayList<>(place.directories().reversed().stream()
-                .takeWhile(directory -> part.showsWholeTrees() || part.lists(directory)).toList());
+                .takeWhile(lists::test).toList());
         granted.add(change.inode());
         granted.removeIf(directory -> !part.isGranted(directory));
         for (long directory : granted) {
@@ -149,22 +184,21 @@ final class GuardedJournalView implements JournalView {
             }
         }
         boolean wasGranted = granted.stream().anyMatch(
-                directory -> change.version() >= grantedSince.computeIfAbsent(Map.entry(part.mount(), directory),
-                        _ -> rights.grantHistory(part.mount()).grantedSince(rights.user(), part.mount(), directory)));
+                directory -> grantedAt.computeIfAbsent(Map.entry(part.mount(), directory),
+                        _ -> rights.grantedAt(part.mount(), directory)).test(change.version()));
         return wasGranted ? place : new Place(null, place.directories());
     }
 
     /** @param directories those above the inode, from the root down; null if they are unknown */
-    private static boolean isVisible(SubtreeView part, @Nullable List<Long> directories, long inode) {
+    private static boolean isVisible(SubtreeView part, LongPredicate lists, @Nullable List<Long> directories,
+            long inode) {
         if (part.isGranted(inode)) {
             return true;
         }
-        for (long directory : directories == null ? List.<Long>of() : directories.reversed()) {
-            if (!part.showsWholeTrees() && !part.lists(directory)) {
-                return false;
-            }
-            if (part.isGranted(directory)) {
-                return true;
+        List<Long> above = directories == null ? List.of() : directories;
+        for (int top = above.size() - 1; top >= 0; top--) {
+            if (part.isGranted(above.get(top))) {
+                return above.subList(top, above.size()).stream().allMatch(lists::test);
             }
         }
         return false;
@@ -178,10 +212,7 @@ final class GuardedJournalView implements JournalView {
         }
         List<Xattr> xattrs = state.xattrs();
         long inode = state.attributes().inode();
-        boolean mayRead = xattrs != null && part.mayReadIfPresent(inode)
-                && Permissions.permits(who, state.attributes(), Permissions.READ, _ -> xattrs.stream()
-                        .filter(xattr -> xattr.name().equals(PosixAcl.ACCESS)).map(Xattr::value).findFirst()
-                        .orElse(null));
+        boolean mayRead = part.mayReadIfPresent(inode) && ListableHistory.permits(who, state, Permissions.READ);
         List<Xattr> visible = xattrs == null ? null : xattrs.stream().filter(xattr -> {
             String name = xattr.name().toString();
             return name.startsWith("user.") ? mayRead : !Permissions.isHidden(who, name);

@@ -46,6 +46,10 @@ final class JournalCommits implements AutoCloseable {
         this.cache = cache;
     }
 
+    Runnable tick() {
+        return tick;
+    }
+
     CommitMoves at(long commit) {
         if (current == null || version != commit) {
             CommitMoves cached = cache.commits.get(new Cache.Key(mount, commit));

@@ -10,9 +10,12 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** The rules: what one user may do. Thread-safe; asks the users anew each time. */
@@ -84,8 +87,18 @@ final class Rights {
         return tokenRoles == null ? Principals.of(name, id) : Principals.ofToken(user, tokenRoles.names());
     }
 
-    GrantHistory grantHistory(String mount) {
-        return access.grantHistory(mount);
+    /** Returns a test of whether the user had a grant on a directory at a version. */
+    LongPredicate grantedAt(String mount, long directory) {
+        // The users are read first, so that the history has each grant that they have.
+        Map<String, User> current = new HashMap<>();
+        users.all().forEach(user -> current.put(user.name(), user));
+        current.put(name, user());
+        GrantHistory history = access.grantHistory(mount);
+        return version -> history.wasGranted(current, name, mount, directory, version);
+    }
+
+    ListableHistory listableHistory(ListableHistory.Key key, Runnable tick) {
+        return access.listableHistory(key, tick);
     }
 
     JournalCommits.Cache largeCommits() {

@@ -178,7 +178,13 @@ final class SubtreeView {
         return (has(directory) || reachable.contains(directory)) && isSearchable(directory);
     }
 
-    private boolean isListable(long directory) {
+    boolean isInTrash(long directory) {
+        return Ancestors.of(mount, each -> all.parentsOf(mount, each).stream().findFirst().orElse(Ancestors.NONE))
+                .nearestOrRoot(directory, each -> each == Namespace.TRASH_INODE) == Namespace.TRASH_INODE;
+    }
+
+    /** Returns whether the directory's own permissions allow listing it, wherever it is. */
+    boolean isListable(long directory) {
         if (modes == null) {
             return true;
         }
@@ -222,6 +228,11 @@ final class SubtreeView {
     /** Returns whether the POSIX permissions allow a change of an inode of this part. A missing inode passes, because no change finds it. */
     boolean modesAllowChange(long inode) {
         return modes == null || !exists(inode) || modes.mayChange(inode, this::has);
+    }
+
+    /** Returns the identity whose modes count. The view must have one. */
+    Identity identity() {
+        return modes.who();
     }
 
     String mount() {

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -268,5 +269,31 @@ class JournalRightsTest {
         return JournalReplay.read(user, JournalQuery.ALL).stream()
                 .flatMap(change -> Stream.of(change.oldPath(), change.path()))
                 .filter(Objects::nonNull).map(path -> new String(path, UTF_8)).toList();
+    }
+
+    @Test
+    void deletingAGrantedDirectoryDoesNotShowWhatItsModeHid() {
+        long closed = fs.apply(new Mutation.Create(MOUNT, hid, FileName.of("closed"), NewInode.directory(0700))).entry()
+                .inode();
+        fs.namespace().users().grant("ann", MOUNT, closed, Privilege.READ);
+        fs.namespace().users().setIdentity("ann", new Identity(4711, 4711, Set.of(), 0));
+        fs.file(closed, "secret");
+        fs.apply(new Mutation.Unlink(MOUNT, closed, FileName.of("secret")));
+        fs.apply(new Mutation.RemoveDir(MOUNT, hid, FileName.of("closed")));
+        assertEquals(List.of("/hid/closed"), visiblePaths());
+    }
+
+    @Test
+    void aUserWithAUidKeepsTheChangesOfATreeThatHasLeftTheTrash() {
+        fs.namespace().users().setIdentity("ann", new Identity(4711, 4711, Set.of(), 0));
+        long tree = fs.mkdir(pub, "t");
+        fs.file(fs.mkdir(tree, "open"), "f");
+        fs.file(fs.apply(new Mutation.Create(MOUNT, tree, FileName.of("closed"), NewInode.directory(0700))).entry()
+                .inode(), "secret");
+        fs.apply(new Mutation.RemoveSubtree(MOUNT, pub, FileName.of("t")));
+        FileName inTrash = fs.namespace().readDir(MOUNT, Namespace.TRASH_INODE, null, 1, 0).items().getFirst().name();
+        fs.apply(new Mutation.RemoveSubtree(MOUNT, Namespace.TRASH_INODE, inTrash));
+        fs.awaitBackground();
+        assertEquals(List.of("/pub/t", "/pub/t/open", "/pub/t/open/f", "/pub/t/closed", "/pub/t"), visiblePaths());
     }
 }
