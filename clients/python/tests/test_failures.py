@@ -7,6 +7,7 @@ import io
 import os
 import pickle
 import warnings
+from unittest import mock
 
 import fsspec
 import pandas
@@ -70,6 +71,18 @@ class ReadFailureTest(FileSystemCase):
     def test_a_missing_mount_or_snapshot_is_not_a_missing_file(self):
         self.assertEveryReadFails("MOUNT_NOT_FOUND", self.fs, "/typo/array")
         self.assertEveryReadFails("SNAPSHOT_NOT_FOUND", self.fs, "/default@retired/array")
+
+    def test_a_revoked_grant_is_not_a_missing_file(self):
+        fs = self.filesystem(skip_instance_cache=True)
+        mapper = fs.get_mapper(self.root + "/array")
+        mapper["zarr.json"] = mapper["c/0"] = b"x"
+        self.assertEqual((b"x", None), (mapper["zarr.json"], mapper.get("d/0")))
+        # The server reports every path outside the user's grants as missing.
+        with mock.patch.object(nokv.Client, "stat", side_effect=nokv.NotFound("NOT_FOUND", "hidden")):
+            self.assertRaises(PermissionError, mapper.get, "c/0")
+            self.assertRaises(FileNotFoundError, fs.cat_file, self.root + "/zarr.json")
+        fs.rm(self.root + "/array", recursive=True)
+        self.assertIsNone(mapper.get("c/0"))
 
     def test_a_rejected_call_is_not_an_empty_listing_or_a_deletion(self):
         self.fs.pipe_file(self.root + "/closed/f", b"x")

@@ -21,6 +21,7 @@ from nokv import _batches, _discovery, _local, _patterns, steps
 from nokv._calls import batches
 from nokv._listing import TreeListings
 from nokv._mapping import Mapper
+from nokv._read_directories import ReadDirectories
 from nokv._snapshot_cache import DEFAULT_CACHE_BYTES, SnapshotCache
 from nokv._transactions import OpenTransactions, SharedTransaction
 from nokv._url_servers import UrlServers
@@ -96,6 +97,7 @@ class NokvFileSystem(AbstractFileSystem):
         self._batch_size = batch_size
         self._batch_bytes = batch_bytes
         self._listed = SnapshotCache(snapshot_cache_bytes)
+        self._read_directories = ReadDirectories()
         for name in ("use_listings_cache", "listings_expiry_time", "max_paths", "skip_instance_cache", "asynchronous", "loop"):
             options.pop(name, None)  # fsspec's own options. This class caches only the listings of snapshots, and callers wrap it for asyncio.
         for name in ("client_kwargs", "hf"):
@@ -156,6 +158,8 @@ class NokvFileSystem(AbstractFileSystem):
         name = self._strip_protocol(path)
         found = self._listed.find(name, content)
         if found is not None:
+            if content and not found[1].is_directory:
+                self._read_directories.add(name)
             return found
         client, inner, version = self._split(name)
         try:
@@ -164,6 +168,12 @@ class NokvFileSystem(AbstractFileSystem):
                 entry = client.stat(following(inner), version=entry.read_version, content=True, xattrs=True)
         except NotADirectory as error:
             raise NotFound("NOT_FOUND", error.message) from None
+        except NotFound:
+            if content:
+                self._read_directories.check_missing(name, client, inner, version)
+            raise
+        if content and not entry.is_directory:
+            self._read_directories.add(name)
         if version and entry.content is not None:
             self._listed.missed(client, name, inner, version)
         return client, entry

@@ -52,16 +52,19 @@ final class Objects {
     final Map<String, SnapshotBucket> snapshots;
     /** Whether the namespace is that of an access key's user. */
     private final boolean isOfUser;
+    /** Null for the gateway's own user. */
+    private final ReadPrefixes readPrefixes;
     /** The result of {@link #isConfined}; null until it is known. */
     private Boolean confined;
 
     Objects(Namespace namespace, String mount, MountContents contents, Map<String, SnapshotBucket> snapshots,
-            boolean isOfUser) {
+            ReadPrefixes readPrefixes) {
         this.snapshots = snapshots;
         this.namespace = namespace;
         this.mount = mount;
         this.contents = contents;
-        this.isOfUser = isOfUser;
+        this.readPrefixes = readPrefixes;
+        this.isOfUser = readPrefixes != null;
         this.confined = isOfUser ? null : Boolean.FALSE;
     }
 
@@ -232,16 +235,20 @@ final class Objects {
     StoredObject find(String bucket, String key, long version) {
         StoredObject found = served(bucket, key, version);
         if (found != null) {
+            if (isOfUser && version == 0) {
+                readPrefixes.add(bucket, key);
+            }
             return found;
         }
-        if (snapshots.containsKey(bucket)) {
+        if (snapshots.containsKey(bucket)
+                || (isOfUser && version == 0 && isConfined() && readPrefixes.covers(bucket, key))) {
             // A job must not take the files of a revoked grant for missing ones. This fails unless the user sees a directory above the key.
             var _ = new BucketTree(this, bucket, key, version);
         } else {
             requireBucket(bucket, version);
         }
         throw (version == 0 ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION)
-                .because("object " + key + " does not exist");
+                .because("object " + key + " does not exist" + (isConfined() ? ", or the user may not read it" : ""));
     }
 
     /** Returns null if the path has no entry. */

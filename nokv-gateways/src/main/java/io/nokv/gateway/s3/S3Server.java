@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +40,7 @@ public final class S3Server implements AutoCloseable {
 
     /** The objects with the privileges of the gateway's own user. */
     private final Objects gateway;
+    private final Set<String> readPrefixes = ConcurrentHashMap.newKeySet();
     private final S3ServerOptions options;
     /** Null if requests need no signature. */
     private final SignatureV4 signatures;
@@ -79,10 +82,10 @@ public final class S3Server implements AutoCloseable {
             Map<String, ServedSnapshot> snapshots) throws IOException {
         Map<String, SnapshotBucket> buckets = new HashMap<>();
         snapshots.forEach((name, snapshot) -> {
-            requireFreeName(new Objects(namespace, mount, contents, Map.of(), false), name);
+            requireFreeName(new Objects(namespace, mount, contents, Map.of(), null), name);
             buckets.put(name, new SnapshotBucket(snapshot, namespace));
         });
-        Objects gateway = new Objects(namespace, mount, contents, Map.copyOf(buckets), false);
+        Objects gateway = new Objects(namespace, mount, contents, Map.copyOf(buckets), null);
         S3Server started = new S3Server(gateway, options);
         contents.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
                 () -> new Uploads(gateway, gateway).expire(agreedTime(namespace).minus(UPLOAD_LIFETIME)));
@@ -204,7 +207,8 @@ public final class S3Server implements AutoCloseable {
         return user == null
                 ? gateway
                 : new Objects(user, gateway.mount,
-                        gateway.contents.using(user), gateway.snapshots, true);
+                        gateway.contents.using(user), gateway.snapshots,
+                        new ReadPrefixes(readPrefixes, chain.accessKey()));
     }
 
     /** Returns the error for the client, which must not learn paths or addresses of the blob store. */

@@ -423,7 +423,7 @@ class S3RequestsTest {
         fails("NoSuchUpload", send("DELETE", aborted.replace("aborted", "other"), ""));
         ok(send("DELETE", aborted, ""));
         fails("NoSuchUpload", send("PUT", aborted + "&partNumber=1", "x"));
-        Objects objects = new Objects(database.namespace(), MOUNT, blobs, Map.of(), false);
+        Objects objects = new Objects(database.namespace(), MOUNT, blobs, Map.of(), null);
         Uploads uploads = new Uploads(objects, objects);
         uploads.expire(Instant.now().minusSeconds(3_600));
         ok(send("GET", abandoned, ""));

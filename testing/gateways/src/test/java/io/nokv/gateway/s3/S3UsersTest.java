@@ -363,4 +363,21 @@ class S3UsersTest {
                 () -> admin.putObject(put -> put.bucket("tight").key("a"), body)).statusCode());
         assertTrue(EmbeddedNamespace.countBlobs(directory.resolve("blobs")) <= blobs);
     }
+
+    @Test
+    void aReaderDoesNotTakeTheObjectsOfARevokedGrantForMissing() throws IOException {
+        S3Client s3 = newUser("job", "/arrays/a", Privilege.READ);
+        put(admin, "arrays", "a/zarr.json", "{}");
+        put(admin, "arrays", "a/c/0", "chunk");
+        put(admin, "arrays", "b/other", "");
+        server.namespace().users().grant("job", MOUNT,
+                server.namespace().stat(MOUNT, EntryPath.of("/arrays/b"), 0).entry().inode(), Privilege.READ);
+        assertEquals("{}", get(s3, "arrays", "a/zarr.json"));
+        fails("NoSuchKey", () -> get(s3, "arrays", "a/c/1"));
+        server.namespace().users().grant("job", MOUNT,
+                server.namespace().stat(MOUNT, EntryPath.of("/arrays/a"), 0).entry().inode(), null);
+        fails("AccessDenied", () -> get(s3, "arrays", "a/c/0"));
+        fails("AccessDenied", () -> get(s3, "arrays", "a/c/1"));
+        fails("NoSuchKey", () -> get(s3, "arrays", "zarr.json"));
+    }
 }
