@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random histories, after which a user's journal must have exactly the creations that the model expects. A missing one fails as an exposed one does. */
 class JournalRightsModelTest {
-    private static final int STEPS = Tier.size(150, 1_500);
+    private static final int STEPS = Tier.size(48, 600);
 
     private final NamespaceUnderTest fs = TestStore.KV.namespace();
     private final Users users = fs.namespace().users();

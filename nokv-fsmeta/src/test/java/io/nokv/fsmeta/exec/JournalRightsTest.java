@@ -25,6 +25,7 @@ import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
 import java.util.List;
@@ -295,5 +296,21 @@ class JournalRightsTest {
         fs.apply(new Mutation.RemoveSubtree(MOUNT, Namespace.TRASH_INODE, inTrash));
         fs.awaitBackground();
         assertEquals(List.of("/pub/t", "/pub/t/open", "/pub/t/open/f", "/pub/t/closed", "/pub/t"), visiblePaths());
+    }
+
+    @Test
+    void neitherAnotherRoleNorARepeatedGrantHidesFormerPaths() {
+        Users users = fs.namespace().users();
+        users.create("team", null, false);
+        users.create("other", null, false);
+        users.grant("team", MOUNT, hid, Privilege.READ);
+        users.setMember("ann", "team", true);
+        fs.file(hid, "a");
+        users.grant("team", MOUNT, hid, null);
+        fs.file(hid, "secret");
+        users.grant("team", MOUNT, hid, Privilege.READ);
+        fs.apply(move(ROOT, "hid", ROOT, "final"));
+        users.setMember("ann", "other", true);
+        assertEquals(List.of("/hid/a", "/hid", "/final"), visiblePaths());
     }
 }
