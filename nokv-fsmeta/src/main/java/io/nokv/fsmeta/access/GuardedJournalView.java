@@ -17,11 +17,15 @@ import io.nokv.fsmeta.api.SetAsideChange;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Inodes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -134,6 +138,23 @@ final class GuardedJournalView implements JournalView {
 
     /** Returns the first version whose changes in a directory a user with a uid may see. */
     private long listableSince(SubtreeView part, long directory, Runnable tick) {
+        // A directory that has moved counts only if it was removed in a visible place. Otherwise its rows would reveal a hidden removal.
+        Set<Long> reached = new HashSet<>(Set.of(directory));
+        Queue<Long> pending = new ArrayDeque<>(reached);
+        for (Long next = pending.poll(); next != null; next = pending.poll()) {
+            if (permittedSince(part, next, tick) == ListableHistory.NEVER) {
+                return ListableHistory.NEVER;
+            }
+            List<Long> above = part.lists(next) ? null : history(part, false, tick).movedBelow(next);
+            if (above != null && !isVisible(part, each -> !reached.add(each) || pending.add(each), above, next)) {
+                return ListableHistory.NEVER;
+            }
+        }
+        return permittedSince(part, directory, tick);
+    }
+
+    /** Returns the first version from which a visible or removed directory's own permissions allow listing it. */
+    private long permittedSince(SubtreeView part, long directory, Runnable tick) {
         if (part.exists(directory)) {
             if (part.lists(directory)) {
                 return 0;

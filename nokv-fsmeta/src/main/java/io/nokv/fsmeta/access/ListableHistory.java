@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The times at which one identity could list the directories of a mount, according to its journal. It stands in for the permissions of removed directories.
@@ -64,6 +65,9 @@ final class ListableHistory {
     private final Key key;
     private final long startVersion;
     private final Map<Long, Long> versions = new ConcurrentHashMap<>();
+    /** The last recorded ancestors of each directory that has moved. */
+    private final Map<Long, List<Long>> movedBelow = new ConcurrentHashMap<>();
+    private long movedBytes;
     private volatile long lastId;
     private volatile long gapVersion;
 
@@ -72,8 +76,8 @@ final class ListableHistory {
         this.startVersion = startVersion;
     }
 
-    private long bytes() {
-        return DIRECTORY_BYTES * (4 + versions.size());
+    private synchronized long bytes() {
+        return movedBytes + DIRECTORY_BYTES * (4 + versions.size());
     }
 
     private synchronized void add(JournalEntry change) {
@@ -94,6 +98,15 @@ final class ListableHistory {
     }
 
     private void addDirectory(JournalEntry change) {
+        JournalEntry.Place place = change.place();
+        JournalEntry.Place oldPlace = change.oldPlace();
+        boolean moves = place != null && (oldPlace != null
+                ? !oldPlace.directories().equals(place.directories())
+                : change.kind() == JournalEntry.Kind.CREATE && change.before() != null);
+        if (place != null && (moves || movedBelow.containsKey(change.inode()))
+                && movedBelow.put(change.inode(), place.directories()) == null) {
+            movedBytes += DIRECTORY_BYTES + (long) BoundedCache.LONG_BYTES * place.directories().size();
+        }
         JournalEntry.State before = change.before();
         JournalEntry.State last = change.after() != null ? change.after() : before;
         Long known = versions.get(change.inode());
@@ -115,6 +128,12 @@ final class ListableHistory {
         return xattrs != null && Permissions.permits(who, state.attributes(), wanted,
                 _ -> xattrs.stream().filter(xattr -> xattr.name().equals(PosixAcl.ACCESS)).map(Xattr::value).findFirst()
                         .orElse(null));
+    }
+
+    /** Returns the last recorded ancestors of a directory from the root down, or null if it has never moved. */
+    @Nullable
+    List<Long> movedBelow(long directory) {
+        return movedBelow.get(directory);
     }
 
     boolean contains(long directory) {

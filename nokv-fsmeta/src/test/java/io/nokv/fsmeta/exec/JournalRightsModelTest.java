@@ -98,7 +98,7 @@ class JournalRightsModelTest {
             users.grant("ann", MOUNT, top, Privilege.READ);
             users.setIdentity("ann", new Identity(4711, 4711, Set.of(), 0));
             Set<Long> expected = new TreeSet<>();
-            for (int tree = 0; tree < STEPS / 4; tree++) {
+            for (int tree = 0; tree < STEPS / 2; tree++) {
                 expected.addAll(fillAndRemove(random, "t" + tree));
                 assertEquals(expected, created());
             }
@@ -127,15 +127,19 @@ class JournalRightsModelTest {
                 visible.add(file);
             }
         }
-        switch (random.nextInt(3)) {
+        switch (random.nextInt(4)) {
             case 0 -> fs.apply(new Mutation.RemoveSubtree(MOUNT, top, FileName.of(name)));
             case 1 -> {
                 fs.apply(new Mutation.RemoveDir(MOUNT, outer, FileName.of("inner")));
                 fs.apply(new Mutation.RemoveDir(MOUNT, top, FileName.of(name)));
             }
             default -> {
-                move(top, name, ROOT, name);
-                visible.clear();
+                long place = random.nextBoolean() ? top : ROOT;
+                move(top, name, fs.mkdir(place, "old" + name), name);
+                fs.apply(new Mutation.RemoveSubtree(MOUNT, place, FileName.of("old" + name)));
+                if (place == ROOT) {
+                    visible.clear();
+                }
             }
         }
         return visible;
