@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -37,6 +38,9 @@ final class SharedFileModel {
     private static final int SLOTS_PER_FILE = 3;
     private static final List<Integer> SIZES = List.of(100, 3_000, 3_000, 9_000, 300_000, 7 << 20);
     private static final int MAX_OFFSET = 4 << 20;
+    /** The JDK sends a PUT on a pooled connection without checking it, so a killed gateway could fail a call of the next round. */
+    private static final AwsRequestOverrideConfiguration NO_KEEP_ALIVE = AwsRequestOverrideConfiguration.builder()
+            .putHeader("Connection", "close").build();
 
     /** @param directory the bucket in a mount, or null for the S3 gateway */
     record Client(ChildProcess process, Path directory) {}
@@ -150,14 +154,16 @@ final class SharedFileModel {
     }
 
     private void put(byte[] bytes) {
-        s3.putObject(put -> put.bucket(BUCKET).key(name), RequestBody.fromBytes(bytes));
+        s3.putObject(put -> put.bucket(BUCKET).key(name).overrideConfiguration(NO_KEEP_ALIVE),
+                RequestBody.fromBytes(bytes));
     }
 
     private byte[] read(Client client, String file) throws IOException {
         if (client.directory != null) {
             return Files.readAllBytes(client.directory.resolve(file));
         }
-        ResponseBytes<GetObjectResponse> object = s3.getObjectAsBytes(get -> get.bucket(BUCKET).key(file));
+        ResponseBytes<GetObjectResponse> object = s3
+                .getObjectAsBytes(get -> get.bucket(BUCKET).key(file).overrideConfiguration(NO_KEEP_ALIVE));
         if (object.asByteArrayUnsafe().length < object.response().contentLength()) {
             throw new IOException("the response ended early");
         }
