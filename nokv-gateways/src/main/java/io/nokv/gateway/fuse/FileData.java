@@ -145,7 +145,7 @@ final class FileData {
         file.lock.writeLock().lock();
         try {
             if (file.pending != null && (file.pending.commit != null || file.pending.writes.isFull()
-                    || (!appends && file.pending.isDisplaced(node.committed().size())))) {
+                    || file.pending.onlyAppends != appends)) {
                 flush(node);
             }
             requireNoError(file, handle);
@@ -156,14 +156,12 @@ final class FileData {
             handle.hasWritten = true; // The release of a killed writer must wait for these bytes.
             beginChange(node, reply);
             if (pending == null) {
-                pending = new WriteBatch(contents.pendingWrites(node.inode()), handle.restoreId,
-                        node.known().size());
+                pending = new WriteBatch(contents.pendingWrites(node.inode()), handle.restoreId, node.known().size(),
+                        appends);
                 file.pending = pending;
                 dirty.put(node.inode(), node);
             }
-            pending.onlyAppends &= appends;
-            long end = pending.onlyAppends ? Math.max(pending.baseSize, pending.writes.end()) : node.known().size();
-            long at = appends ? end : offset;
+            long at = appends ? Math.max(pending.baseSize, pending.writes.end()) : offset;
             int length = bytes.remaining();
             pending.writes.write(bytes, at);
             node.written(at + length);

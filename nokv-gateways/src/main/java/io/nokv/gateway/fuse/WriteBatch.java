@@ -39,15 +39,16 @@ final class WriteBatch {
     /** The size of the file when the batch began. */
     final long baseSize;
     /**
-     * Whether all writes are appends. They are then contiguous from {@link #baseSize}, and the server stores them at the end of the file. For example, bytes 10
+     * Whether all writes are appends, or none is. Appends are contiguous from {@link #baseSize}, and the server stores them at the end of the file. For example, bytes 10
      * to 12 become bytes 15 to 17 if another client has appended five meanwhile.
      */
-    boolean onlyAppends = true;
+    final boolean onlyAppends;
 
-    WriteBatch(PendingWrites writes, long restoreId, long baseSize) {
+    WriteBatch(PendingWrites writes, long restoreId, long baseSize, boolean onlyAppends) {
         this.writes = writes;
         this.restoreId = restoreId;
         this.baseSize = baseSize;
+        this.onlyAppends = onlyAppends;
     }
 
     /** Returns whether these are unsent appends to a file whose end has moved. */

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
@@ -153,5 +154,20 @@ class OpenWritersModelTest {
             stalled.await();
             assertTrue(stalled.isStalled());
         }
+    }
+
+    @Test
+    void aWriteAtAnOffsetDoesNotFixTheOffsetOfAnAppend() {
+        repeat("header", (random, name) -> {
+            Path file = Files.writeString(mounts.get(1).resolve(name), "0");
+            try (Descriptor header = Descriptor.open(file, Descriptor.READ_WRITE);
+                    Descriptor log = Descriptor.open(file, APPENDING)) {
+                for (Descriptor out : random.nextBoolean() ? List.of(header, log) : List.of(log, header)) {
+                    out.write("1");
+                }
+                Files.writeString(mounts.get(0).resolve(name), "a", StandardOpenOption.APPEND);
+            }
+            assertHas(new String[]{"a", "11"}, readOnBothMounts(name));
+        });
     }
 }
