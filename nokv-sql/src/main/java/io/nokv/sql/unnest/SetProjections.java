@@ -51,7 +51,8 @@ public final class SetProjections {
                 || rel instanceof LogicalFilter)) {
             return rel;
         }
-        if (rel instanceof LogicalSort sort && sort.fetch != null && splits.get(sort.fetch) instanceof SplitFetch split
+        SplitFetch split = rel instanceof LogicalSort sort && sort.fetch != null ? splits.get(sort.fetch) : null;
+        if (split != null && rel instanceof LogicalSort sort
                 && sort.getInput() instanceof LogicalProject project
                 && project.getProjects().stream().anyMatch(SetProjections::hasSet)
                 && sort.getCollation().getKeys().stream().noneMatch(key -> hasSet(project.getProjects().get(key)))) {
