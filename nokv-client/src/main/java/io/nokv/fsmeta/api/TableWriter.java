@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.format.FormatFeature;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -180,5 +181,20 @@ public interface TableWriter extends TableReader {
     /** Returns whether all nodes can read a storage format. */
     default boolean hasFormat(int format) {
         throw NamespaceException.notImplemented(this, "hasFormat");
+    }
+
+    /** Returns whether the database's storage format has a feature. */
+    default boolean isActive(FormatFeature feature) {
+        return hasFormat(feature.format());
+    }
+
+    /** Fails with UNSUPPORTED unless a feature is active. */
+    default void require(FormatFeature feature) {
+        require(feature, feature.description());
+    }
+
+    /** Fails with UNSUPPORTED unless a feature is active. The message starts with {@code subject}. */
+    default void require(FormatFeature feature, String subject) {
+        requireFormat(feature.format(), subject);
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.ColumnIndexes;
 import io.nokv.fsmeta.api.DatabaseCheck;
@@ -48,7 +49,7 @@ interface ExecutorAdministration extends ExecutorCalls {
     @Override
     default void enablePostgresMode() {
         gate().change(() -> {
-            parts().runner.requireFormat(6, "PostgreSQL mode");
+            parts().runner.require(FormatFeature.POSTGRES_MODE);
             return parts().attempts.run(txn -> {
                 txn.put(Keys.postgresMode(), MarkerRecord.encode(RowKind.POSTGRES_MODE));
                 return true;

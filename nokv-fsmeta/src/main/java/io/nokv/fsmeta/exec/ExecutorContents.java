@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
@@ -161,7 +162,7 @@ final class ExecutorContents implements Contents {
     @Override
     public BlobOwnership shareBlobs(String mount, String owner) {
         return changing.pass(() -> {
-            parts.runner.requireFormat(4, "sharing blobs between mounts");
+            parts.runner.require(FormatFeature.SHARED_BLOBS);
             return parts.attempts.run(txn -> BlobOwners.share(txn, parts.mounts.reads(txn, mount), owner)).value();
         });
     }

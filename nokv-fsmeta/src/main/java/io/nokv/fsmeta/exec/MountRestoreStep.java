@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -34,7 +35,7 @@ final class MountRestoreStep {
     }
 
     MountRestore.Result run(MountRestore step) {
-        parts.runner.requireFormat(6, "restoring the inode numbers and the objects of a mount");
+        parts.runner.require(FormatFeature.MOUNT_RESTORES);
         TableRestores tables = new TableRestores(parts.runner, parts.attempts, parts.mounts, parts.users);
         KeptNumbers numbers = new KeptNumbers(parts.attempts, parts.mounts, parts.numbers, parts.policies.numbering(),
                 parts.ports.entropy());
@@ -65,7 +66,7 @@ final class MountRestoreStep {
             names.add(Base64.getEncoder().encodeToString(table.definition()));
         }
         return (latest.get(Keys.postgresMode()) == null ? 0 : MountRestore.Describe.POSTGRES_MODE)
-                | (parts.runner.pendingUpgrade(7) == null ? MountRestore.Describe.BOUND_VIEWS : 0);
+                | (parts.runner.isActive(FormatFeature.BOUND_VIEWS) ? MountRestore.Describe.BOUND_VIEWS : 0);
     }
 
     private void add(MountRestore.AddView view) {

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
@@ -83,7 +84,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
 
     @Override
     public List<byte[]> sampleKeys(Span span, int count) {
-        requireFormat(6, "dividing a table into ranges");
+        require(FormatFeature.TABLE_RANGES);
         return kv.sampleKeys(span.from(), span.to(), count);
     }
 

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.txn;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Identifiers;
 import java.util.List;
@@ -89,6 +90,21 @@ public interface TxnRunner extends AutoCloseable {
      */
     default @Nullable String pendingUpgrade(int format) {
         return null;
+    }
+
+    /** Returns whether the database's storage format has a feature. May wait, like {@link #pendingUpgrade}. */
+    default boolean isActive(FormatFeature feature) {
+        return pendingUpgrade(feature.format()) == null;
+    }
+
+    /** Throws UNSUPPORTED_VERSION unless a feature is active. */
+    default void require(FormatFeature feature) {
+        require(feature, feature.description());
+    }
+
+    /** Throws UNSUPPORTED_VERSION unless a feature is active. The message starts with {@code subject}. */
+    default void require(FormatFeature feature, String subject) {
+        requireFormat(feature.format(), subject);
     }
 
     /** Throws UNSUPPORTED_VERSION while an upgrade is {@linkplain #pendingUpgrade pending}. The message starts with {@code feature}. */

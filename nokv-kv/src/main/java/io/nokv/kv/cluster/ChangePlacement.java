@@ -3,6 +3,7 @@ package io.nokv.kv.cluster;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
@@ -91,7 +92,7 @@ final class ChangePlacement {
     private void learnSince() {
         long pause = UPGRADE_NANOS;
         try {
-            if (!closed && host.pendingUpgrade(4) == null) {
+            if (!closed && host.isActive(FormatFeature.REGIONAL_CHANGE_LOG)) {
                 since = root.call(Bytes.EMPTY, true, regions.clientPatience());
                 return;
             }

@@ -1,5 +1,6 @@
 package io.nokv.kv.cluster;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
@@ -134,7 +135,7 @@ final class Claims {
         Promise<Void> collected = region.countersCollected();
         if (!collected.isDone()) {
             WaitFree.refuse();
-            boolean mayTakeOver = host.pendingUpgrade(4) == null;
+            boolean mayTakeOver = host.isActive(FormatFeature.COUNTER_TAKEOVER);
             if (region.beginCollectingCounters()) {
                 try {
                     if (!mayTakeOver || !takeOver(region)) {

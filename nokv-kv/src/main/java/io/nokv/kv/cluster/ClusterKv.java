@@ -2,6 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.regions.Boundary;
@@ -105,6 +106,10 @@ public final class ClusterKv implements TransactionalStore {
     /** See {@link KvNode.Host#pendingUpgrade}. */
     public @Nullable String pendingUpgrade(int format) {
         return host.pendingUpgrade(format);
+    }
+
+    public boolean isActive(FormatFeature feature) {
+        return host.isActive(feature);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.control.route.Router;
@@ -194,7 +195,7 @@ final class GarbageCollection {
 
     /** Returns whether every node supports kept versions. May wait. */
     boolean keepsVersions() {
-        return host.pendingUpgrade(4) == null;
+        return host.isActive(FormatFeature.KEPT_VERSIONS);
     }
 
     /** Keeps the cluster's readable versions, until the hold is closed or this node's lease expires. Waits for a round that is in flight. */

@@ -1,6 +1,7 @@
 package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
@@ -88,6 +89,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         /** Returns why rows and messages of a storage format, 4 or later, may not be used yet, or null if they may. May wait. */
         default @Nullable String pendingUpgrade(int format) {
             return null;
+        }
+
+        /** Returns whether the cluster's storage format has a feature. May wait. */
+        default boolean isActive(FormatFeature feature) {
+            return pendingUpgrade(feature.format()) == null;
         }
 
         /** Waits briefly until the clock that timestamps follow can be trusted. Called when this node starts to lead the root. */
@@ -215,7 +221,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private void awaitFormat(long delayNanos) {
         ports.scheduler().after(delayNanos, "format", () -> {
             if (!closed) {
-                attempt("format", () -> isFormatActive = host.pendingUpgrade(4) == null);
+                attempt("format", () -> isFormatActive = host.isActive(FormatFeature.SHARED_LOCKS));
                 if (!isFormatActive) {
                     awaitFormat(REPORT_NANOS);
                 }

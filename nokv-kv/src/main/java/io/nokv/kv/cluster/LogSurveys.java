@@ -5,6 +5,7 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.TimeLimit;
@@ -144,7 +145,7 @@ final class LogSurveys {
      */
     Result fetch(Request request, Patience patience) {
         while (true) {
-            boolean isShared = TimeLimit.within(patience::leftNanos, () -> host.pendingUpgrade(4)) == null;
+            boolean isShared = TimeLimit.within(patience::leftNanos, () -> host.isActive(FormatFeature.REGIONAL_CHANGE_LOG));
             Response response = isShared ? root.call(Bytes.EMPTY, request, patience) : serve(request);
             Result result = response.result;
             if (result != null) {

@@ -1,6 +1,7 @@
 package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampClient;
 import io.nokv.control.time.Topics;
@@ -56,7 +57,7 @@ final class Speculation {
 
     private void checkFormat() {
         try {
-            isSupported = host.pendingUpgrade(5) == null;
+            isSupported = host.isActive(FormatFeature.WILDCARD_TOPIC);
         } catch (NokvException _) {
             // A later change starts the next check.
         }

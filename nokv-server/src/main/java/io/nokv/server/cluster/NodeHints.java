@@ -1,6 +1,7 @@
 package io.nokv.server.cluster;
 
 import com.google.protobuf.ByteString;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.cluster.member.Membership;
 import io.nokv.control.regions.Boundary;
@@ -85,7 +86,7 @@ final class NodeHints implements LeaderHints {
 
     @Override
     public GetRoutesResponse routes(String name, long inode) {
-        String pending = kv.store().pendingUpgrade(4);
+        String pending = kv.store().pendingUpgrade(FormatFeature.CLIENT_ROUTES.format());
         if (pending != null) {
             throw new NamespaceException(Reason.UNSUPPORTED,
                     "routing to leaders requires release 0.4.0 or later on every node, but " + pending);

@@ -1,5 +1,6 @@
 package io.nokv.server.supervisor;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.server.metrics.Metric;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerBuilder;
@@ -154,7 +155,7 @@ public final class ClientServers {
         grpc = FsmetaGrpcServer.start(access::as, quotas::of,
                 logged("gRPC",
                         new AccessKeyLogins(logins, database.namespace().users(),
-                                () -> database.store().pendingUpgrade(6) == null),
+                                () -> database.store().isActive(FormatFeature.ACCESS_KEY_PIPELINES)),
                         true),
                 grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls(),

@@ -14,8 +14,6 @@ import java.util.List;
  * release rejects the view instead of misreading it.
  */
 public final class ViewCodec {
-    /** The first storage format with bindings. */
-    public static final int FORMAT = 7;
     private static final String BINDING = "#binding ";
 
     private ViewCodec() {}

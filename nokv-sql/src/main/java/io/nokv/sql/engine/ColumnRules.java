@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
@@ -45,7 +46,7 @@ record ColumnRules(SessionContext context) {
 
     /** Returns whether a new CHAR(n) column has that type. Otherwise it becomes VARCHAR(n), as in earlier releases. */
     boolean keepsChar(boolean isTemporary) {
-        if (isPostgresMode() && !hasFormat7(isTemporary)) {
+        if (isPostgresMode() && !hasExactTypes(isTemporary)) {
             context.state().warn(
                     "char(n) becomes varchar(n) until all nodes are upgraded; convert the column afterwards with ALTER COLUMN ... TYPE");
             return false;
@@ -53,8 +54,8 @@ record ColumnRules(SessionContext context) {
         return isPostgresMode();
     }
 
-    private boolean hasFormat7(boolean isTemporary) {
-        return isTemporary || context.transaction.begin().tables(context.options().mount()).hasFormat(7);
+    private boolean hasExactTypes(boolean isTemporary) {
+        return isTemporary || context.transaction.begin().tables(context.options().mount()).isActive(FormatFeature.EXACT_COLUMN_TYPES);
     }
 
     /**
@@ -73,7 +74,7 @@ record ColumnRules(SessionContext context) {
                     ? IntervalModifier.ofDigits(Math.max(-1, numbers.getFirst()))
                     : Assignments.modifierOf(type.fields());
             if (modifier.isStandard() && id.array() == Column.Type.INTERVAL_ARRAY
-                    && isPostgresMode() && hasFormat7(isTemporary)) {
+                    && isPostgresMode() && hasExactTypes(isTemporary)) {
                 return OptionalInt.of(modifier.pack());
             }
             context.state().warn("column \"" + column
@@ -81,7 +82,7 @@ record ColumnRules(SessionContext context) {
                     + declared);
         } else if (type.name().equals("numeric") && numbers.size() == 2
                 && (numbers.getLast() < 0 || numbers.getLast() > numbers.getFirst())) {
-            if (isPostgresMode() && hasFormat7(isTemporary)) {
+            if (isPostgresMode() && hasExactTypes(isTemporary)) {
                 return OptionalInt
                         .of(PostgresType.modifier(Column.Type.DECIMAL, numbers.getFirst(), numbers.getLast()));
             }

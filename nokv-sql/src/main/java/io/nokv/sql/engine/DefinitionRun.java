@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
@@ -12,7 +13,6 @@ import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.TableDefinition;
-import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.change.IndexBuilder;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
@@ -192,7 +192,7 @@ final class DefinitionRun {
 
     /** Returns whether all nodes can read the binding of a view. */
     boolean storesBindings() {
-        return txn().tables(context.options().mount()).hasFormat(ViewCodec.FORMAT);
+        return txn().tables(context.options().mount()).isActive(FormatFeature.BOUND_VIEWS);
     }
 
     /** Waits for the transactions that have written to a table or locked it, and keeps later ones waiting until this one ends. The caller checks the privileges. */

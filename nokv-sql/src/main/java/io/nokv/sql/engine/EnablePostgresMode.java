@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.sql.api.Column;
@@ -63,7 +64,7 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
         }
         if (!isOn) {
             run.atomically(() -> {
-                run.txn().tables(context.options().mount()).requireFormat(6, "PostgreSQL mode");
+                run.txn().tables(context.options().mount()).require(FormatFeature.POSTGRES_MODE);
                 mounts.forEach(mount -> bind(context, run, mount));
                 return 0;
             });
@@ -100,7 +101,7 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
         for (StoredView stored : run.txn().storedViews().list(name)) {
             ViewDefinition view = relations.bind(stored, context.namespace.users());
             if (OpenDialects.has(view)) {
-                run.txn().tables(name).requireFormat(ViewCodec.FORMAT, "keeping the dialect of view " + view.name());
+                run.txn().tables(name).require(FormatFeature.BOUND_VIEWS, "keeping the dialect of view " + view.name());
             }
             if (view.dialect() == null) {
                 run.views().store().setQuery(name, view.name(),

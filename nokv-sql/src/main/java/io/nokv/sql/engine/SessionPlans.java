@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.StoredTable;
@@ -153,7 +154,7 @@ final class SessionPlans {
     /** Returns the dialect to record with a new check or default, or null while the stored format has no place for it. */
     @Nullable
     Dialect recordedDialect(boolean isTemporary) {
-        return isTemporary || context.transaction.begin().tables(unbound.mount()).hasFormat(6)
+        return isTemporary || context.transaction.begin().tables(unbound.mount()).isActive(FormatFeature.DEFINITION_SECTIONS)
                 ? context.rules().dialect()
                 : null;
     }

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
@@ -145,10 +146,10 @@ final class TableCommands {
                 .forEach(field -> counters.add(kept.computeIfAbsent(field.id(), _ -> writer.newId())));
         byte[] definition = DefinitionCodec.encode(table);
         if (DefinitionCodec.needsFormat6(definition)) {
-            writer.requireFormat(6, "the definition of table " + table.name());
+            writer.require(FormatFeature.DEFINITION_SECTIONS, "the definition of table " + table.name());
         }
         if (table.columns().stream().anyMatch(TableColumn::isChar)) {
-            writer.requireFormat(7, "a column of type char(n)");
+            writer.require(FormatFeature.EXACT_COLUMN_TYPES);
         }
         EnumCommands.dependOnTypes(writer, table, id);
         // The storage sets the version, the owner and the grants.

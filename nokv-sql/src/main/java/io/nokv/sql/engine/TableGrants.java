@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -64,7 +65,7 @@ record TableGrants(SessionContext context, DefinitionRun run) {
     private int storable(RelationStatement.Grant statement, String mount) {
         try {
             if (statement.grant() && (statement.privileges() & StoredTable.REFERENCES) != 0) {
-                run.txn().tables(mount).requireFormat(6, "the REFERENCES privilege");
+                run.txn().tables(mount).require(FormatFeature.REFERENCES_PRIVILEGE);
             }
             return statement.privileges();
         } catch (NamespaceException e) {

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.auth;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.AccessKey;
@@ -285,7 +286,7 @@ public final class UserTable implements Users {
                     "invalid access key: its id must have 16 to 128 characters from A-Z 0-9, and its verifier 64 "
                             + "hexadecimal digits; create keys with nokv user create-key");
         }
-        runner.requireFormat(4, "an access key");
+        runner.require(FormatFeature.ACCESS_KEYS);
         return update(name, (users, record) -> {
             if (users.values().stream().flatMap(user -> user.accessKeys().stream())
                     .anyMatch(key -> key.id().equals(id))) {

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
@@ -217,10 +218,10 @@ public final class MountChanges {
 
     /** Returns those of the facts that every node can read. */
     SourceFacts storable(SourceFacts facts) {
-        if (facts.isEmpty() || changes.shared.runner.pendingUpgrade(5) != null) {
+        if (facts.isEmpty() || !changes.shared.runner.isActive(FormatFeature.SOURCE_FACTS)) {
             return SourceFacts.NONE;
         }
-        return changes.shared.runner.pendingUpgrade(6) == null ? facts : facts.inFormat5();
+        return changes.shared.runner.isActive(FormatFeature.EXTENDED_SOURCE_FACTS) ? facts : facts.inFormat5();
     }
 
     /** The present for a time that was {@code before}. */

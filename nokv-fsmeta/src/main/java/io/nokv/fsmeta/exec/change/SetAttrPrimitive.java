@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -31,7 +32,7 @@ final class SetAttrPrimitive {
 
     /** Stores the atime and the facts. No column index has them, so the row is written past those. */
     private static MutationResult refresh(MountChanges m, Mutation.SetAttr s) {
-        m.changes.shared.runner.requireFormat(5, "refreshing access times");
+        m.changes.shared.runner.require(FormatFeature.SOURCE_FACTS, "refreshing access times");
         FoundInode found = m.reads.inode(s.inode());
         if (found == null) {
             throw m.reads.noInode(s.inode());

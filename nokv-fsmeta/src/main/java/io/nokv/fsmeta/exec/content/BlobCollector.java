@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.content;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.mount.Anchors;
@@ -110,7 +111,7 @@ public final class BlobCollector {
             return BackgroundRounds.NEVER;
         }
         // A node of release 0.3.0 would not collect for the regions that it leads.
-        List<Long> anchors = regionWorker != null && runner.pendingUpgrade(4) == null
+        List<Long> anchors = regionWorker != null && runner.isActive(FormatFeature.REGIONAL_CLEANUP)
                 ? List.of()
                 : Anchors.all(view, mount);
         long retained = Math.max(before.horizon(), runner.history().retainedFrom());
@@ -144,7 +145,7 @@ public final class BlobCollector {
         if (horizon == null) {
             return BackgroundRounds.NEVER;
         }
-        if (runner.pendingUpgrade(4) != null) {
+        if (!runner.isActive(FormatFeature.REGIONAL_CLEANUP)) {
             return POLL_NANOS;
         }
         Visits own = visits.computeIfAbsent(mount, _ -> new Visits(runner, mount));

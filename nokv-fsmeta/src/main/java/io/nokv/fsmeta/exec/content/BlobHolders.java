@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.content;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.ContentKeys;
@@ -49,7 +50,7 @@ final class BlobHolders {
         this.mount = mount;
         this.kept = kept;
         this.index = new TreeIndex(kept);
-        this.writesRanges = !kept.trees().isEmpty() && runner.pendingUpgrade(6) == null;
+        this.writesRanges = !kept.trees().isEmpty() && runner.isActive(FormatFeature.BLOB_HOLDER_RANGES);
     }
 
     /** Reads the rows of blobs, with compacted ranges. Blobs without a row are left out. */
@@ -105,9 +106,9 @@ final class BlobHolders {
     void keep(BlobId blob, long waitsFor) {
         BlobHoldersRecord record = new BlobHoldersRecord(sizes.getOrDefault(blob, 0L), waitsFor, treesOf(blob));
         if (record.trees().isEmpty()
-                && (waitsFor == 0 || (HeldRanges.isMarker(waitsFor) && runner.pendingUpgrade(6) != null))) {
+                && (waitsFor == 0 || (HeldRanges.isMarker(waitsFor) && !runner.isActive(FormatFeature.BLOB_HOLDER_RANGES)))) {
             delete(blob);
-        } else if (!record.equals(stored.get(blob)) && (!kept.trees().isEmpty() || runner.pendingUpgrade(5) == null)) {
+        } else if (!record.equals(stored.get(blob)) && (!kept.trees().isEmpty() || runner.isActive(FormatFeature.FIXED_SNAPSHOTS))) {
             txn.put(ContentKeys.blobHolders(mount.mount(), blob),
                     writesRanges ? record.encode() : record.encodeAsList(index.expand(record.trees())));
         }

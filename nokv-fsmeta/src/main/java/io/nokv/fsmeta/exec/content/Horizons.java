@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.content;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.BlobId;
@@ -270,7 +271,7 @@ public final class Horizons {
         });
         HorizonRecord after = new HorizonRecord(horizon, List.copyOf(whole), trees);
         if (!after.equals(before)) {
-            boolean hasRows = runner.pendingUpgrade(4) == null;
+            boolean hasRows = runner.isActive(FormatFeature.PIN_ROWS);
             txn.put(ContentKeys.horizon(mount), (hasRows ? new HorizonRecord(horizon, List.of()) : after).encode());
             Topic.HORIZON.announce(txn, mount);
             if (hasRows && !(stored.equals(after.pinned()) && trees.equals(before.trees()))) {

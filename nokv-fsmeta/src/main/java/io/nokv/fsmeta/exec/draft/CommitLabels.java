@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -60,7 +61,7 @@ public final class CommitLabels {
     /** Fails unless a directory could take the label at the version of {@code reads}. */
     void check(NamespaceReads reads, long root, CommitLabel label) {
         Snapshots.requireFixedTexts(label.name(), label.message(), label.author());
-        runner.requireFormat(6, "labelling a commit");
+        runner.require(FormatFeature.COMMIT_LABELS);
         snapshots.labels.requireFree(reads, root, label.name(), true);
     }
 

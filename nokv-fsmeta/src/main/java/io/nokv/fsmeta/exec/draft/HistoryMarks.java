@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.HistoryMark;
@@ -34,7 +35,7 @@ public final class HistoryMarks {
 
     /** Implements {@link Drafts#markHistory}. */
     public HistoryMark add(String mount) {
-        runner.requireFormat(7, "a history mark");
+        runner.require(FormatFeature.HISTORY_MARKS);
         runner.awaitDurable();
         HistoryMark before = last.get(mount);
         HistoryMark mark = attempts.runContended(txn -> {

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.journal;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CallContext;
@@ -86,7 +87,7 @@ public final class JournalService implements Journals {
         requireBetween("the retention of a journal in milliseconds", retentionMillis, 0, MAX_RETENTION_MILLIS);
         requireBetween("the size limit of a journal", maxBytes, 0, Long.MAX_VALUE);
         return changing.pass(() -> {
-            runner.requireFormat(4, "a journal");
+            runner.require(FormatFeature.JOURNALS);
             parts.mounts.change(mount, txn -> store(txn, mount,
                     retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
                     maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes));
@@ -163,7 +164,7 @@ public final class JournalService implements Journals {
         return changing.pass(() -> {
             check(options);
             if (path.length > 0) {
-                runner.requireFormat(5, "a consumer that follows a path");
+                runner.require(FormatFeature.CONSUMER_OPTIONS, "a consumer that follows a path");
             }
             ConsumerRecord created = parts.attempts
                     .run(txn -> insertConsumer(txn, mount, name, directory, afterVersion, audit, path, options))
@@ -194,7 +195,7 @@ public final class JournalService implements Journals {
         requireBetween("the retry delay in milliseconds", options.retryDelayMillis(), 0, ConsumerOptions.MAX_MILLIS);
         requireBetween("the quiet time in milliseconds", options.quietMillis(), 0, ConsumerOptions.MAX_MILLIS);
         if (!options.equals(ConsumerOptions.NONE)) {
-            runner.requireFormat(5, "a consumer with attempts, a retry delay or a quiet time");
+            runner.require(FormatFeature.CONSUMER_OPTIONS, "a consumer with attempts, a retry delay or a quiet time");
         }
     }
 
@@ -329,7 +330,7 @@ public final class JournalService implements Journals {
     @Override
     public void fail(String mount, String consumer, ChangeFailure failure) {
         changing.pass(() -> {
-            runner.requireFormat(5, "recording the failure of a change");
+            runner.require(FormatFeature.CONSUMER_OPTIONS, "recording the failure of a change");
             return parts.attempts.run(txn -> {
                 claims.fail(txn, mount, consumer, failure, CallContext.current().actorId());
                 return consumer;

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.journal;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.Inodes;
@@ -117,7 +118,7 @@ final class LogFollower {
 
     private void resolve(List<LoggedCommit> commits, List<FeedEvent> events) {
         InodeStates states = prefetch(events, commits.getFirst(), commits.getLast());
-        boolean recordsSizes = runner.pendingUpgrade(5) == null;
+        boolean recordsSizes = runner.isActive(FormatFeature.JOURNAL_SIZES);
         for (int i = 0; i < commits.size(); i++) {
             // The views of a commit can have caches, which must not outlive it.
             LoggedCommit commit = commits.set(i, null);

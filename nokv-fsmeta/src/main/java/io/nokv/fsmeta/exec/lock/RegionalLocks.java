@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.lock;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.api.RowLockRequest;
@@ -72,7 +73,7 @@ final class RegionalLocks implements LockService {
     private void checkUpgrade() {
         long now = ports.clock().monotonicNanos();
         if (!held.isRegional() && now - upgradeCheckedNanos >= UPGRADE_CHECK_NANOS) {
-            if (runner.pendingUpgrade(4) == null) {
+            if (runner.isActive(FormatFeature.REGIONAL_LOCKS)) {
                 held.becomeRegional();
             }
             upgradeCheckedNanos = now;

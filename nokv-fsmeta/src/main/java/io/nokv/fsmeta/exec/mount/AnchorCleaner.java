@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
@@ -57,7 +58,7 @@ public final class AnchorCleaner {
         List<Long> anchors = Anchors.all(view, mount);
         for (long anchor : anchors.subList(1, anchors.size())) {
             if (Anchors.of(runner, mount, Keys.kindEnd(mount, anchor, RowKind.UPLOAD)) != anchor
-                    && isEmpty(view, mount, anchor) && runner.pendingUpgrade(4) == null) {
+                    && isEmpty(view, mount, anchor) && runner.isActive(FormatFeature.ANCHORS_IN_ROOT)) {
                 remove(mount, anchor);
             }
         }

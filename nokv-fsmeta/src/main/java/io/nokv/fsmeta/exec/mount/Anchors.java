@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
@@ -85,7 +86,7 @@ public final class Anchors {
                     .get(txn.version(), ConcurrentHashMap::new);
             Listing listing = known.get(anchor);
             if (listing == null || listing.version > txn.version()) {
-                if (!listsInRoot && runner.pendingUpgrade(4) == null) {
+                if (!listsInRoot && runner.isActive(FormatFeature.ANCHORS_IN_ROOT)) {
                     listsInRoot = true;
                 }
                 byte[] key = keyOf(mount, anchor);

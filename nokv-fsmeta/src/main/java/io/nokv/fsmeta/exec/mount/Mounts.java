@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.mount;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -295,7 +296,7 @@ public final class Mounts {
     }
 
     public MountStorage setDefaults(MountStorage storage) {
-        runner.requireFormat(7, "the storage settings of new mounts");
+        runner.require(FormatFeature.MOUNT_DEFAULTS);
         return attempts.run(txn -> {
             txn.put(Keys.mountDefaults(), new MountDefaultsRecord(storage).encode());
             return storage;
@@ -322,10 +323,10 @@ public final class Mounts {
     public Mount setStorage(String name, MountStorage storage) {
         storage.validate();
         if (storage.inlineBytes() != 0) {
-            runner.requireFormat(6, "the size limit of inline files");
+            runner.require(FormatFeature.INLINE_FILE_LIMIT);
         }
         if (!storage.equals(MountStorage.NONE)) {
-            runner.requireFormat(4, "the storage settings of a mount");
+            runner.require(FormatFeature.MOUNT_STORAGE);
         }
         return change(name, txn -> {
             long number = number(txn, name);

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.OwnedKind;
@@ -28,7 +29,7 @@ public record RecordedPaths(TxnRunner runner, NamespaceReads reads, OwnedKind ki
     private static final int MAX_PATH_CHARS = 4_096;
 
     private boolean isActive() {
-        return runner.pendingUpgrade(6) == null;
+        return runner.isActive(FormatFeature.RECORDED_PATHS);
     }
 
     private byte[] key(long directory, String name) {

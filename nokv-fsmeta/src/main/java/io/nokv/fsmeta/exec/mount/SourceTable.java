@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.mount;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -82,10 +83,10 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
     public Source change(String mount, long directory, SourceChange change) {
         return changing.pass(() -> {
             if (change instanceof SourceChange.Claim) {
-                runner.requireFormat(4, "following a source");
+                runner.require(FormatFeature.SOURCES);
             }
-            boolean storesHealth = change instanceof SourceChange.Report && runner.pendingUpgrade(5) == null;
-            boolean storesScans = runner.pendingUpgrade(6) == null;
+            boolean storesHealth = change instanceof SourceChange.Report && runner.isActive(FormatFeature.SOURCE_HEALTH);
+            boolean storesScans = runner.isActive(FormatFeature.SOURCE_SCANS);
             return attempts
                     .runContended(
                             txn -> change(txn, mounts.reads(txn, mount), directory, change, storesHealth, storesScans))

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.error.Invariant;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.exec.read.GroupFence;
@@ -76,7 +77,7 @@ final class SpreadGroups {
     }
 
     private void reserve() {
-        boolean mayMove = runner.pendingUpgrade(4) == null;
+        boolean mayMove = runner.isActive(FormatFeature.MOVABLE_GROUP_FENCE);
         GroupFenceRecord before = attempts.run(txn -> {
             GroupFence stored = GroupFence.read(txn, mount);
             GroupFence row = mayMove ? stored.movedIfPossible(txn, mount) : stored;

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -228,7 +229,7 @@ public final class ViewTable implements StoredViews {
 
     /** Views and permanent tables share their names. */
     private void requireNoTable(Txn txn, long mount, String name) {
-        if (runner.pendingUpgrade(5) == null) {
+        if (runner.isActive(FormatFeature.PERMANENT_TABLES)) {
             byte[] key = TableKeys.name(mount, name);
             txn.check(key);
             if (txn.get(key) != null) {

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.session;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.CallContext;
@@ -115,7 +116,7 @@ public final class Sessions {
 
     public Session create(String mount, String client, long ttlMillis, long directory) {
         if (directory != 0) {
-            runner.requireFormat(7, "a session with a directory");
+            runner.require(FormatFeature.SESSION_DIRECTORIES);
         }
         long ttl = ttlMillis == 0 ? Session.DEFAULT_TTL_MILLIS : ttlMillis;
         if (ttl < Session.MIN_TTL_MILLIS || ttl > Session.MAX_TTL_MILLIS) {

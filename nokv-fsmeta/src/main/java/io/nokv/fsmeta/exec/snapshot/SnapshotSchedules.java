@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
@@ -86,7 +87,7 @@ public final class SnapshotSchedules {
                                 + kept);
             }
         }
-        runner.requireFormat(4, "a snapshot schedule");
+        runner.require(FormatFeature.SNAPSHOT_SCHEDULES);
         boolean isOwn = owner == CallContext.current().actorId();
         return attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);

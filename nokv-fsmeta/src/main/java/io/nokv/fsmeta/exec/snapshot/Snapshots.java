@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.EntryPath;
@@ -125,7 +126,7 @@ public final class Snapshots {
             Horizons.pin(txn, reads, version);
             long now = expiry.startMillis(txn);
             SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
-                    .withHistory(SettingsRows.snapshotsKeepHistory(txn) || runner.pendingUpgrade(4) != null);
+                    .withHistory(SettingsRows.snapshotsKeepHistory(txn) || !runner.isActive(FormatFeature.KEPT_VERSIONS));
             SnapshotInfo published = info(name, root, version, record);
             if (ttlMillis != 0) {
                 Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
@@ -150,7 +151,7 @@ public final class Snapshots {
     public SnapshotInfo publishFixed(Horizons horizons, String name, long root, String label, String message,
             String author, boolean keepExisting) {
         requireFixedTexts(label, message, author);
-        runner.requireFormat(5, "a fixed snapshot");
+        runner.require(FormatFeature.FIXED_SNAPSHOTS);
         runner.awaitDurable();
         return attempts.runContended(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);
@@ -242,7 +243,7 @@ public final class Snapshots {
 
     /** Makes a snapshot keep only its own version, also in a retired mount. */
     public SnapshotInfo narrow(String name, long root, long version) {
-        runner.requireFormat(4, "narrowing a snapshot");
+        runner.require(FormatFeature.KEPT_VERSIONS, "narrowing a snapshot");
         return attempts.run(txn -> {
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
@@ -256,7 +257,7 @@ public final class Snapshots {
 
     /** Sets whether new snapshots keep all later versions, and returns {@code keeps}. */
     public boolean setKeepsHistory(boolean keeps) {
-        runner.requireFormat(4, "changing the snapshot settings");
+        runner.require(FormatFeature.KEPT_VERSIONS, "changing the snapshot settings");
         return attempts.run(txn -> {
             if (keeps) {
                 txn.delete(Keys.exactSnapshots());

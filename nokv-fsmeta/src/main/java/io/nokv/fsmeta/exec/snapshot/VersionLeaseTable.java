@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mount;
@@ -90,7 +91,7 @@ public final class VersionLeaseTable {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the holder of a lease can have at most " + VersionLease.MAX_HOLDER_BYTES + " bytes, not " + bytes);
         }
-        runner.requireFormat(6, "a lease on a version");
+        runner.require(FormatFeature.VERSION_LEASES);
         if (version == 0) {
             runner.awaitDurable();
             // The transaction holds its own version until the row is committed.

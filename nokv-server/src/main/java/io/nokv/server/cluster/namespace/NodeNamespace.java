@@ -2,6 +2,7 @@ package io.nokv.server.cluster.namespace;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.cluster.member.Membership;
 import io.nokv.control.node.GatewayLeases;
@@ -119,8 +120,10 @@ public final class NodeNamespace implements AutoCloseable {
         Patience patience = Patience.ofClient(ports, nodes::isIsolated);
         while (opened.mountNames().isEmpty()) {
             DatabaseOptions options = DatabaseOptions.of(config);
-            int format = !options.newMounts().equals(MountStorage.NONE) ? 7 : options.postgresMode() ? 6 : 0;
-            if (kv.leadsRoot() && (format == 0 || kv.store().pendingUpgrade(format) == null)) {
+            if (kv.leadsRoot()
+                    && (options.newMounts().equals(MountStorage.NONE)
+                            || kv.store().isActive(FormatFeature.MOUNT_DEFAULTS))
+                    && (!options.postgresMode() || kv.store().isActive(FormatFeature.POSTGRES_MODE))) {
                 FirstUser.make(opened.users(), config);
                 SharedLayers.initialize(opened, options);
             } else if (patience.isOver()) {
