@@ -595,6 +595,21 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckDatabaseRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckDatabaseResponse.FromString,
                 )
+        self.GetCapabilities = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/GetCapabilities',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetCapabilitiesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetCapabilitiesResponse.FromString,
+                )
+        self.GetStorageFormat = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/GetStorageFormat',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetStorageFormatRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.FromString,
+                )
+        self.FinalizeUpgrade = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/FinalizeUpgrade',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FinalizeUpgradeRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.FromString,
+                )
         self.Pipeline = channel.stream_stream(
                 '/nokv.fsmeta.v1.FSMetadata/Pipeline',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.PipelineRequest.SerializeToString,
@@ -1500,6 +1515,28 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetCapabilities(self, request, context):
+        """Returns the names of the server's capabilities. Servers before 0.8.0 lack this call.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetStorageFormat(self, request, context):
+        """Returns the storage format that the database writes, and the newest one that the server supports.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def FinalizeUpgrade(self, request, context):
+        """Activates the newest storage format, as `nokv upgrade` does. Only administrators can call it. Errors: NOT_PERMITTED,
+        UNSUPPORTED if a server of the database may run an earlier release, LOCKED during a dump of a PostgreSQL store.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def Pipeline(self, request_iterator, context):
         """Carries any number of unary calls on one stream. Replies are matched to calls by id, and are sent in order of completion.
         Calls in flight run concurrently, so a call that must see the effect of another must be sent after that call's reply. The
@@ -2092,6 +2129,21 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.CheckDatabase,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckDatabaseRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckDatabaseResponse.SerializeToString,
+            ),
+            'GetCapabilities': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetCapabilities,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetCapabilitiesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetCapabilitiesResponse.SerializeToString,
+            ),
+            'GetStorageFormat': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetStorageFormat,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetStorageFormatRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.SerializeToString,
+            ),
+            'FinalizeUpgrade': grpc.unary_unary_rpc_method_handler(
+                    servicer.FinalizeUpgrade,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FinalizeUpgradeRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.SerializeToString,
             ),
             'Pipeline': grpc.stream_stream_rpc_method_handler(
                     servicer.Pipeline,
@@ -4078,6 +4130,57 @@ class FSMetadata(object):
         return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/CheckDatabase',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckDatabaseRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckDatabaseResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetCapabilities(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetCapabilities',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetCapabilitiesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetCapabilitiesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetStorageFormat(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetStorageFormat',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetStorageFormatRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def FinalizeUpgrade(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/FinalizeUpgrade',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FinalizeUpgradeRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.StorageFormatInfo.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -106,7 +106,7 @@ public final class NodeRuntime implements AutoCloseable {
                 kv, engine, ports);
         this.regions = new NodeRegions(kv, control.node(), follower, membership::addressOf, gateways, ports.clock());
         this.health = new NodeHealth(membership, regions, host::isNamespaceOpen, host::isolated, ports.scheduler());
-        this.format = new FormatActivation(membership, gateways::live, network.peers(), kv.router(),
+        this.format = new FormatActivation(membership, gateways::live, network.peers(), rpc, kv.router(),
                 () -> health.isIsolated() || isStopping, ports);
         started.register(membership);
         started.register(health);
@@ -238,7 +238,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private NodeStatus status(long leader, String problem) {
-        return new NodeStatus(membership.id(), Releases.PROTOCOL, membership.clusterId(),
+        return new NodeStatus(membership.id(), Releases.PROTOCOL, membership.format().marked(), membership.clusterId(),
                 membership.identity().directory(), leader, problem, membership.progress().marks());
     }
 
@@ -372,6 +372,11 @@ public final class NodeRuntime implements AutoCloseable {
         @Override
         public @Nullable String pendingUpgrade(int format) {
             return NodeRuntime.this.format.pendingUpgrade(format);
+        }
+
+        @Override
+        public void finalizeUpgrade() {
+            format.finalizeUpgrade();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.nokv.content;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
@@ -94,8 +95,7 @@ public final class FileOverwrite {
     /** Returns whether the server lacks the option, or another client has changed the file since it was read. */
     private boolean needsRead(NamespaceException e) {
         if (!isEmulated) {
-            return e.reason() == Reason.INVALID_ARGUMENT
-                    && String.valueOf(e.getMessage()).contains("[7] of ApplyRequest");
+            return EarlierReleases.lacksReplacing(e);
         }
         return old == null
                 ? e.reason() == Reason.ALREADY_EXISTS && e.step() == creation

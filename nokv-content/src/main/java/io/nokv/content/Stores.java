@@ -73,7 +73,7 @@ final class Stores implements AutoCloseable {
         try {
             name = owner();
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED && e.reason() != Reason.INVALID_ARGUMENT) {
+            if (e.reason() != Reason.UNSUPPORTED) {
                 throw e;
             }
             // A server of release 0.3.0 does not know the call, and has no shared blobs.

@@ -76,7 +76,7 @@ final class NokvCommand implements Runnable, Terminal.Owner {
                     List.of(BackupCommand.class, RestoreCommand.class, MarkRestoredCommand.class, HoldCommand.class)),
             new Group("Operate servers",
                     List.of(ClusterCommand.class, MigrateCommand.class, ConfigCommand.class, PostgresModeCommand.class,
-                            DoctorCommand.class,
+                            UpgradeCommand.class, DoctorCommand.class,
                             StatsCommand.class, FsckCommand.class)),
             new Group("Inspect internals",
                     List.of(ManifestCommand.class, VlogCommand.class, ExecutionCommand.class, AuthorityCommand.class)));

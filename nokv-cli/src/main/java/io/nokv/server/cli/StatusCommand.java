@@ -1,5 +1,7 @@
 package io.nokv.server.cli;
 
+import io.nokv.fsmeta.api.Capability;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
@@ -11,6 +13,7 @@ import io.nokv.server.cli.support.Servers;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.transfer.FolderSummary;
+import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.ReadOnlyDatabases;
@@ -31,7 +34,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code nokv status}. It creates no database, and migrates none. */
 @Command(name = "status", description = {"Shows which database this directory uses, and why.",
-        "It also shows the database's mode and blob store, and whether a server is running. In a versioned folder, it lists the changes of both sides and the recent versions.",
+        "It also shows the database's mode, blob store and storage format, and whether a server is running. In a versioned folder, it lists the changes of both sides and the recent versions.",
         "Exits with 1 if there is no database, and with 3 if its server is unreachable."}, footer = {
                 "", "Example: nokv status"})
 final class StatusCommand implements Callable<Integer> {
@@ -97,6 +100,17 @@ final class StatusCommand implements Callable<Integer> {
         }
         facts.put("postgres_mode",
                 namespace instanceof LocalNamespace local ? local.isPostgresMode() ? "on" : "off" : remoteMode());
+        if (namespace.capabilities().contains(Capability.FINALIZED_UPGRADES)) {
+            FormatStatus format = namespace.storageFormat();
+            // An earlier directory is migrated only in memory.
+            facts.put("format", Integer.toString(where.servers() != null || where.isElsewhere()
+                    ? format.active()
+                    : DataDirectory.formatOf(where.dataDirectory())));
+            if (format.isPending()) {
+                facts.put("upgrade", "pending; nokv upgrade activates format " + format.newest()
+                        + ", which earlier releases cannot open");
+            }
+        }
     }
 
     /** A proxy may forward only the gRPC port, which suffices for the rest of the status. */

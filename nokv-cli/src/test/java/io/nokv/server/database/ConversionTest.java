@@ -2,6 +2,7 @@ package io.nokv.server.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.FailureCode;
@@ -159,6 +160,35 @@ class ConversionTest {
             }
             assertEquals(List.of(), Fsck.findings(store.latest(), 5));
         }
+    }
+
+    @Test
+    void aPowerCutDuringTheFinalizationLeavesAStepThatCanBeRepeated() throws Exception {
+        Map<String, Integer> found = new TreeMap<>();
+        boolean isAcknowledged = false;
+        for (int at = 0; !isAcknowledged; at++) {
+            MemVfs disk = disk(firstFormat());
+            change(disk, "before");
+            PowerCut power = new PowerCut(disk, at);
+            try (Database database = LocalDatabases.open("test", power, DatabaseOptions.defaults())) {
+                assertEquals("a feature requires storage format 8, but the upgrade of this database is not finalized;"
+                        + " an administrator can finalize the upgrade with nokv upgrade",
+                        assertThrows(NokvException.class, () -> database.store().requireFormat(8, "a feature"))
+                                .getMessage());
+                isAcknowledged = !database.namespace().finalizeUpgrade().isPending();
+            } catch (NokvException | NamespaceException e) {
+                assertTrue(power.happened(), e::toString);
+            }
+            disk.crash(new Random(at)::nextLong);
+            found.merge(format(disk), 1, Integer::sum);
+            assertTrue(!isAcknowledged || format(disk).equals("nokv 8"));
+            try (Database database = LocalDatabases.open("test", disk, DatabaseOptions.defaults())) {
+                assertEquals(format(disk), "nokv " + database.namespace().storageFormat().active());
+                assertEquals(8, database.namespace().finalizeUpgrade().active());
+                assertEquals(900, database.namespace().quota("second", Namespace.ROOT_INODE).usedBytes());
+            }
+        }
+        assertEquals(List.of("nokv 7", "nokv 8"), List.copyOf(found.keySet()));
     }
 
     @Test

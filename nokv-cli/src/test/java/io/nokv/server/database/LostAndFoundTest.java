@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.vfs.ForwardingVfs;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.cluster.member.FormatMark;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.backup.BackupDirectory;
@@ -102,7 +104,7 @@ class LostAndFoundTest {
         Vfs restored = unreadableVolume();
         try (Closer locks = new Closer()) {
             DataDirectory.beginFilling(restored, "restored", locks);
-            DataDirectory.endFilling(restored, false);
+            DataDirectory.endFilling(restored, new FormatMark(StorageFormat.NEWEST, false));
         }
         assertFalse(DataDirectory.mark(restored, "restored"));
         try (BackupDirectory backups = BackupDirectory.openOrCreate(unreadableVolume(), "backups")) {

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -36,6 +37,28 @@ public interface Namespace extends AutoCloseable {
 
     /** The most entries a page may be asked for. */
     int MAX_PAGE = 10_000;
+
+    // ---- releases and formats ---------------------------------------------------------------------------------
+
+    /** Returns the capabilities of the server. A client does not cache them, because the server can be replaced. */
+    default Set<Capability> capabilities() {
+        return EnumSet.allOf(Capability.class);
+    }
+
+    /** Returns the storage format of the database. Needs {@link Capability#FINALIZED_UPGRADES}. */
+    default FormatStatus storageFormat() {
+        throw NamespaceException.notImplemented(this, "storageFormat");
+    }
+
+    /**
+     * Activates the newest storage format, so that earlier releases can no longer open the database. Idempotent.
+     *
+     * @throws NamespaceException UNSUPPORTED if a server of the database may run an earlier release; NOT_PERMITTED unless
+     *         the user is an administrator
+     */
+    default FormatStatus finalizeUpgrade() {
+        throw NamespaceException.notImplemented(this, "finalizeUpgrade");
+    }
 
     // ---- mounts -----------------------------------------------------------------------------------------------
 

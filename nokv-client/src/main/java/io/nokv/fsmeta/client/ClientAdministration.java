@@ -1,8 +1,10 @@
 package io.nokv.fsmeta.client;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
@@ -26,8 +28,10 @@ import io.nokv.proto.fsmeta.v1.CheckDatabaseRequest;
 import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
 import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
 import io.nokv.proto.fsmeta.v1.DropIndexRequest;
+import io.nokv.proto.fsmeta.v1.FinalizeUpgradeRequest;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
+import io.nokv.proto.fsmeta.v1.GetStorageFormatRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListIndexesRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
@@ -38,7 +42,9 @@ import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
 import io.nokv.proto.fsmeta.v1.RestoreMountResponse;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
 import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
+import io.nokv.proto.fsmeta.v1.StorageFormatInfo;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -46,6 +52,25 @@ import java.util.function.LongConsumer;
 public sealed interface ClientAdministration extends Namespace permits NamespaceClient {
     private ClientConnection connection() {
         return ((NamespaceClient) this).connection;
+    }
+
+    @Override
+    default Set<Capability> capabilities() {
+        return RemoteCapabilities.read(connection());
+    }
+
+    @Override
+    default FormatStatus storageFormat() {
+        return format(connection().call(Rpc.GET_STORAGE_FORMAT, GetStorageFormatRequest.getDefaultInstance()));
+    }
+
+    @Override
+    default FormatStatus finalizeUpgrade() {
+        return format(connection().call(Rpc.FINALIZE_UPGRADE, FinalizeUpgradeRequest.getDefaultInstance()));
+    }
+
+    private static FormatStatus format(StorageFormatInfo info) {
+        return new FormatStatus(info.getActive(), info.getNewest());
     }
 
     @Override
@@ -153,17 +178,16 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
 
     @Override
     default MountRestore.Result restoreMount(String mount, MountRestore step) {
-        RestoreMountResponse response = connection().callIfSupported(Rpc.RESTORE_MOUNT,
-                WireRestores.request(mount, step), "restoring this object requires a server of release 0.6.0 or later");
+        RestoreMountResponse response = connection().call(Rpc.RESTORE_MOUNT,
+                WireRestores.request(mount, step));
         return new MountRestore.Result(response.getNumber(), List.copyOf(response.getNamesList()));
     }
 
     @Override
     default List<OwnedObjects> ownedObjects(String mount, long directory, long version) {
-        return WireRestores.owned(connection().callIfSupported(
+        return WireRestores.owned(connection().call(
                 Rpc.LIST_OWNED_OBJECTS, ListOwnedObjectsRequest.newBuilder().setMount(mount).setDirectory(directory)
-                        .setVersion(version).build(),
-                "listing the objects of a mount requires a server of release 0.6.0 or later"));
+                        .setVersion(version).build()));
     }
 
     @Override

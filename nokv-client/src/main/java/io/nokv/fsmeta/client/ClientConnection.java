@@ -8,16 +8,22 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.CompositeCallCredentials;
 import io.grpc.CompositeChannelCredentials;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.nokv.base.thread.VirtualThreads;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.proto.fsmeta.v1.LeaderHint;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import java.net.InetSocketAddress;
@@ -148,19 +154,6 @@ final class ClientConnection {
         return call(rpc, null, request);
     }
 
-    /** Calls an RPC that an earlier server lacks, and fails with UNSUPPORTED and {@code requirement} there. */
-    <Q, R> R callIfSupported(Rpc<Q, R> rpc, Q request, String requirement) {
-        try {
-            return call(rpc, request);
-        } catch (NamespaceException e) {
-            // In a pipeline, an earlier server rejects an unknown call as an invalid argument.
-            throw e.reason() == Reason.INVALID_ARGUMENT
-                    && String.valueOf(e.getMessage()).contains("unknown to this server")
-                            ? new NamespaceException(Reason.UNSUPPORTED, requirement, e)
-                            : e;
-        }
-    }
-
     /** Sends a request that may be repeated, preferably to the leader of {@code to}, and waits for its response. */
     <Q, R> R call(Rpc<Q, R> rpc, @Nullable Destination to, Q request) {
         if (ClientLoops.isHere() || loop.inEventLoop()) {
@@ -208,9 +201,26 @@ final class ClientConnection {
         return retries;
     }
 
-    /** Creates a streaming call. */
+    /** Creates a streaming call. If the server lacks it, its error names the release that has it. */
     <Q, R> ClientCall<Q, R> newCall(Rpc<Q, R> rpc) {
-        return streams().newCall(rpc.method());
+        return new SimpleForwardingClientCall<>(streams().newCall(rpc.method())) {
+            @Override
+            public void start(Listener<R> listener, Metadata headers) {
+                super.start(new SimpleForwardingClientCallListener<>(listener) {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.getCode() == Status.Code.UNIMPLEMENTED
+                                && WireErrors.refusal(status, trailers) == null) {
+                            String requirement = EarlierReleases.requirementOf(rpc.name());
+                            super.onClose(status.withDescription(requirement),
+                                    WireErrors.trailers(Reason.UNSUPPORTED, requirement));
+                        } else {
+                            super.onClose(status, trailers);
+                        }
+                    }
+                }, headers);
+            }
+        };
     }
 
     Namespace.Watch watch(WatchSubtreeRequest.Builder request) {

@@ -95,8 +95,7 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
             return new ResolvedVersion(response.getVersion(),
                     response.hasSnapshot() ? WireValues.snapshot(response.getSnapshot()) : null);
         } catch (NamespaceException e) {
-            // In a pipeline, an unknown call is an invalid argument. If the name is ambiguous instead, the rule fails again below.
-            if (e.reason() != Reason.UNSUPPORTED && e.reason() != Reason.INVALID_ARGUMENT) {
+            if (e.reason() != Reason.UNSUPPORTED) {
                 throw e;
             }
             return Namespace.super.resolveVersion(mount, name, path);
@@ -116,7 +115,7 @@ public sealed interface ClientSnapshots extends Namespace permits NamespaceClien
                             : EntryPath.of(response.getPath().toByteArray()).with(path.symlinks()),
                     response.getChildrenList().stream().map(child -> FileName.of(child.toByteArray())).toList());
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED && e.reason() != Reason.INVALID_ARGUMENT) {
+            if (e.reason() != Reason.UNSUPPORTED) {
                 throw e;
             }
             return Namespace.super.resolvePath(mount, name, path);

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.client;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -131,6 +132,10 @@ final class Exchange<Q, R> {
 
     /** @param step the index of the failed step of a transaction, or -1 */
     void refused(Refusal refusal, int step, boolean regionUnavailable) {
+        if (EarlierReleases.isUnknownCall(refusal.reason(), refusal.message())) {
+            unimplemented();
+            return;
+        }
         isRegionUnavailable = regionUnavailable;
         if (dependsOnNode(refusal) && leaveLeader(refusal.reason() == Reason.UNKNOWN_OUTCOME)) {
             return;
@@ -178,6 +183,10 @@ final class Exchange<Q, R> {
         if (isDone() || leaveLeader(arrived)) {
             return;
         }
+        if (why.getCode() == Status.Code.UNIMPLEMENTED) {
+            unimplemented();
+            return;
+        }
         long limit = WireErrors.sizeLimit(why);
         if (limit >= 0 && requestBytes() > limit) {
             tooLarge(limit);
@@ -197,6 +206,11 @@ final class Exchange<Q, R> {
         } else {
             complete(new Refusal(reason(why), text(why)));
         }
+    }
+
+    /** Ends a call that the server lacks. Both transports report that in the same way. */
+    private void unimplemented() {
+        refused(new Refusal(Reason.UNSUPPORTED, EarlierReleases.requirementOf(rpc.name())));
     }
 
     /** The server read nothing but the size of the request, and takes no more than {@code limit} bytes. */

@@ -117,15 +117,8 @@ final class RemoteContents implements Contents {
 
     @Override
     public List<BackupHold> holds() {
-        try {
-            return connection.call(Rpc.LIST_HOLDS, ListHoldsRequest.getDefaultInstance()).getHoldsList().stream()
-                    .map(WireHolds::hold).toList();
-        } catch (NamespaceException e) {
-            // The request has no arguments, so only a server that does not know the call rejects it as invalid.
-            throw e.reason() == Reason.INVALID_ARGUMENT
-                    ? new NamespaceException(Reason.UNSUPPORTED, "holds require a server of release 0.4.0 or later", e)
-                    : e;
-        }
+        return connection.call(Rpc.LIST_HOLDS, ListHoldsRequest.getDefaultInstance()).getHoldsList().stream()
+                .map(WireHolds::hold).toList();
     }
 
     @Override
@@ -154,9 +147,8 @@ final class RemoteContents implements Contents {
     @Override
     public List<RetainedBytes> measureRetained(String mount) {
         return connection
-                .callIfSupported(Rpc.MEASURE_RETAINED_BLOBS,
-                        MeasureRetainedBlobsRequest.newBuilder().setMount(mount).build(),
-                        "measuring the retained blobs requires a server of release 0.6.0 or later")
+                .call(Rpc.MEASURE_RETAINED_BLOBS,
+                        MeasureRetainedBlobsRequest.newBuilder().setMount(mount).build())
                 .getRetainedList().stream()
                 .filter(one -> one.getCauseValue() > 0 && one.getCauseValue() <= RetainedBytes.Cause.values().length)
                 .map(one -> new RetainedBytes(

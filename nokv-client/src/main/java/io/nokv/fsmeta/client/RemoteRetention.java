@@ -37,9 +37,8 @@ record RemoteRetention(ClientConnection connection) implements SnapshotRetention
 
     @Override
     public List<Space> measureBlobs(String mount) {
-        return space(connection.callIfSupported(Rpc.MEASURE_SNAPSHOT_BLOBS,
-                ListSnapshotsRequest.newBuilder().setMount(mount).build(),
-                "measuring blobs requires a server of release 0.5.0 or later"));
+        return space(connection.call(Rpc.MEASURE_SNAPSHOT_BLOBS,
+                ListSnapshotsRequest.newBuilder().setMount(mount).build()));
     }
 
     private static List<Space> space(EstimateSnapshotSpaceResponse response) {

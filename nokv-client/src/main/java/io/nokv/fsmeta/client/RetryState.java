@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.client;
 
-import io.nokv.base.error.NodeIsolated;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
@@ -78,7 +78,7 @@ final class RetryState {
     boolean retriesRejection(Refusal error, boolean isRegionUnavailable) {
         Reason reason = error.reason();
         if (reason == Reason.OVERLOADED) {
-            isInOutage |= isRegionUnavailable || error.message().endsWith(NodeIsolated.MESSAGE)
+            isInOutage |= isRegionUnavailable || EarlierReleases.isFromIsolatedNode(error.message())
                     || clockNanos.getAsLong() - attemptStartNanos >= LEADER_WAIT_NANOS;
             return isInOutage || persists();
         }

@@ -1,9 +1,13 @@
 package io.nokv.cluster.member;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatGate;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
+import io.nokv.base.system.WaitFree;
 import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.root.RootRows;
@@ -11,6 +15,7 @@ import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Patience;
+import io.nokv.control.rpc.Rpc;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
@@ -23,8 +28,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Activates the newest format that every member and gateway of a cluster supports. The leader of the root decides, and records the decision in
- * the root. It is never reverted, and nodes of earlier releases are refused from then on. Thread-safe.
+ * The activation of storage formats in a cluster. The leader of the root decides once every member and gateway supports
+ * a format, and records the decision in the root. Nodes of earlier releases are rejected from then on. Thread-safe.
+ *
+ * <p>A format after {@link StorageFormat#AUTOMATIC} also needs the operator's request. The leader marks the directory of
+ * every member before it records that format, so no directory that an earlier release opens has its rows. The first
+ * mark commits the request: any leader that finds one completes the activation.
  */
 public final class FormatActivation {
     private static final System.Logger LOG = System.getLogger(FormatActivation.class.getName());
@@ -36,7 +45,15 @@ public final class FormatActivation {
     /** The same for the format in the request. */
     private static final Call<Long, String> ACTIVATE = new Call<>(93, "activate format", Codec.LONG, Codec.TEXT);
 
+    /** Requests the format on behalf of the operator. The response is that of {@link #ACTIVATE}. */
+    private static final Call<Long, String> FINALIZE = new Call<>(94, "finalize format", Codec.LONG, Codec.TEXT);
+    /** Raises the mark of a member's directory. */
+    private static final Call<Long, Boolean> MARK = new Call<>(95, "mark directory", Codec.LONG, Codec.BOOLEAN);
+    private static final long MARK_NANOS = 10_000_000_000L;
+
     private final Membership membership;
+    private final DirectoryFormat directory;
+    private final Rpc rpc;
     private final Supplier<SortedMap<Long, String>> gateways;
     private final Peers peers;
     private final Ports ports;
@@ -44,6 +61,7 @@ public final class FormatActivation {
     private final Router router;
     private final Router.Endpoint<Boolean, String> activation4;
     private final Router.Endpoint<Long, String> activation;
+    private final Router.Endpoint<Long, String> finalization;
     private final AtomicInteger active = new AtomicInteger(Releases.OLDEST_PROTOCOL);
     /** Keeps the write of an older format from following that of a newer one. */
     private final FairMutex recording;
@@ -51,8 +69,10 @@ public final class FormatActivation {
 
     /** @param gateways returns the addresses of the live gateways by id */
     public FormatActivation(Membership membership, Supplier<SortedMap<Long, String>> gateways, Peers peers,
-            Router router, BooleanSupplier isolated, Ports ports) {
+            Rpc rpc, Router router, BooleanSupplier isolated, Ports ports) {
         this.membership = membership;
+        this.directory = membership.format();
+        this.rpc = rpc;
         this.gateways = gateways;
         this.peers = peers;
         this.router = router;
@@ -61,6 +81,12 @@ public final class FormatActivation {
         this.recording = new FairMutex(ports.scheduler());
         this.activation4 = router.endpoint(ACTIVATE_4, (region, _, _) -> activate(region, 4));
         this.activation = router.endpoint(ACTIVATE, (region, _, format) -> activate(region, Math.toIntExact(format)));
+        this.finalization = router.endpoint(FINALIZE, (region, _, format) -> decide(led(region), Math.toIntExact(format)));
+        rpc.serve(MARK, format -> {
+            WaitFree.refuse();
+            directory.raise(Math.toIntExact(format));
+            return true;
+        });
     }
 
     /** Returns the newest format that this node knows to be active. A leader of the root knows before it issues a timestamp. Does not wait. */
@@ -73,6 +99,24 @@ public final class FormatActivation {
         if (active.get() >= format) {
             return null;
         }
+        if (!membership.isGateway() && format > directory.marked()) {
+            return FormatGate.NOT_FINALIZED;
+        }
+        return request(activation, format);
+    }
+
+    /** Implements {@link FormatGate#finalizeUpgrade}. */
+    public void finalizeUpgrade() {
+        String reason = request(finalization, StorageFormat.NEWEST);
+        if (reason != null) {
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "cannot finalize the upgrade: " + reason
+                    + "; run release " + StorageFormat.releaseOf(StorageFormat.NEWEST)
+                    + " on every node and gateway, remove lost nodes, and try again");
+        }
+    }
+
+    /** Sends a request to the leader of the root. Returns null if the format is active afterwards, or else the reason. */
+    private @Nullable String request(Router.Endpoint<Long, String> endpoint, int format) {
         Patience patience = Patience.ofClient(ports, isolated);
         String reason = router.retry(Bytes.EMPTY, patience, route -> {
             // An earlier release does not know the call, and its refusal looks like a passing overload.
@@ -82,7 +126,7 @@ public final class FormatActivation {
                     ? reasonFor(route.leader(), leader)
                     : format == 4
                             ? activation4.once(route, true, patience)
-                            : activation.once(route, (long) format, patience);
+                            : endpoint.once(route, (long) format, patience);
         });
         if (!reason.isEmpty()) {
             return reason;
@@ -99,56 +143,103 @@ public final class FormatActivation {
         }
         root = led;
         if (active.get() < Releases.PROTOCOL) {
-            ports.scheduler().execute("format-activation", () -> retry(led));
+            ports.scheduler().execute("format-activation", () -> retry(led, false));
         }
     }
 
-    private void retry(LedRegion led) {
-        if (led.isClosed()) {
+    /** Continues while the operator's step is pending, because a failed request may have left a mark. */
+    private void retry(LedRegion led, boolean hasSurveyed) {
+        if (led.isClosed() || active.get() >= StorageFormat.NEWEST) {
             return;
         }
-        try {
-            if (activate(RootRows.REGION, Releases.PROTOCOL).isEmpty()) {
-                return;
-            }
-        } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot activate the storage format yet", e);
-        }
-        ports.scheduler().after(RETRY_NANOS, "format-activation", () -> retry(led));
+        boolean isSettled = (hasSurveyed && active.get() >= directory.marked()) || tryDecide(led);
+        ports.scheduler().after(RETRY_NANOS, "format-activation", () -> retry(led, isSettled));
     }
 
-    private String activate(long region, int format) {
+    private boolean tryDecide(LedRegion led) {
+        try {
+            return decide(led, StorageFormat.AUTOMATIC).isEmpty();
+        } catch (NokvException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot activate the storage format yet", e);
+            return false;
+        }
+    }
+
+    private LedRegion led(long region) {
         LedRegion led = root;
         if (led == null || led.isClosed()) {
             throw Router.notLeader(region);
         }
+        return led;
+    }
+
+    private String activate(long region, int format) {
+        LedRegion led = led(region);
         if (active.get() >= format) {
             return "";
         }
-        // A coordinator of this release admits no new node of an earlier one, so the members cannot change for the worse.
-        Map<Long, String> others = new TreeMap<>(gateways.get());
-        for (Member member : MemberList.read(RootRows.of(led.engine())).present()) {
-            String address = membership.addressOf(member.id());
-            if (member.state() != Member.State.GATEWAY) {
-                others.put(member.id(), address == null ? member.address() : address);
-            }
+        return format > directory.marked() ? FormatGate.NOT_FINALIZED : decide(led, format);
+    }
+
+    /** Activates as much as the nodes support, up to {@code format} or the highest mark. Returns the response of {@link #ACTIVATE}. */
+    private String decide(LedRegion led, int format) {
+        WaitFree.refuse();
+        if (directory.marked() > StorageFormat.AUTOMATIC && active.get() == Releases.OLDEST_PROTOCOL) {
+            // An upgrade records a format before its first mark, so this cluster was founded or restored with the mark.
+            record(led, directory.marked());
         }
-        others.remove(membership.id());
+        if (active.get() >= StorageFormat.NEWEST) {
+            return "";
+        }
+        Map<Long, String> others = otherMembers(led);
+        others.putAll(gateways.get());
         Map<Long, NodeStatus> responses = peers.statusOfAll(others, Peers.STATUS_MILLIS, ports.scheduler());
         int supported = Releases.PROTOCOL;
+        int wanted = Math.max(format, directory.marked());
         String reason = "";
         for (long id : others.keySet()) {
             NodeStatus node = responses.get(id);
-            if (node == null || node.id() != id) {
+            if (node == null || node.id() != id || ClusterIds.differ(membership.clusterId(), node.clusterId())) {
                 return reasonFor(id, null);
             }
             supported = Math.min(supported, node.protocol());
+            wanted = Math.max(wanted, node.format());
             if (reason.isEmpty() && node.protocol() < format) {
                 reason = reasonFor(id, node);
             }
         }
-        record(led, supported);
+        // The coordinator admits no new node below its own mark, so the members cannot change for the worse.
+        record(led, Math.min(supported, StorageFormat.AUTOMATIC));
+        if (wanted > active.get() && wanted <= supported) {
+            // A node that joins after this mark gets the format with its admission, so the members are read again.
+            directory.raise(wanted);
+            for (long id : otherMembers(led).keySet()) {
+                mark(id, wanted);
+            }
+            record(led, wanted);
+        }
         return reason;
+    }
+
+    private void mark(long id, int format) {
+        try {
+            rpc.send(id, MARK, (long) format, MARK_NANOS).await();
+        } catch (NokvException e) {
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "node " + id + " has not stored format " + format
+                    + ": " + e.getMessage() + "; the upgrade completes when that node is repaired or removed", e);
+        }
+    }
+
+    /** Returns the addresses of the other nodes that store data. */
+    private Map<Long, String> otherMembers(LedRegion led) {
+        Map<Long, String> others = new TreeMap<>();
+        for (Member member : MemberList.read(RootRows.of(led.engine())).present()) {
+            String address = membership.addressOf(member.id());
+            if (member.state() != Member.State.GATEWAY && member.id() != membership.id()) {
+                others.put(member.id(), address == null ? member.address() : address);
+            }
+        }
+        return others;
     }
 
     private void record(LedRegion led, int format) {

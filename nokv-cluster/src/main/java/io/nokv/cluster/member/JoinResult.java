@@ -9,7 +9,7 @@ public sealed interface JoinResult {
      *
      * @param members the addresses of all members, by id
      */
-    record Admitted(long id, String clusterId, Map<Long, String> members) implements JoinResult {}
+    record Admitted(long id, String clusterId, Map<Long, String> members, int format) implements JoinResult {}
 
     /** The cluster will not admit this node. */
     record Rejected(String reason) implements JoinResult {}

@@ -1,6 +1,7 @@
 package io.nokv.cluster.member;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.control.members.Member;
@@ -50,6 +51,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
     private final Consumer<String> onRefused;
     private final ClusterFence fence;
     private final DirectoryProgress progress;
+    private final DirectoryFormat format;
     private final FairMutex storing;
     /** The data directories of all founders by node id, if this process saw the founding. */
     private volatile Map<Long, String> founderDirectories = Map.of();
@@ -72,6 +74,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         this.follower = follower;
         this.progress = new DirectoryProgress(identity, this::clusterId, engine, ports);
         this.fence = new ClusterFence(this::clusterId, progress, ports, onRefused);
+        this.format = new DirectoryFormat(ports, true);
         this.storing = new FairMutex(ports.scheduler());
     }
 
@@ -141,6 +144,10 @@ public final class Membership implements StoreAddresses, AutoCloseable {
 
     public DirectoryProgress progress() {
         return progress;
+    }
+
+    public DirectoryFormat format() {
+        return format;
     }
 
     public ClusterFence fence() {
@@ -257,6 +264,10 @@ public final class Membership implements StoreAddresses, AutoCloseable {
                 .anyMatch(node -> !node.clusterId().isEmpty() && !node.clusterId().equals(cluster))) {
             return false;
         }
+        // A founder that has begun has chosen the format. Otherwise it is the newest that all founders support.
+        format.raise(others.values().stream()
+                .mapToInt(node -> node.clusterId().isEmpty() ? node.protocol() : node.format())
+                .reduce(StorageFormat.NEWEST, Math::min));
         founderDirectories = directories;
         identity = identity.inCluster(cluster);
         return true;
@@ -348,6 +359,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
                 switch (peers.join(address, identity, id(), false)) {
                     case JoinResult.Admitted answer -> {
                         if (!ClusterIds.differ(clusterId(), answer.clusterId())) {
+                            format.raise(answer.format());
                             return answer;
                         }
                     }

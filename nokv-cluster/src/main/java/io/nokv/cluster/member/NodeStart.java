@@ -2,6 +2,7 @@ package io.nokv.cluster.member;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Ports;
 import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
@@ -96,6 +97,8 @@ public final class NodeStart {
             identity = identity.founding(Math.max(1, cluster.node()), founders(identity));
             if (stored == null && hasReplicas) {
                 identity = identity.begun("");
+            } else if (kind == Contents.NOTHING && identity.members().size() == 1) {
+                new FormatMark(StorageFormat.NEWEST, true).write(ports.vfs());
             }
         }
         // An unchanged identity is not rewritten, so that a node can start on a full disk.
@@ -127,6 +130,8 @@ public final class NodeStart {
             for (String seed : cluster.join()) {
                 switch (peers.join(seed, identity, cluster.node(), cluster.isSpare())) {
                     case JoinResult.Admitted answer -> {
+                        // The directory has no rows yet, so this may lower the mark of an earlier attempt.
+                        new FormatMark(answer.format(), true).migrated(true).write(ports.vfs());
                         NodeIdentity joined = joined(identity, answer);
                         joined.write(ports.vfs());
                         return joined;

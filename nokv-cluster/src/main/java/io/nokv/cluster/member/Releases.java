@@ -2,6 +2,7 @@ package io.nokv.cluster.member;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Scheduler;
 import java.util.Collection;
 import java.util.Map;
@@ -13,9 +14,9 @@ import java.util.TreeMap;
  */
 public final class Releases {
     /** The protocol between nodes that this release speaks. It has the number of the storage format. */
-    public static final int PROTOCOL = 7;
+    public static final int PROTOCOL = StorageFormat.NEWEST;
     /** That of release 0.3.0, with which this one can run until a {@linkplain FormatActivation later format is active}. */
-    public static final int OLDEST_PROTOCOL = 3;
+    public static final int OLDEST_PROTOCOL = StorageFormat.OLDEST_SERVED;
     static final String UPGRADE = "runs release 0.2.0 or earlier; stop all nodes, then start each with the new release";
 
     private Releases() {}

@@ -1,8 +1,10 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
@@ -15,6 +17,7 @@ import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -29,6 +32,23 @@ interface GuardedAdministration extends GuardedCalls {
     @Override
     default void enablePostgresMode() {
         guard().administer("enable PostgreSQL mode").enablePostgresMode();
+    }
+
+    @Override
+    default Set<Capability> capabilities() {
+        rights().requireUser();
+        return all().capabilities();
+    }
+
+    @Override
+    default FormatStatus storageFormat() {
+        rights().requireUser();
+        return all().storageFormat();
+    }
+
+    @Override
+    default FormatStatus finalizeUpgrade() {
+        return guard().administer("finalize an upgrade").finalizeUpgrade();
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.ColumnIndexes;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DetachedObject;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -54,6 +56,19 @@ interface ExecutorAdministration extends ExecutorCalls {
                 txn.put(Keys.postgresMode(), MarkerRecord.encode(RowKind.POSTGRES_MODE));
                 return true;
             });
+        });
+    }
+
+    @Override
+    default FormatStatus storageFormat() {
+        return gate().call(() -> new FormatStatus(parts().runner.activeFormat(), StorageFormat.NEWEST));
+    }
+
+    @Override
+    default FormatStatus finalizeUpgrade() {
+        return gate().change(() -> {
+            parts().runner.finalizeUpgrade();
+            return new FormatStatus(parts().runner.activeFormat(), StorageFormat.NEWEST);
         });
     }
 

@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.grpc;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
@@ -25,6 +27,7 @@ import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.EstimateSnapshotSpaceResponse;
 import io.nokv.proto.fsmeta.v1.FindIdentitiesRequest;
 import io.nokv.proto.fsmeta.v1.FindIdentitiesResponse;
+import io.nokv.proto.fsmeta.v1.GetCapabilitiesResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
@@ -60,6 +63,7 @@ import io.nokv.proto.fsmeta.v1.SnapshotScheduleInfo;
 import io.nokv.proto.fsmeta.v1.SnapshotSettings;
 import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SourceInfo;
+import io.nokv.proto.fsmeta.v1.StorageFormatInfo;
 import java.util.List;
 
 /** Mounts, quotas and snapshots. */
@@ -70,7 +74,15 @@ final class AdminCalls {
         this.namespace = namespace;
     }
 
+    private static StorageFormatInfo format(FormatStatus status) {
+        return StorageFormatInfo.newBuilder().setActive(status.active()).setNewest(status.newest()).build();
+    }
+
     void bindTo(Binder binder) {
+        binder.bind(Rpc.GET_CAPABILITIES, _ -> GetCapabilitiesResponse.newBuilder()
+                .addAllNames(namespace.capabilities().stream().map(Capability::name).toList()).build());
+        binder.bind(Rpc.GET_STORAGE_FORMAT, _ -> format(namespace.storageFormat()));
+        binder.bind(Rpc.FINALIZE_UPGRADE, _ -> format(namespace.finalizeUpgrade()));
         binder.bind(Rpc.REGISTER_MOUNT, this::registerMount);
         binder.bind(Rpc.RETIRE_MOUNT, this::retireMount);
         binder.bind(Rpc.PURGE_MOUNT, this::purgeMount);

@@ -113,8 +113,12 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     }
 
     @Override
-    public @Nullable String pendingUpgrade(int format) {
-        return kv.pendingUpgrade(format);
+    public void finalizeUpgrade() {
+        if (readOnly) {
+            throw new NokvException(FailureCode.READ_ONLY,
+                    "cannot finalize the upgrade through a port for reads; use the node's main gRPC port");
+        }
+        super.finalizeUpgrade();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
@@ -34,11 +35,18 @@ import org.jspecify.annotations.Nullable;
 /** The transactional store, in a local directory as a rule. Thread-safe. Views are thread-safe, too; transactions are not. */
 public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, SharedPostgresTxnRunner {
     private final TransactionalStore kv;
+    private final FormatGate format;
     private final History history;
     private final CommitLog commitLog;
 
     /** Takes over {@code kv}: closing this closes it. */
     public KvTxnRunner(TransactionalStore kv) {
+        this(kv, kv instanceof FormatGate own ? own : new FormatGate() {});
+    }
+
+    /** Takes over a store whose format is recorded outside it. */
+    public KvTxnRunner(TransactionalStore kv, FormatGate format) {
+        this.format = format;
         this.kv = kv;
         this.history = new KvHistory(kv);
         this.commitLog = new KvCommitLog(kv);
@@ -57,6 +65,16 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     /** What lies below in a local directory; for statistics and garbage collection by command. */
     public LocalKv kv() {
         return (LocalKv) kv;
+    }
+
+    @Override
+    public @Nullable String pendingUpgrade(int wanted) {
+        return format.pendingUpgrade(wanted);
+    }
+
+    @Override
+    public void finalizeUpgrade() {
+        format.finalizeUpgrade();
     }
 
     @Override
@@ -175,11 +193,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
             @Override
             public byte[] header() {
                 // The export's version is already chosen, so none of its rows has a later format.
-                int format = ExportHeader.STORAGE_FORMAT;
-                while (format > ExportHeader.OLDEST_STORAGE_FORMAT && pendingUpgrade(format) != null) {
-                    format--;
-                }
-                return ExportHeader.withStorageFormat(format, export.encodedHeader());
+                return ExportHeader.withStorageFormat(activeFormat(), export.encodedHeader());
             }
 
             @Override

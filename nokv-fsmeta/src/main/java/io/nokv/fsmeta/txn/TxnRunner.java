@@ -1,8 +1,6 @@
 package io.nokv.fsmeta.txn;
 
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.FormatGate;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Identifiers;
 import java.util.List;
@@ -10,7 +8,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A transactional, versioned store of byte strings. Thread-safe. Versions are hybrid timestamps: {@code millis << 18 | logical}. */
-public interface TxnRunner extends AutoCloseable {
+public interface TxnRunner extends FormatGate, AutoCloseable {
     /** Bits of a version below the physical milliseconds. */
     int LOGICAL_BITS = Identifiers.VERSION_LOGICAL_BITS;
 
@@ -82,38 +80,6 @@ public interface TxnRunner extends AutoCloseable {
     /** As {@link #latest}, or without what was acknowledged in the last {@code maxStalenessMillis} when that saves a question to another machine. */
     default View recent(long maxStalenessMillis) {
         return latest();
-    }
-
-    /**
-     * Returns why rows of a storage format, 4 or later, may not be written yet, or null if they may. Only a cluster that is being upgraded has a reason, and
-     * only until null is first returned does this ask another node.
-     */
-    default @Nullable String pendingUpgrade(int format) {
-        return null;
-    }
-
-    /** Returns whether the database's storage format has a feature. May wait, like {@link #pendingUpgrade}. */
-    default boolean isActive(FormatFeature feature) {
-        return pendingUpgrade(feature.format()) == null;
-    }
-
-    /** Throws UNSUPPORTED_VERSION unless a feature is active. */
-    default void require(FormatFeature feature) {
-        require(feature, feature.description());
-    }
-
-    /** Throws UNSUPPORTED_VERSION unless a feature is active. The message starts with {@code subject}. */
-    default void require(FormatFeature feature, String subject) {
-        requireFormat(feature.format(), subject);
-    }
-
-    /** Throws UNSUPPORTED_VERSION while an upgrade is {@linkplain #pendingUpgrade pending}. The message starts with {@code feature}. */
-    default void requireFormat(int format, String feature) {
-        String reason = pendingUpgrade(format);
-        if (reason != null) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    feature + " requires release 0." + format + ".0 or later on every node, but " + reason);
-        }
     }
 
     /** Begins a {@linkplain io.nokv.fsmeta.api.Namespace#copyCluster copy of the rows}. Returns null if the store is backed up as files. */

@@ -177,7 +177,8 @@ class AccessControlTest {
         refusals.remove("registerMount");
         refusals.remove("retireMount");
         refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase", "retention.keepsHistory",
-                "retention.setKeepsHistory", "isPostgresMode", "enablePostgresMode"));
+                "retention.setKeepsHistory", "isPostgresMode", "enablePostgresMode", "capabilities", "storageFormat",
+                "finalizeUpgrade"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);
         assertEquals(List.of(), access.as("outsider").mounts());
@@ -196,7 +197,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
                         "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached", "enablePostgresMode",
-                        "setLock", "renewSession",
+                        "setLock", "renewSession", "finalizeUpgrade",
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",

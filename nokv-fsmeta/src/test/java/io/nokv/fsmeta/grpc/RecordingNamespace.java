@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc;
 
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
@@ -52,6 +54,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -114,6 +117,21 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
         return call("checkDatabase");
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return call("capabilities");
+    }
+
+    @Override
+    public FormatStatus storageFormat() {
+        return call("storageFormat");
+    }
+
+    @Override
+    public FormatStatus finalizeUpgrade() {
+        return call("finalizeUpgrade");
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.ClaimedChanges;
@@ -40,6 +41,7 @@ import io.nokv.fsmeta.api.FailedAttempts;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalEntry;
@@ -366,6 +368,9 @@ final class RpcScenarios {
         Mount retired = new Mount(MOUNT, ROOT, 1, Mount.State.RETIRED, 1234, 5678);
         all.add(scenario(Rpc.REGISTER_MOUNT, call("registerMount", MOUNT), mount, c -> c.registerMount(MOUNT)));
         all.add(scenario(Rpc.RETIRE_MOUNT, call("retireMount", MOUNT), retired, c -> c.retireMount(MOUNT)));
+        all.add(scenario(Rpc.GET_CAPABILITIES, call("capabilities"), Set.of(Capability.PUSHES), c -> c.capabilities()));
+        all.add(scenario(Rpc.GET_STORAGE_FORMAT, call("storageFormat"), new FormatStatus(7, 8), c -> c.storageFormat()));
+        all.add(scenario(Rpc.FINALIZE_UPGRADE, call("finalizeUpgrade"), new FormatStatus(8, 8), c -> c.finalizeUpgrade()));
         all.add(scenario(Rpc.PURGE_MOUNT, call("purgeMount", MOUNT), retired, c -> c.purgeMount(MOUNT)));
         SubtreeAuthority authority = new SubtreeAuthority(ROOT, "a", 7, "b");
         all.add(scenario(Rpc.CHANGE_AUTHORITY,

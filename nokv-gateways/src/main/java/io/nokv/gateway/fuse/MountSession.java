@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.base.thread.RenewalLoop;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -53,18 +54,24 @@ final class MountSession implements AutoCloseable {
         String name = "fuse, process " + ProcessHandle.current().pid();
         try {
             if (root != Namespace.ROOT_INODE) {
-                return namespace.createSession(mount, name, 0, root);
+                if (namespace.capabilities().contains(Capability.SESSION_DIRECTORIES)) {
+                    return namespace.createSession(mount, name, 0, root);
+                }
+                warnOfRemoval(Capability.SESSION_DIRECTORIES.requirement());
             }
         } catch (NamespaceException e) {
-            // The server is of an earlier release, or the directory is gone.
+            // Another node runs an earlier release, or the directory is gone.
             if (e.reason() != Reason.INVALID_ARGUMENT && e.reason() != Reason.UNSUPPORTED
                     && e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
-            LOG.log(Level.WARNING,
-                    "an S3 client or an import can remove the mounted directory when it is empty: " + e.getMessage());
+            warnOfRemoval(String.valueOf(e.getMessage()));
         }
         return namespace.createSession(mount, name, 0);
+    }
+
+    private static void warnOfRemoval(String reason) {
+        LOG.log(Level.WARNING, "an S3 client or an import can remove the mounted directory when it is empty: " + reason);
     }
 
     boolean isReadOnly() {

@@ -18,8 +18,6 @@ import java.util.List;
  * @param boundaries ascending keys at which a first backup can divide its work
  */
 public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadMillis, List<byte[]> boundaries) {
-    /** The newest storage format of the rows of an export. */
-    public static final int STORAGE_FORMAT = 7;
     /** The first storage format with exports. */
     public static final int OLDEST_STORAGE_FORMAT = 3;
     /** A server that states no storage format has at most this one. */

@@ -2,7 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.regions.Boundary;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a whole cluster, for the namespace on one node. It keeps only caches. Thread-safe. */
-public final class ClusterKv implements TransactionalStore {
+public final class ClusterKv implements TransactionalStore, FormatGate {
     /** A version that is ahead of the root by less is waited for, because a client may have made it from its own clock. */
     private static final long SKEW_MILLIS = 250;
     /** Readers who accept a stale version have it renewed at this age, so that their bound is left for a time without a leader. */
@@ -103,13 +103,14 @@ public final class ClusterKv implements TransactionalStore {
         this.erasure = new RangeErasure(regions);
     }
 
-    /** See {@link KvNode.Host#pendingUpgrade}. */
+    @Override
     public @Nullable String pendingUpgrade(int format) {
         return host.pendingUpgrade(format);
     }
 
-    public boolean isActive(FormatFeature feature) {
-        return host.isActive(feature);
+    @Override
+    public void finalizeUpgrade() {
+        host.finalizeUpgrade();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
@@ -61,7 +62,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private static final long IDLE_NANOS = 1_000_000_000L;
 
     /** What a node needs from the layers above. */
-    public interface Host {
+    public interface Host extends FormatGate {
         /** Returns the id of this node. */
         long id();
 
@@ -84,16 +85,6 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         /** Returns how long a node has been {@linkplain #isUnreachable unreachable}. Does not wait. */
         default long silentNanos(long node) {
             return 0;
-        }
-
-        /** Returns why rows and messages of a storage format, 4 or later, may not be used yet, or null if they may. May wait. */
-        default @Nullable String pendingUpgrade(int format) {
-            return null;
-        }
-
-        /** Returns whether the cluster's storage format has a feature. May wait. */
-        default boolean isActive(FormatFeature feature) {
-            return pendingUpgrade(feature.format()) == null;
         }
 
         /** Waits briefly until the clock that timestamps follow can be trusted. Called when this node starts to lead the root. */

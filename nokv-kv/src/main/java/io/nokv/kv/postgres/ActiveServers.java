@@ -2,6 +2,7 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Clock;
 import io.nokv.control.time.Timestamp;
 import java.sql.Connection;
@@ -15,7 +16,7 @@ import java.util.List;
 final class ActiveServers {
     private static final System.Logger LOG = System.getLogger(ActiveServers.class.getName());
 
-    private static final String GROUP_PREFIX = "active ";
+    static final String GROUP_PREFIX = "active ";
     private static final int NAMED_ID_CHARS = 12;
 
     /**
@@ -90,7 +91,8 @@ final class ActiveServers {
                     + ", forgotten = CASE WHEN forgotten = 0 THEN ? ELSE forgotten END, lifetime = ?", group, version,
                     lifetime));
             write.add(new Query("INSERT INTO nokv.servers VALUES (?, ?, ?, ?, " + Lease.until(options.leaseMillis())
-                    + ", ?, ?, ?, " + Schema.FORMAT + ") ON CONFLICT (id) DO UPDATE SET until = excluded.until", id,
+                    + ", ?, ?, ?, least(" + StoreRow.column("format") + ", " + StorageFormat.NEWEST
+                    + ")) ON CONFLICT (id) DO UPDATE SET until = excluded.until", id,
                     store.token,
                     options.place(), options.address(), lifetime, store.safePoint, store.safePoint));
             List<ActiveServer> servers = write.query(ActiveServer.ALL, ActiveServer::parse);

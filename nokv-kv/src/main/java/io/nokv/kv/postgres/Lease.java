@@ -2,6 +2,7 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Ports;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,6 +34,7 @@ abstract sealed class Lease permits ExclusiveLease, SharedLease {
     private final AtomicReference<End> end = new AtomicReference<>();
     private volatile long heldUntil;
     private volatile boolean closing;
+    private volatile int knownFormat = StorageFormat.AUTOMATIC;
 
     /** @param sentNanos the boot clock before the statement that acquired the lease */
     Lease(Connections connections, Ports ports, Consumer<String> whenEnded, long millis, long sentNanos) {
@@ -50,7 +52,7 @@ abstract sealed class Lease permits ExclusiveLease, SharedLease {
 
     static String newId(Ports ports) {
         return HexFormat.of().toHexDigits(ports.entropy().nextLong())
-                + HexFormat.of().toHexDigits(ports.entropy().nextLong());
+                + HexFormat.of().toHexDigits(ports.entropy().nextLong()) + Finalization.ID_SUFFIX;
     }
 
     /** Runs an idempotent query, with retries, and returns its rows if the database has every acknowledged commit. */
@@ -72,6 +74,17 @@ abstract sealed class Lease permits ExclusiveLease, SharedLease {
     /** Stops serving cached state until the next renewal. The connection is lost, and the next one may reach another server. */
     final void suspend() {
         heldUntil = ports.clock().bootNanos();
+        knownFormat = StorageFormat.AUTOMATIC;
+    }
+
+    /** Returns whether the store has at least this format. Queries the database until it has, because any server can finalize it. */
+    final boolean hasFormat(int format) {
+        if (format <= knownFormat) {
+            return true;
+        }
+        int stored = query(new Query("SELECT " + StoreRow.column("format")), row -> row.getInt(1)).getFirst();
+        knownFormat = stored;
+        return format <= stored;
     }
 
     /** Returns why the lease has ended, or null. */

@@ -2,6 +2,7 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Ports;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,7 +27,7 @@ public final class LeaseObserver implements AutoCloseable {
     private final Ports ports;
     private @Nullable Connections connections;
     private boolean failed;
-    /** Whether the last poll found the current format. Otherwise an earlier release may hold the lease. */
+    /** Whether the last poll found a format that needs no migration. Otherwise an earlier release may hold the lease. */
     private boolean isMigrated;
     private long graceEndNanos;
 
@@ -73,7 +74,7 @@ public final class LeaseObserver implements AutoCloseable {
             graceEndNanos = now + Lease.PERIOD_NANOS;
         }
         for (Holder holder : state.rows()) {
-            isMigrated = holder.format == Schema.FORMAT;
+            isMigrated = holder.format >= StorageFormat.AUTOMATIC;
             boolean isShared = ActiveServers.isGroup(state.leader());
             boolean inGrace = now - graceEndNanos < 0;
             if (joins && isShared && isMigrated && !holder.isExpired) {

@@ -2,6 +2,8 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatGate;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.backup.RowExport;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A store in a PostgreSQL database, which serves only while this process has a lease there. The subclasses differ in where versions come from and
  * in how commits are ordered. Thread-safe. Calls after {@link #close} are CLOSED.
  */
-public abstract sealed class LeasedStore implements TransactionalStore permits PostgresKv, SharedPostgresKv {
+public abstract sealed class LeasedStore implements TransactionalStore, FormatGate permits PostgresKv, SharedPostgresKv {
     private static final System.Logger LOG = System.getLogger(LeasedStore.class.getName());
     /** The fixed size of a row of {@code nokv.past}, with its two index entries. */
     private static final int PAST_ROW_BYTES = 100;
@@ -101,6 +103,19 @@ public abstract sealed class LeasedStore implements TransactionalStore permits P
         versions().check(version);
         awaitReadable(version);
         return readerAtReadVersion(version);
+    }
+
+    @Override
+    public final @Nullable String pendingUpgrade(int format) {
+        return lease.hasFormat(format) ? null : NOT_FINALIZED;
+    }
+
+    @Override
+    public final void finalizeUpgrade() {
+        requireOpen();
+        if (!lease.hasFormat(StorageFormat.NEWEST)) {
+            Finalization.run(lease);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.control.time.Timestamp;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -14,9 +15,9 @@ import java.util.Set;
 final class Schema {
     /**
      * Formats 1 and 2 lack {@link #SHARED_TABLES}, and format 3 lacks {@link #VERSIONED_KEYS} and {@link #KEPT_VERSIONS}. The rows of format 1 are converted after this number is
-     * stored, which keeps earlier releases out. Formats 5 to 7 only add kinds of rows.
+     * stored, which keeps earlier releases out. Later formats only add kinds of rows.
      */
-    static final int FORMAT = 7;
+    private static final int FORMAT = StorageFormat.AUTOMATIC;
     private static final int VERSIONED_FORMAT = 4;
     /** The format of {@link #TABLES} with {@link #SHARED_TABLES}. A new store starts with it, and is then migrated like any other. */
     private static final int SHARED_FORMAT = 3;
@@ -81,14 +82,12 @@ final class Schema {
     private static final String LIFETIME = """
             ALTER TABLE nokv.store ADD COLUMN IF NOT EXISTS lifetime bigint NOT NULL DEFAULT 0""";
 
-    /** Stores the format, and ends the leases of earlier releases. */
+    /** Ends the leases of earlier releases. */
     private static final List<String> END_OF_LEASES = List.of("UPDATE nokv.writers SET owner = ''",
             "DELETE FROM nokv.servers",
-            "UPDATE nokv.store SET format = " + FORMAT + ", leader = '', token = token + 1");
+            "UPDATE nokv.store SET leader = '', token = token + 1");
 
-    /** Rejects an active server of an earlier release that read the format just before the migration. */
-    private static final String ONLY_THIS_FORMAT = "ALTER TABLE nokv.servers DROP CONSTRAINT IF EXISTS servers_format,"
-            + " ADD CONSTRAINT servers_format CHECK (format = " + FORMAT + ")";
+    static final String ADMIT_ANY_FORMAT = "ALTER TABLE nokv.servers DROP CONSTRAINT IF EXISTS servers_format";
 
     /** Puts a growing number into the primary key of every row that most commits write; see {@link StoreRow} and {@link HotRows}. */
     private static final List<String> VERSIONED_KEYS = List.of(
@@ -106,6 +105,11 @@ final class Schema {
             "INSERT INTO nokv.readable VALUES (1, int8send(0)) ON CONFLICT (id) DO NOTHING");
 
     private Schema() {}
+
+    /** Returns the statement that rejects an active server of an earlier release which read the format just before it changed. */
+    static String admitOnly(int format) {
+        return ADMIT_ANY_FORMAT + ", ADD CONSTRAINT servers_format CHECK (format = " + format + ")";
+    }
 
     /**
      * Creates what is missing, and migrates an earlier format.
@@ -145,10 +149,10 @@ final class Schema {
                 found.next();
                 format = found.getInt(1);
             }
-            if (format < 1 || format > FORMAT) {
+            if (format < 1 || format > StorageFormat.NEWEST) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
                         "the PostgreSQL schema nokv has format " + format
-                                + ", but this release supports format " + FORMAT);
+                                + ", but this release supports format " + StorageFormat.NEWEST);
             }
             if (!hasRows(statement, "writers")) {
                 if (format >= SHARED_FORMAT && hasData) {
@@ -187,12 +191,15 @@ final class Schema {
             statement.execute("SET LOCAL lock_timeout = '2s'");
             int format = requireUnused(statement, " FOR UPDATE");
             if (format < FORMAT) {
+                // Every lease raises the token, so a store with token 0 is new.
+                int target = has(statement, "SELECT 1 FROM nokv.store WHERE token = 0") ? StorageFormat.NEWEST : FORMAT;
                 create(statement, END_OF_LEASES);
+                statement.execute("UPDATE nokv.store SET format = " + target);
                 if (format < VERSIONED_FORMAT) {
                     create(statement, VERSIONED_KEYS);
                     create(statement, KEPT_VERSIONS);
                 }
-                statement.execute(ONLY_THIS_FORMAT);
+                statement.execute(admitOnly(target));
             }
             statement.execute("COMMIT");
         } catch (SQLException e) {

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileType;
@@ -156,7 +157,7 @@ final class ProtectedDirectories {
             if (e.reason() == Reason.CONDITION_FAILED) {
                 Map.Entry<String, Entry> directory = directories.get(failed);
                 found.put(directory.getKey(), directory.getValue());
-                if (!String.valueOf(e.getMessage()).endsWith(Change.WITHOUT_GRANT)) {
+                if (EarlierReleases.mayHaveGrant(e)) {
                     granted.put(directory.getKey(), directory.getValue());
                 }
             }

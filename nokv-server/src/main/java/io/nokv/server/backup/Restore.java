@@ -29,7 +29,7 @@ public final class Restore {
         Backup backup = point.backup();
         requireWhole(backups, backup);
         if (backup.hasRows()) {
-            DirectoryRestore.fromRows(directory, options, rows(backups, point)::restore);
+            DirectoryRestore.fromRows(directory, backup.directoryLayout(), options, rows(backups, point)::restore);
         } else {
             DirectoryRestore.fromFiles(directory, backup.layout(), point.version(), options,
                     files -> backups.copyStore(backup, files, DataDirectory.ENGINE), engine -> rewind(point, engine));
@@ -47,7 +47,7 @@ public final class Restore {
                     + "restore it without --as-node, and then join the other nodes to that server");
         }
         requireWhole(backups, backup);
-        return ClusterRestore.run(rows(backups, point), directory, config);
+        return ClusterRestore.run(rows(backups, point), backup.directoryLayout(), directory, config);
     }
 
     /**

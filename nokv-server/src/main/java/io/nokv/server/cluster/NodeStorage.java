@@ -66,7 +66,7 @@ record NodeStorage(NokvConfig config, NodeIdentity identity, RaftNode raft, Vers
         NodeIdentity identity = new NodeStart(directory.toString(), config.cluster().settings(config.listen()), nodes,
                 ports).run(raft.engine(), contents, found -> {
                     if (!raft.engine().isEndedByFullDevice() || wasSingleServer) {
-                        DataDirectory.turnIntoNode(ports.vfs());
+                        DataDirectory.convert(ports.vfs(), true);
                     }
                     completed(config, found);
                     if (found.node() == 0) {

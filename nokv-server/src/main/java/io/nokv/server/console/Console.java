@@ -292,6 +292,7 @@ public final class Console implements Pages, AutoCloseable {
             case "unconfirmed" -> json(unconfirmed(visitor));
             case "source-problems" -> json(sourceProblems(visitor));
             case "history-kept" -> json(historyKept(visitor));
+            case "format" -> json(visitor.namespace().storageFormat());
             case "nodes" -> json(nodes(visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));

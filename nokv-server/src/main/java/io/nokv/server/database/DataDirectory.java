@@ -3,13 +3,13 @@ package io.nokv.server.database;
 import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.vfs.Vfs;
-import io.nokv.base.vfs.VfsIo;
+import io.nokv.cluster.member.FormatMark;
 import io.nokv.cluster.member.NodeFiles;
 import io.nokv.lsm.DiskReserve;
 import io.nokv.lsm.vfs.RealVfs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -21,28 +21,15 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 
 /** The rules of the data directory: who may write to it, and that it is one. */
 public final class DataDirectory {
-    static final String FORMAT_FILE = "nokv.format";
+    static final String FORMAT_FILE = FormatMark.FILE;
     public static final String ENGINE = NodeFiles.ENGINE;
 
     /** Is there while a backup is being restored into the directory. */
     private static final String FILLING = "nokv.restoring";
-
-    private static final String FORMAT = "nokv 7\n";
-    /** Of a node of a cluster. */
-    private static final String NODE_FORMAT = "nokv 7 node\n";
-    /** Rows of the earlier layouts are read as they are, or converted; programs that know only those would not understand what is written now. */
-    private static final List<String> FORMATS = List.of(FORMAT, "nokv 6\n", "nokv 5\n", "nokv 4\n", "nokv 3\n",
-            "nokv 2\n",
-            "nokv 1\n");
-    private static final List<String> NODE_FORMATS = List.of(NODE_FORMAT, "nokv 6 node\n", "nokv 5 node\n",
-            "nokv 4 node\n",
-            "nokv 3 node\n", "nokv 2 node\n");
 
     private DataDirectory() {}
 
@@ -187,36 +174,34 @@ public final class DataDirectory {
      * @return whether it is new
      */
     static boolean mark(Vfs vfs, String shown) {
-        return mark(vfs, shown, FORMAT);
+        return mark(vfs, shown, new FormatMark(StorageFormat.NEWEST, false));
     }
 
-    /** As {@link #mark}, of a node of a cluster. */
+    /** Marks the directory of a node. A new one gets the format of its cluster when it founds or joins that. */
     public static boolean markNode(Vfs vfs, String shown) {
-        return mark(vfs, shown, NODE_FORMAT);
-    }
-
-    /** What the mark of a directory that was just opened says. */
-    static String layout(boolean ofNode) {
-        return (ofNode ? NODE_FORMAT : FORMAT).strip();
+        return mark(vfs, shown, new FormatMark(StorageFormat.AUTOMATIC, true));
     }
 
     /** Whether a directory with this mark is that of a node of a cluster. UNSUPPORTED_VERSION for a mark that is not known. */
     public static boolean isOfNode(String layout) {
-        if (!isKnown(layout + "\n")) {
+        return parseLayout(layout).isNode();
+    }
+
+    /** Returns the mark that the layout of a backup names. Throws UNSUPPORTED_VERSION if this release does not support it. */
+    static FormatMark parseLayout(String layout) {
+        FormatMark mark = FormatMark.parse(layout);
+        if (mark == null) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
                     "the backup has a data format that this release does not support: " + layout);
         }
-        return NODE_FORMATS.contains(layout + "\n");
+        return mark;
     }
 
     /** Returns whether the directory holds a database or a node whose rows need no migration: one of format 3 or later. */
     public static boolean needsNoMigration(Path directory) {
         try {
-            return List
-                    .of(FORMAT, NODE_FORMAT, "nokv 6\n", "nokv 6 node\n", "nokv 5\n", "nokv 5 node\n", "nokv 4\n",
-                            "nokv 4 node\n", "nokv 3\n",
-                            "nokv 3 node\n")
-                    .contains(Files.readString(directory.resolve(FORMAT_FILE)));
+            FormatMark mark = FormatMark.parse(Files.readString(directory.resolve(FORMAT_FILE)));
+            return mark != null && mark.format() >= StorageFormat.OLDEST_SERVED;
         } catch (IOException _) {
             return false;
         }
@@ -224,20 +209,13 @@ public final class DataDirectory {
 
     /** Returns whether opening the directory would give it a format that the release which wrote it rejects. */
     static boolean isOlder(Vfs vfs) {
-        return !List.of(FORMAT, NODE_FORMAT).contains(format(vfs));
+        FormatMark mark = FormatMark.parse(FormatMark.readText(vfs));
+        return mark == null || mark.format() < StorageFormat.AUTOMATIC;
     }
 
     /** Returns whether this release can open a directory with this layout. */
     public static boolean supports(String layout) {
-        return isKnown(layout + "\n");
-    }
-
-    private static boolean isKnown(String format) {
-        return FORMATS.contains(format) || NODE_FORMATS.contains(format);
-    }
-
-    private static String format(Vfs vfs) {
-        return new String(VfsIo.readAll(vfs, FORMAT_FILE), StandardCharsets.UTF_8);
+        return FormatMark.parse(layout) != null;
     }
 
     /**
@@ -273,15 +251,15 @@ public final class DataDirectory {
     }
 
     /** All that belongs to the data directory is in it, durably. */
-    static void endFilling(Vfs vfs, boolean asNode) {
-        VfsIo.replace(vfs, "", FORMAT_FILE, (asNode ? NODE_FORMAT : FORMAT).getBytes(StandardCharsets.UTF_8));
+    static void endFilling(Vfs vfs, FormatMark mark) {
+        mark.write(vfs);
         vfs.delete(FILLING);
     }
 
     /** Whether the root of {@code vfs} is marked as that of a node of a cluster. */
     static boolean isNode(Vfs vfs) {
         return vfs.exists(FORMAT_FILE)
-                && NODE_FORMATS.contains(format(vfs));
+                && FormatMark.parse(FormatMark.readText(vfs)) instanceof FormatMark mark && mark.isNode();
     }
 
     /** What the mark of a data directory says, if this program does not know it; null when it does, or there is none. */
@@ -289,8 +267,8 @@ public final class DataDirectory {
         if (!holdsDatabase(directory)) {
             return null;
         }
-        String format = new String(VfsIo.readAll(new RealVfs(directory), FORMAT_FILE), StandardCharsets.UTF_8);
-        return isKnown(format) ? null : format.strip();
+        String format = FormatMark.readText(new RealVfs(directory));
+        return supports(format) ? null : format.strip();
     }
 
     /** Whether a process has the database in {@code directory} open. Keeps others out for a moment. */
@@ -327,36 +305,44 @@ public final class DataDirectory {
         if (!holdsDatabase(directory)) {
             return Kind.NONE;
         }
-        String format = format(new RealVfs(directory));
-        requireKnown(format, directory.toString());
-        return NODE_FORMATS.contains(format) ? Kind.NODE : Kind.ONE_MACHINE;
+        return readMark(new RealVfs(directory), directory.toString()).isNode() ? Kind.NODE : Kind.ONE_MACHINE;
     }
 
-    private static void requireKnown(String format, String shown) {
-        if (!isKnown(format)) {
+    /** Returns the format with which a data directory is marked. Throws UNSUPPORTED_VERSION if this release does not support it. */
+    public static int formatOf(Path directory) {
+        return readMark(new RealVfs(directory), directory.toString()).format();
+    }
+
+    private static FormatMark readMark(Vfs vfs, String shown) {
+        String format = FormatMark.readText(vfs);
+        FormatMark mark = FormatMark.parse(format);
+        if (mark == null) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the data directory " + shown
                     + " has a format that this release does not support: " + format.strip());
         }
+        return mark;
     }
 
-    /** The directory is that of a node, in the present layout, from now on. To be called while the engine is open, which keeps other processes out. */
-    public static void turnIntoNode(Vfs vfs) {
-        if (!format(vfs).equals(NODE_FORMAT)) {
-            VfsIo.replace(vfs, "", FORMAT_FILE, NODE_FORMAT.getBytes(StandardCharsets.UTF_8));
+    /**
+     * Raises an earlier format to {@link StorageFormat#AUTOMATIC}, and records whether the directory belongs to a node.
+     * Call it before a row is written, and while the engine is open, which keeps other processes out.
+     */
+    public static void convert(Vfs vfs, boolean asNode) {
+        FormatMark stored = FormatMark.read(vfs);
+        if (!stored.migrated(asNode).equals(stored)) {
+            stored.migrated(asNode).write(vfs);
         }
     }
 
-    private static boolean mark(Vfs vfs, String shown, String wanted) {
+    private static boolean mark(Vfs vfs, String shown, FormatMark wanted) {
         if (vfs.exists(FORMAT_FILE)) {
-            String format = new String(VfsIo.readAll(vfs, FORMAT_FILE), StandardCharsets.UTF_8);
-            boolean ofNode = NODE_FORMATS.contains(format);
-            if (isKnown(format) && ofNode != wanted.equals(NODE_FORMAT)) {
+            boolean ofNode = readMark(vfs, shown).isNode();
+            if (ofNode != wanted.isNode()) {
                 throw NokvException.invalid("the data directory " + shown + (ofNode
                         ? " belongs to a cluster node; start the node with its configuration, or connect to the cluster with a"
                                 + " URL or --addr"
                         : " contains a single-server database, but this server is configured as a cluster node"));
             }
-            requireKnown(format, shown);
             return false;
         }
         Optional<String> other = EmptyDirectory.firstForeignName(vfs, FORMAT_FILE);
@@ -365,18 +351,8 @@ public final class DataDirectory {
                     .invalid("the directory " + shown + " is not empty and contains no NoKV database (it contains "
                             + other.get() + "); specify an empty or new directory");
         }
-        VfsIo.replace(vfs, "", FORMAT_FILE, wanted.getBytes(StandardCharsets.UTF_8));
+        wanted.write(vfs);
         return true;
-    }
-
-    /**
-     * Gives a data directory of an earlier layout the mark of the present one. To be called before a row is written, and while the
-     * engine is open, which keeps other processes out.
-     */
-    static void convert(Vfs vfs) {
-        if (!Arrays.equals(VfsIo.readAll(vfs, FORMAT_FILE), FORMAT.getBytes(StandardCharsets.UTF_8))) {
-            VfsIo.replace(vfs, "", FORMAT_FILE, FORMAT.getBytes(StandardCharsets.UTF_8));
-        }
     }
 
     /** Returns the size of all files below {@code directory}, without {@code lost+found}, the disk reserve and files that cannot be read. */

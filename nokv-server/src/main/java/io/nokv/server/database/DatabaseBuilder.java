@@ -3,6 +3,7 @@ package io.nokv.server.database;
 import io.nokv.base.error.Closer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
@@ -14,12 +15,14 @@ import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.runtime.RestoreMarker;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.kv.LocalKv;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.lsm.Engine;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.posix.ThreadPriority;
 import java.nio.file.Path;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The steps that open the layers of a {@link Database}, from the store upwards. If a step fails, the layers that are already open are closed. */
@@ -98,11 +101,13 @@ final class DatabaseBuilder {
     /**
      * Opens the engine in a directory of the file system, and its transaction layer.
      *
+     * @param format reads the storage format once the engine is locked
      * @throws NokvException LOCKED if another process has it open
      */
-    KvTxnRunner openEngine(String directory, DatabaseOptions options) {
+    KvTxnRunner openEngine(String directory, DatabaseOptions options, Supplier<FormatGate> format) {
         try {
-            return own(KvTxnRunner.open(directory, options.engine(), options.transactions(), ports));
+            LocalKv kv = own(LocalKv.open(directory, options.engine(), options.transactions(), ports));
+            return new KvTxnRunner(kv, format.get());
         } catch (NokvException e) {
             if (e.code() == FailureCode.LOCKED) {
                 throw new NokvException(FailureCode.LOCKED, "the database in " + shown

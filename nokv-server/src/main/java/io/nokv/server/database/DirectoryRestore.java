@@ -7,6 +7,7 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.cluster.member.FormatMark;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.runtime.RestoreMarker;
 import io.nokv.kv.LocalKv;
@@ -42,7 +43,7 @@ public final class DirectoryRestore {
     public static void fromFiles(Path directory, String layout, Timestamp version, DatabaseOptions options,
             Consumer<Vfs> store, Consumer<Engine> rewind) {
         boolean isOfNode = DataDirectory.isOfNode(layout);
-        fill(directory, false, files -> {
+        fill(directory, layout, false, files -> {
             store.accept(files);
             if (isOfNode) {
                 try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
@@ -62,26 +63,28 @@ public final class DirectoryRestore {
     }
 
     /** Restores the directory of a single server. {@code rows} writes into an empty engine, durably. */
-    public static void fromRows(Path directory, DatabaseOptions options, Consumer<Engine> rows) {
-        fromFiles(directory, DataDirectory.layout(false), Timestamp.MAX, options,
+    public static void fromRows(Path directory, String layout, DatabaseOptions options, Consumer<Engine> rows) {
+        fromFiles(directory, layout, Timestamp.MAX, options,
                 files -> writeRows(files, options, rows), _ -> {});
     }
 
     /** Restores the directory of a cluster's node. {@code rows} writes its replicas, and {@code identity} writes its other files. */
-    public static void asNode(Path directory, DatabaseOptions options, Consumer<Engine> rows, Consumer<Vfs> identity) {
-        fill(directory, true, files -> {
+    public static void asNode(Path directory, String layout, DatabaseOptions options, Consumer<Engine> rows,
+            Consumer<Vfs> identity) {
+        fill(directory, layout, true, files -> {
             writeRows(files, options, rows);
             identity.accept(files);
         });
     }
 
-    private static void fill(Path directory, boolean asNode, Consumer<Vfs> content) {
+    private static void fill(Path directory, String layout, boolean asNode, Consumer<Vfs> content) {
+        FormatMark mark = DataDirectory.parseLayout(layout).migrated(asNode);
         Path absolute = LocalDatabases.prepare(directory);
         RealVfs files = new RealVfs(absolute);
         try (Closer locks = new Closer()) {
             DataDirectory.beginFilling(files, absolute.toString(), locks);
             content.accept(files);
-            DataDirectory.endFilling(files, asNode);
+            DataDirectory.endFilling(files, mark);
         }
     }
 

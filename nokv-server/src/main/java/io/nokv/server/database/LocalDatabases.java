@@ -2,6 +2,7 @@ package io.nokv.server.database;
 
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.cluster.member.DirectoryFormat;
 import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.lsm.DiskReserve;
@@ -49,10 +50,10 @@ public final class LocalDatabases {
         Ports ports = builder.ports();
         Vfs files = ports.vfs();
         DataDirectory.mark(files, builder.shown());
-        KvTxnRunner store = builder.openEngine(DataDirectory.ENGINE, options);
+        KvTxnRunner store = builder.openEngine(DataDirectory.ENGINE, options, () -> new DirectoryFormat(ports, false));
         Engine engine = store.kv().engine();
         if (!engine.isEndedByFullDevice()) {
-            DataDirectory.convert(files);
+            DataDirectory.convert(files, false);
         }
         if (options.columnFileBytes() == 0) {
             ColumnCache.deleteAllFiles(files);
@@ -61,7 +62,7 @@ public final class LocalDatabases {
                 files instanceof RealVfs ? options.columnFileBytes() : 0, executor -> executor);
         if (!(files instanceof MemVfs)) {
             database.copyWith(new StoreCopy.Source(engine, ports, files, DataDirectory.ENGINE,
-                    DataDirectory.layout(false), store::readVersion)::copy);
+                    false, store::readVersion)::copy);
         }
         return database;
     }

@@ -1,8 +1,12 @@
 package io.nokv.server.database;
 
+import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatGate;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Clock;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.cluster.member.FormatMark;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.lsm.Engine;
@@ -11,9 +15,24 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The opener of databases that the caller only reads: stopped nodes, directories of earlier releases, and backups. Writes do not reach such a source. */
 public final class ReadOnlyDatabases {
+    /** The format of a scratch copy, whose source must not change. */
+    private record FixedFormat(int format) implements FormatGate {
+        @Override
+        public @Nullable String pendingUpgrade(int wanted) {
+            return wanted <= format ? null : NOT_FINALIZED;
+        }
+
+        @Override
+        public void finalizeUpgrade() {
+            throw new NokvException(FailureCode.READ_ONLY,
+                    "cannot finalize the upgrade of a backup or a stopped node; connect to the running database");
+        }
+    }
+
     private ReadOnlyDatabases() {}
 
     /**
@@ -29,10 +48,11 @@ public final class ReadOnlyDatabases {
         }
         return DatabaseBuilder.build(absolute.toString(), files, builder -> {
             StoppedNode node = builder.own(StoppedNode.copy(builder.ports(), options.engine()));
-            KvTxnRunner store = builder.openEngine(StoppedNode.COPY, options);
+            KvTxnRunner store = builder.openEngine(StoppedNode.COPY, options,
+                    () -> new FixedFormat(FormatMark.read(files).migrated(false).format()));
             Database database = builder.serve(DatabaseBuilder.Store.of(store), options);
             database.copyWith(new StoreCopy.Source(store.kv().engine(), builder.ports(), files, StoppedNode.COPY,
-                    DataDirectory.layout(false), () -> backupVersion(node))::copy);
+                    false, () -> backupVersion(node))::copy);
             return database;
         });
     }
@@ -92,6 +112,7 @@ public final class ReadOnlyDatabases {
     }
 
     private static Database serve(DatabaseBuilder builder, DatabaseOptions options) {
-        return builder.serve(DatabaseBuilder.Store.of(builder.openEngine(DataDirectory.ENGINE, options)), options);
+        return builder.serve(DatabaseBuilder.Store.of(
+                builder.openEngine(DataDirectory.ENGINE, options, () -> new FixedFormat(StorageFormat.NEWEST))), options);
     }
 }

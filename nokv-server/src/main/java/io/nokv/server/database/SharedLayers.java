@@ -40,7 +40,7 @@ public final class SharedLayers {
      * @param catchUp waits until the node has every acknowledged commit, and returns a version up to which it has them
      */
     public static Supplier<DatabaseCopy> copiesOfNode(Engine engine, Ports ports, LongSupplier catchUp) {
-        return new StoreCopy.Source(engine, ports, ports.vfs(), DataDirectory.ENGINE, DataDirectory.layout(true),
+        return new StoreCopy.Source(engine, ports, ports.vfs(), DataDirectory.ENGINE, true,
                 catchUp)::copy;
     }
 

@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
+import io.nokv.cluster.member.FormatMark;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.kv.replica.ReplicaCut;
@@ -32,16 +33,16 @@ final class StoreCopy implements DatabaseCopy {
      *
      * @param files where the store is
      * @param directory of the store
-     * @param layout of the data directory
+     * @param isOfNode whether the store holds replicas
      * @param present a version at which everything acknowledged is visible
      */
-    record Source(Engine engine, Ports ports, Vfs files, String directory, String layout, LongSupplier present,
+    record Source(Engine engine, Ports ports, Vfs files, String directory, boolean isOfNode, LongSupplier present,
             Semaphore turns) {
         /** So many at once. */
         private static final int MOST = 4;
 
-        Source(Engine engine, Ports ports, Vfs files, String directory, String layout, LongSupplier present) {
-            this(engine, ports, files, directory, layout, present, new Semaphore(MOST));
+        Source(Engine engine, Ports ports, Vfs files, String directory, boolean isOfNode, LongSupplier present) {
+            this(engine, ports, files, directory, isOfNode, present, new Semaphore(MOST));
         }
 
         /** OVERLOADED while others have so many that one more would be too much. */
@@ -63,6 +64,7 @@ final class StoreCopy implements DatabaseCopy {
     private final Checkpoint checkpoint;
     private final List<File> files;
     private final long version;
+    private final String layout;
     private boolean closed;
 
     private StoreCopy(Source source) {
@@ -72,6 +74,8 @@ final class StoreCopy implements DatabaseCopy {
                 source.ports.entropy().nextLong(), Checkpoint.TEMPORARY));
         boolean complete = false;
         try {
+            // The mark is read after the checkpoint, so that no copied row has a later format.
+            layout = FormatMark.read(source.files).migrated(source.isOfNode).text();
             files = checkpoint.files(source.files).stream()
                     .map(file -> new File(file.name(), file.bytes(), file.checksum())).toList();
             // Maintenance in the copy of a stopped node does not make its state newer.
@@ -91,7 +95,7 @@ final class StoreCopy implements DatabaseCopy {
         Ports ports = new Ports(source.ports.clock(), source.ports.entropy(), source.ports.scheduler(),
                 new BorrowedFiles(source.files, paths));
         try (Engine copy = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()), ports)) {
-            Timestamp cut = DataDirectory.isOfNode(source.layout) ? ReplicaCut.oneVersion(copy) : Timestamp.MAX;
+            Timestamp cut = source.isOfNode ? ReplicaCut.oneVersion(copy) : Timestamp.MAX;
             if (cut == null) {
                 throw new NokvException(FailureCode.OVERLOADED,
                         "the regions changed while the files of this node were copied for the backup; try again");
@@ -106,7 +110,7 @@ final class StoreCopy implements DatabaseCopy {
 
     @Override
     public String layout() {
-        return source.layout;
+        return layout;
     }
 
     @Override

@@ -66,6 +66,7 @@ public final class Doctor {
             found.add(SqlDefaultsCheck.check(config));
             found.addAll(AclCheck.check(directory, config));
         }
+        found.addAll(isNamed ? List.of(FormatCheck.check(server.apply(config))) : FormatCheck.check(directory, config));
         if (checksStore && config.store().isElsewhere()) {
             found.addAll(StoreCheck.check(config.store()));
         }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         "Checks the configuration, memory, disk, clock, system limits, ports and certificates, and the server itself if it "
                 + "is running. Each finding has a severity, and each warning or problem suggests a remedy.",
         "With --store, it also tests whether that PostgreSQL database can store a namespace. The test "
-                + "runs in a scratch schema, which it deletes, and does not touch the schema nokv.",
+                + "runs in a scratch schema, which it deletes, and does not change the schema nokv.",
         "Exits with 1 if there is a problem; warnings do not affect the exit code. Run it as the "
                 + "server's operating system user, with the server's options."}, footer = {
                         "", "Example: nokv doctor --config /etc/nokv/nokv.json"})

@@ -265,6 +265,18 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setListQuotas, PipelineCall::getListQuotas, ReplyCase.QUOTAS,
             PipelineReply.Builder::setQuotas, PipelineReply::getQuotas);
 
+    public static final Rpc<GetCapabilitiesRequest, GetCapabilitiesResponse> GET_CAPABILITIES = new Rpc<>(
+            FSMetadataGrpc.getGetCapabilitiesMethod(), Kind.READ, 1, CallCase.GET_CAPABILITIES,
+            PipelineCall.Builder::setGetCapabilities, PipelineCall::getGetCapabilities, ReplyCase.CAPABILITIES,
+            PipelineReply.Builder::setCapabilities, PipelineReply::getCapabilities);
+    public static final Rpc<GetStorageFormatRequest, StorageFormatInfo> GET_STORAGE_FORMAT = new Rpc<>(
+            FSMetadataGrpc.getGetStorageFormatMethod(), Kind.READ, 1, CallCase.GET_STORAGE_FORMAT,
+            PipelineCall.Builder::setGetStorageFormat, PipelineCall::getGetStorageFormat, ReplyCase.STORAGE_FORMAT,
+            PipelineReply.Builder::setStorageFormat, PipelineReply::getStorageFormat);
+    public static final Rpc<FinalizeUpgradeRequest, StorageFormatInfo> FINALIZE_UPGRADE = new Rpc<>(
+            FSMetadataGrpc.getFinalizeUpgradeMethod(), Kind.IDEMPOTENT, 1, CallCase.FINALIZE_UPGRADE,
+            PipelineCall.Builder::setFinalizeUpgrade, PipelineCall::getFinalizeUpgrade, ReplyCase.STORAGE_FORMAT,
+            PipelineReply.Builder::setStorageFormat, PipelineReply::getStorageFormat);
     public static final Rpc<PurgeMountRequest, MountInfo> PURGE_MOUNT = new Rpc<>(FSMetadataGrpc.getPurgeMountMethod(),
             Kind.IDEMPOTENT, 1, CallCase.PURGE_MOUNT, PipelineCall.Builder::setPurgeMount, PipelineCall::getPurgeMount,
             ReplyCase.MOUNT, PipelineReply.Builder::setMount, PipelineReply::getMount);
@@ -561,6 +573,7 @@ public final class Rpc<Q, R> {
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
             SET_JOURNAL, DROP_JOURNAL, GET_JOURNAL, READ_CHANGES, CREATE_CONSUMER, DROP_CONSUMER, LIST_CONSUMERS,
             CLAIM_CHANGES, RELEASE_CHANGES,
+            GET_CAPABILITIES, GET_STORAGE_FORMAT, FINALIZE_UPGRADE,
             RESTORE_TABLES, RESTORE_MOUNT, LIST_OWNED_OBJECTS, CHECK_DATABASE, PIPELINE);
 
     private final MethodDescriptor<Q, R> method;

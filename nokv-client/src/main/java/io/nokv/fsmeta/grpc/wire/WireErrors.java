@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.protobuf.StatusProto;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -41,9 +42,6 @@ public final class WireErrors {
 
     private static final Metadata.Key<String> REGION_UNAVAILABLE = Metadata.Key.of("nokv-region-unavailable",
             Metadata.ASCII_STRING_MARSHALLER);
-
-    /** Servers before release 0.4.0 have no field for the step. Their protocol puts it at the start of the message. */
-    private static final Pattern LEGACY_STEP = Pattern.compile("step (\\d{1,9}): ");
 
     /** What {@link StatusProto} reads and writes, which makes a throwable for it. */
     private static final Metadata.Key<com.google.rpc.Status> DETAILS = Metadata.Key.of("grpc-status-details-bin",
@@ -135,18 +133,13 @@ public final class WireErrors {
 
     /** Returns the index of the failed step, or -1. */
     public static int step(PipelineError error) {
-        return error.hasStep() ? error.getStep() : legacyStep(error.getMessage());
+        return error.hasStep() ? error.getStep() : EarlierReleases.failedStep(error.getMessage());
     }
 
     /** Returns the index of the step at which the call with these trailers and this message failed, or -1. */
     public static int step(Metadata trailers, String message) {
         String step = trailers.get(STEP);
-        return step != null && step.matches("\\d{1,9}") ? Integer.parseInt(step) : legacyStep(message);
-    }
-
-    private static int legacyStep(String message) {
-        Matcher step = LEGACY_STEP.matcher(message);
-        return step.lookingAt() ? Integer.parseInt(step.group(1)) : -1;
+        return step != null && step.matches("\\d{1,9}") ? Integer.parseInt(step) : EarlierReleases.failedStep(message);
     }
 
     /** {@link #refusal(PipelineError)} to throw. */

@@ -219,7 +219,7 @@ public final class ClusterService extends ClusterNodeImplBase {
         }
         Member.State role = request.getSpare() ? Member.State.SPARE : Member.State.ACTIVE;
         answer(out, () -> calls.call(request.getPassedOn(), (coordinator, _) -> {
-            if (!request.getDirectoryId().isEmpty() && request.getProtocol() < Releases.PROTOCOL
+            if (!request.getDirectoryId().isEmpty() && request.getProtocol() < membership.format().marked()
                     && coordinator.members().list().present().stream()
                             .noneMatch(member -> member.directory().equals(request.getDirectoryId()))) {
                 throw Status.FAILED_PRECONDITION
@@ -229,7 +229,7 @@ public final class ClusterService extends ClusterNodeImplBase {
             long id = done(coordinator.members().join(request.getDirectoryId(), request.getAddress(), request.getId(),
                     request.getGateway() ? Member.State.GATEWAY : role));
             return JoinResponse.newBuilder().setId(id).setClusterId(coordinator.members().list().clusterId())
-                    .addAllMembers(members(true).getMembersList()).build();
+                    .setFormat(membership.format().marked()).addAllMembers(members(true).getMembersList()).build();
         }, (leader, _) -> leader.join(request.toBuilder().setPassedOn(true).build())));
     }
 

@@ -172,7 +172,7 @@ public final class Nodes implements Peers {
         Node node = ask(address, timeoutMillis);
         return node == null
                 ? null
-                : new NodeStatus(node.getId(), node.getProtocol(), node.getClusterId(), node.getDirectoryId(),
+                : new NodeStatus(node.getId(), node.getProtocol(), node.getFormat(), node.getClusterId(), node.getDirectoryId(),
                         node.getLeaderId(), node.getProblem(),
                         node.getProgressMap().entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
                                 entry -> new DirectoryProgress.Mark(entry.getValue().getRun(),
@@ -187,7 +187,7 @@ public final class Nodes implements Peers {
                             .setAddress(node.address()).setId(wantedId).setSpare(isSpare).build());
             Map<Long, String> members = new TreeMap<>();
             response.getMembersList().forEach(member -> members.put(member.getId(), member.getAddress()));
-            return new JoinResult.Admitted(response.getId(), response.getClusterId(), members);
+            return new JoinResult.Admitted(response.getId(), response.getClusterId(), members, response.getFormat());
         } catch (StatusRuntimeException e) {
             String reason = String.valueOf(e.getStatus().getDescription());
             return switch (e.getStatus().getCode()) {

@@ -17,7 +17,7 @@ enum LifeCycleBug {
         @Override
         JoinResult joined(JoinResult right, NodeIdentity node, String clusterId) {
             return right instanceof JoinResult.Rejected
-                    ? new JoinResult.Admitted(node.node(), clusterId, node.members())
+                    ? new JoinResult.Admitted(node.node(), clusterId, node.members(), 0)
                     : right;
         }
     },
@@ -88,7 +88,7 @@ enum LifeCycleBug {
     }
 
     private static NodeStatus inCluster(NodeStatus status, String clusterId) {
-        return new NodeStatus(status.id(), status.protocol(), clusterId, status.directoryId(), status.leaderId(),
+        return new NodeStatus(status.id(), status.protocol(), status.format(), clusterId, status.directoryId(), status.leaderId(),
                 status.problem(), status.progress());
     }
 }

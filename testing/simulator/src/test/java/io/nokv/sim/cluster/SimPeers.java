@@ -6,6 +6,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.cluster.member.ClusterIds;
+import io.nokv.cluster.member.DirectoryFormat;
 import io.nokv.cluster.member.JoinResult;
 import io.nokv.cluster.member.NodeIdentity;
 import io.nokv.cluster.member.NodeStatus;
@@ -55,7 +56,7 @@ final class SimPeers implements Peers {
             }
             Coordinator coordinator = callee.coordinator();
             if (coordinator != null) {
-                return cluster.lifeCycleBug().joined(admit(coordinator, node, wantedId, isSpare), node,
+                return cluster.lifeCycleBug().joined(admit(coordinator, callee.runtime().membership().format(), node, wantedId, isSpare), node,
                         callee.clusterId());
             }
             String leader = callee.isUp() ? callee.runtime().regions().rootLeaderAddress() : null;
@@ -64,14 +65,15 @@ final class SimPeers implements Peers {
         return result == null ? new JoinResult.Unavailable("no coordinator has responded") : result;
     }
 
-    private static JoinResult admit(Coordinator coordinator, NodeIdentity node, long wantedId, boolean isSpare) {
+    private static JoinResult admit(Coordinator coordinator, DirectoryFormat format, NodeIdentity node, long wantedId, boolean isSpare) {
         try {
             return switch (coordinator.members().join(node.directory(), node.address(), wantedId,
                     isSpare ? Member.State.SPARE : Member.State.ACTIVE)) {
                 case Answer.Done(long id) -> {
                     MemberList members = coordinator.members().list();
                     yield new JoinResult.Admitted(id, members.clusterId(),
-                            members.present().stream().collect(Collectors.toMap(Member::id, Member::address)));
+                            members.present().stream().collect(Collectors.toMap(Member::id, Member::address)),
+                            format.marked());
                 }
                 case Answer.Refused(String why) -> new JoinResult.Rejected(why);
                 case Answer.Later(String why) -> new JoinResult.Deferred(why);

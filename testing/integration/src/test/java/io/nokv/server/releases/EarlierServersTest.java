@@ -1,0 +1,98 @@
+package io.nokv.server.releases;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.api.Capability;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Patch;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.Tier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The current commands and client work against the server of an earlier release, or name the release that they need. */
+@Tag(Tier.SYSTEM)
+final class EarlierServersTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theCommandsWorkWithThePreviousRelease() throws Exception {
+        try (ReleasedServer server = new ReleasedServer(Release.of("0.7.0"), directory)) {
+            Endpoints at = server.endpoints();
+            Files.writeString(Files.createDirectories(directory.resolve("source/sub")).resolve("a.txt"), "hello");
+            CapturedRun.of("backup", directory.resolve("backups").toString(), "--addr", at.grpc()).expect(0);
+            List<String> lines = Release.lines(Release.RECORDS.resolve("command-session.txt")).stream()
+                    .filter(line -> line.matches("0\\.[1-7]\\.0 .*"))
+                    .map(line -> line.replace("GRPC", at.grpc()).replace("HTTP", at.http())
+                            .replace("DIRECTORY", directory.toString())
+                            .replace("URL", "jdbc:nokv://" + at.jdbc() + "/data"))
+                    .toList();
+            assertEquals(lines,
+                    Release.output(Jvm.nokv().withMain(ReleasedCommands.class).command(lines).directory(directory.toFile())));
+            assertFalse(CapturedRun.of("status", "--addr", at.grpc()).expect(0).out().contains("upgrade:"));
+            assertCapabilities(at, Capability.SESSION_DIRECTORIES);
+        }
+    }
+
+    @Test
+    void aPullWorksWithoutHistoryMarks() throws Exception {
+        Release release = Release.of("0.6.0");
+        try (ReleasedServer server = new ReleasedServer(release, directory)) {
+            String address = server.endpoints().grpc();
+            Path source = Files.createDirectory(directory.resolve("source"));
+            Path pulled = directory.resolve("pulled");
+            Files.writeString(source.resolve("a.txt"), "hello");
+            CapturedRun.of("mount", "set-storage", "default", "--blob-store", directory.resolve("blobs").toString(),
+                    "--addr", address).expect(0);
+            ChildProcess
+                    .run(release.command(List.of("push", source.toString(), "/set", "--label", "v1", "--addr", address)));
+            for (int pull = 0; pull < 2; pull++) {
+                String notice = CapturedRun.of("pull", "/set@v1", pulled.toString(), "--addr", address).expect(0).err();
+                assertTrue(notice.contains("requires a server of release 0.7.0"), notice);
+                assertEquals("hello", Files.readString(pulled.resolve("a.txt")));
+            }
+            Files.writeString(pulled.resolve("b.txt"), "new");
+            String error = CapturedRun.of("push", pulled.toString(), "/set", "--label", "v2", "--addr", address)
+                    .expect(1).err();
+            assertTrue(error.contains("a push requires a server of release 0.7.0"), error);
+            CapturedRun.of("status", "--addr", address).expect(0);
+            assertCapabilities(server.endpoints(), Capability.RETAINED_BLOB_SIZES);
+            try (NamespaceClient client = NamespaceClient.connect(ThreeJobs.optionsFor(address))) {
+                assertLacks(Capability.PUSHES, () -> client.drafts().publishPatch("default",
+                        new Patch(Namespace.ROOT_INODE, 1, 1, 1, new CommitLabel("v2", "", "")), _ -> {}));
+            }
+        }
+    }
+
+    /** Checks with both transports that the server has exactly the capabilities up to {@code last}. */
+    private static void assertCapabilities(Endpoints server, Capability last) {
+        for (boolean pipelined : List.of(true, false)) {
+            try (NamespaceClient client = NamespaceClient
+                    .connect(ThreeJobs.optionsFor(server.grpc()).withPipelined(pipelined))) {
+                assertEquals(EnumSet.range(Capability.PATH_CALLS, last), client.capabilities());
+                assertLacks(Capability.FINALIZED_UPGRADES, client::finalizeUpgrade);
+            }
+        }
+    }
+
+    private static void assertLacks(Capability capability, Runnable call) {
+        NamespaceException error = assertThrows(NamespaceException.class, call::run);
+        assertEquals(Reason.UNSUPPORTED, error.reason());
+        assertEquals(capability.requirement(), error.getMessage());
+    }
+}

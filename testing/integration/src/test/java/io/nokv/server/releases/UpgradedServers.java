@@ -1,0 +1,85 @@
+package io.nokv.server.releases;
+
+import io.nokv.server.process.OtherVersion;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.ServerConfigs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The server processes of one database. Each can run the previous release or the current one. */
+final class UpgradedServers implements AutoCloseable {
+    private final Path directory;
+    private final List<ChildProcess> processes = new ArrayList<>();
+    private int starts;
+
+    UpgradedServers(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Returns the command of the last release with format 7. */
+    static Jvm previous() throws IOException, InterruptedException {
+        return Jvm.nokv().withClassPath(OtherVersion.in(Release.of("0.7.0").tree().toString()).classPath());
+    }
+
+    /** Starts another server with further members of its configuration. Does not wait until it is ready. */
+    void add(Jvm release, String... settings) throws IOException {
+        ServerConfigs.write(config(size()), data(size()), List.of(settings));
+        processes.add(start(size(), release));
+    }
+
+    private ChildProcess start(int server, Jvm release) throws IOException {
+        return new ChildProcess(release.command("server", "--config", config(server).toString()),
+                directory.resolve("start-" + starts++ + "-of-" + server + ".log"));
+    }
+
+    /** Stops a server if it runs, and starts it with a release. Does not wait until it is ready. */
+    ChildProcess replace(int server, Jvm release) throws IOException {
+        if (get(server).isAlive()) {
+            get(server).terminate();
+        }
+        get(server).close();
+        processes.set(server, start(server, release));
+        return get(server);
+    }
+
+    /** Kills all servers, and starts them with a release. */
+    void restartAll(Jvm release) throws IOException {
+        kill();
+        for (int server = 0; server < size(); server++) {
+            replace(server, release);
+        }
+        awaitReady();
+    }
+
+    void awaitReady() {
+        processes.forEach(ChildProcess::readyLine);
+    }
+
+    void kill() {
+        processes.forEach(ChildProcess::kill);
+    }
+
+    int size() {
+        return processes.size();
+    }
+
+    ChildProcess get(int server) {
+        return processes.get(server);
+    }
+
+    Path config(int server) {
+        return directory.resolve("server-" + server + ".json");
+    }
+
+    Path data(int server) {
+        return directory.resolve("data-" + server);
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(ChildProcess::close);
+    }
+}
