@@ -14,7 +14,7 @@ class DataDirectoryFormatsTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6"})
+    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7"})
     void whatAnEarlierVersionWroteIsThere(String format) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);

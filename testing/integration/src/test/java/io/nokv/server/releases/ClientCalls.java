@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.FinishChanges;
+import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
@@ -28,6 +29,8 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Patch;
+import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
@@ -86,7 +89,8 @@ final class ClientCalls {
                 List<Runnable> releases = List.of(() -> program.new Release1().run(),
                         () -> program.new Release2().run(),
                         () -> program.new Release3().run(), () -> program.new Release4().run(),
-                        () -> program.new Release5().run(), () -> program.new Release6().run());
+                        () -> program.new Release5().run(), () -> program.new Release6().run(),
+                        () -> program.new Release7().run());
                 releases.subList(0, Integer.parseInt(version.split("\\.", -1)[1])).forEach(Runnable::run);
                 program.calls.add("retireMount", () -> client.retireMount(program.mount));
                 transcripts.add(program.calls.lines());
@@ -419,6 +423,28 @@ final class ClientCalls {
             calls.add("measureRetained", () -> client.contents().measureRetained("default"));
             calls.add("checkMountRestore",
                     () -> client.restoreMount("unused", new MountRestore.Check("backup", List.of(), 0, 0)));
+        }
+    }
+
+    private final class Release7 {
+        void run() {
+            apply("mkdirForPatch", new Mutation.Create(mount, ROOT_INODE, name("patched"), NewInode.directory(0755)));
+            long directory = inode("/patched");
+            Drafts drafts = client.drafts();
+            HistoryMark mark = drafts.markHistory(mount);
+            calls.add("hasHistory", () -> drafts.hasHistory(mount, mark));
+            calls.add("lacksHistory",
+                    () -> drafts.hasHistory(mount, new HistoryMark(mark.writer(), mark.version() + 1)));
+            Patch patch = new Patch(directory, 7, 1, mark.version(), new CommitLabel("v7", "seventh", "ada"));
+            drafts.stagePatch(mount, patch, 0, List.of(PatchEdit.directory("d", 0755, 5), PatchEdit.symlink("l", "d"),
+                    PatchEdit.rename("d", "e"), PatchEdit.setMode("e", 0700), PatchEdit.remove("l")));
+            drafts.stagePatch(mount, patch, 1, PatchEdit.file("e/f", 0640, 1, Content.inline(bytes("abc"))));
+            calls.add("readPatch", () -> drafts.readPatch(mount, directory, 7, 1));
+            long version = drafts.publishPatch(mount, patch, _ -> {});
+            calls.add("publishPatchAgain", () -> drafts.publishPatch(mount, patch, _ -> {}) == version);
+            calls.add("patchedFile", () -> client.stat(mount, EntryPath.of("/patched/e/f"), version));
+            calls.add("sessionWithDirectory", () -> client.createSession(mount, "fuse", 60_000, directory));
+            calls.add("describeRestore", () -> client.restoreMount("unused", new MountRestore.Describe("")));
         }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,9 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The definitions that a release has stored keep their results after the upgrade, after later DDL, and in PostgreSQL mode. */
 @Tag(Tier.SYSTEM)
 final class UpgradedDefinitionsTest {
-    /** Returns the releases with views. */
+    /** Returns the releases with views. 0.6.0 is the last one that does not bind them. */
     static List<Release> releases() {
-        return Release.built().stream().filter(release -> !Release.of("0.3.0").predecessors().contains(release))
+        return Stream.concat(Release.built().stream(), Stream.of(Release.of("0.6.0"))).distinct()
+                .filter(release -> !Release.of("0.3.0").predecessors().contains(release))
                 .toList();
     }
 
