@@ -80,6 +80,7 @@
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <awssdk.version>2.59.7</awssdk.version>
+    <db-scheduler.version>16.7.1</db-scheduler.version>
     <flyway.version>11.20.0</flyway.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <httpclient5.version>5.6.5</httpclient5.version>
@@ -108,6 +109,7 @@
     <protobuf.version>4.37.0</protobuf.version>
     <!-- The newest compiler published as a binary; what it writes runs on the same and every newer runtime. -->
     <protoc.version>4.36.2</protoc.version>
+    <quartz.version>2.5.2</quartz.version>
     <ratis.version>3.3.0</ratis.version>
     <re2j.version>1.9</re2j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -288,6 +290,8 @@
       <dependency><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId><version>${jakarta.xml.bind.version}</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>${flyway.version}</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>${flyway.version}</version></dependency>
+      <dependency><groupId>com.github.kagkarlsson</groupId><artifactId>db-scheduler</artifactId><version>${db-scheduler.version}</version></dependency>
+      <dependency><groupId>org.quartz-scheduler</groupId><artifactId>quartz</artifactId><version>${quartz.version}</version></dependency>
       <dependency><groupId>org.jdbi</groupId><artifactId>jdbi3-core</artifactId><version>${jdbi.version}</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>${jooq.version}</version></dependency>
       <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>

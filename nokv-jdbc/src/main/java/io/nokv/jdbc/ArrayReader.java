@@ -3,22 +3,25 @@ package io.nokv.jdbc;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Converts the text of an array, as the server writes it, to a Java array with as many dimensions. */
 final class ArrayReader {
     private final String text;
-    private final ArrayElementType type;
+    private final Class<?> elementClass;
+    private final Function<String, Object> parser;
     private int at;
 
-    private ArrayReader(String text, ArrayElementType type) {
+    private ArrayReader(String text, Class<?> elementClass, Function<String, Object> parser) {
         this.text = text;
-        this.type = type;
+        this.elementClass = elementClass;
+        this.parser = parser;
         // Explicit bounds may precede the elements. JDBC has no use for them.
         this.at = text.indexOf('{');
     }
 
-    static Object[] read(String text, ArrayElementType type) {
-        return new ArrayReader(text, type).array();
+    static Object[] read(String text, Class<?> elementClass, Function<String, Object> parser) {
+        return new ArrayReader(text, elementClass, parser).array();
     }
 
     private Object[] array() {
@@ -32,7 +35,7 @@ final class ArrayReader {
             }
         }
         at++;
-        return items.toArray((Object[]) Array.newInstance(nested ? items.get(0).getClass() : type.javaClass, 0));
+        return items.toArray((Object[]) Array.newInstance(nested ? items.get(0).getClass() : elementClass, 0));
     }
 
     private void addElement(List<Object> items) {
@@ -43,6 +46,6 @@ final class ArrayReader {
             element.append(text.charAt(at));
         }
         at += quoted ? 1 : 0;
-        items.add(!quoted && "NULL".contentEquals(element) ? null : type.parser.apply(element.toString()));
+        items.add(!quoted && "NULL".contentEquals(element) ? null : parser.apply(element.toString()));
     }
 }

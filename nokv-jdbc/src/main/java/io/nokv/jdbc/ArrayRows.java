@@ -1,9 +1,10 @@
 package io.nokv.jdbc;
 
-import java.sql.Date;
 import java.sql.DatabaseMetaData;
+import java.sql.Date;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.sql.Types;
 import java.util.List;
 import java.util.Map;
 import org.apache.calcite.avatica.ColumnMetaData;
@@ -20,6 +21,16 @@ final class ArrayRows {
                 Meta.StatementType.SELECT);
     }
 
+    /** Returns the signature of rows that are PostgreSQL's texts. */
+    static Meta.Signature textSignature(String typeName) {
+        return new Meta.Signature(List.of(textColumn(0, "INDEX", "int4"), textColumn(1, "VALUE", typeName)), "",
+                List.of(), Map.of(), Meta.CursorFactory.LIST, Meta.StatementType.SELECT);
+    }
+
+    private static ColumnMetaData textColumn(int ordinal, String label, String typeName) {
+        return column(ordinal, label, ColumnMetaData.scalar(Types.VARCHAR, typeName, Rep.STRING), TextType.TEXT_FORM);
+    }
+
     private static ColumnMetaData column(int ordinal, String label, ArrayElementType type, String typeName) {
         Rep rep = switch (type) {
             case BOOLEAN -> Rep.BOOLEAN;
@@ -27,9 +38,12 @@ final class ArrayRows {
             case VARBINARY -> Rep.BYTE_STRING;
             default -> Rep.NUMBER;
         };
+        return column(ordinal, label, ColumnMetaData.scalar(type.jdbcType, typeName, rep), type.javaClass.getName());
+    }
+
+    private static ColumnMetaData column(int ordinal, String label, ColumnMetaData.AvaticaType type, String className) {
         return new ColumnMetaData(ordinal, false, false, false, false, DatabaseMetaData.columnNullable, true, 0, label,
-                label, "", 0, 0, "", "", ColumnMetaData.scalar(type.jdbcType, typeName, rep), true, false, false,
-                type.javaClass.getName());
+                label, "", 0, 0, "", "", type, true, false, false, className);
     }
 
     static Object wireValue(Object element) {

@@ -2,12 +2,15 @@ package io.nokv.jdbc;
 
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.apache.calcite.avatica.AvaticaClientRuntimeException;
 import org.apache.calcite.avatica.AvaticaConnection;
@@ -29,6 +32,14 @@ final class ClientMeta extends MetaImpl {
     private final AtomicInteger nextStatementId = new AtomicInteger(FIRST_CLIENT_MADE_ID);
     /** Statements of which the server holds something. */
     private final Set<Integer> heldByServer = ConcurrentHashMap.newKeySet();
+    /** The texts with several statements, by the id of their JDBC statement. */
+    private final Map<Integer, MultiStatement> multiStatements = new ConcurrentHashMap<>();
+    /** For each of those that runs, the id under which the server executes its current statement. */
+    private final Map<Integer, Integer> runningParts = new ConcurrentHashMap<>();
+    /** Keeps the statements of other threads out of the transaction of a {@link MultiStatement}. */
+    private final ReentrantLock changeLock = new ReentrantLock();
+    /** Null until it is needed. */
+    private volatile Boolean reportsStatus;
     private volatile DatabaseLink link;
     private volatile Map<DatabaseProperty, Object> databaseProperties;
     private volatile long networkTimeoutMillis;
@@ -54,25 +65,32 @@ final class ClientMeta extends MetaImpl {
         if (current == null) {
             throw new LinkFailure("08003", "the connection is closed", null);
         }
+        if (options.mayChange()) {
+            changeLock.lock();
+        }
         try {
             return current.call(options, request);
         } catch (AvaticaClientRuntimeException | AvaticaRuntimeException e) {
             throw Errors.ofServer(e);
         } catch (LinkFailure e) {
             if (e.getCause() instanceof SocketTimeoutException && e.sqlState.equals("08S01")) {
-                closeAfterTimeout(current, e);
+                abandon(current, e);
             }
             throw e;
+        } finally {
+            if (options.mayChange()) {
+                changeLock.unlock();
+            }
         }
     }
 
-    /** Closes the connection, as JDBC requires after a network timeout: the state of its transaction is unknown. */
-    private void closeAfterTimeout(DatabaseLink current, LinkFailure timeout) {
+    /** Closes a connection whose transaction is in an unknown state, as JDBC requires after a network timeout. */
+    private void abandon(DatabaseLink current, Throwable failure) {
         current.close();
         try {
             connection.close();
         } catch (SQLException e) {
-            timeout.addSuppressed(e);
+            failure.addSuppressed(e);
         }
     }
 
@@ -136,7 +154,42 @@ final class ClientMeta extends MetaImpl {
     }
 
     boolean cancel(StatementHandle h) {
-        return link.cancel(h.connectionId, h.id);
+        return link.cancel(h.connectionId, runningParts.getOrDefault(h.id, h.id));
+    }
+
+    /** Returns the status of the session, or null from a server before release 0.8.0. */
+    SessionStatus status() {
+        Iterator<Object> rows = getTables(connection.handle, null, Pat.of(null), Pat.of(null),
+                List.of("nokv:session")).firstFrame.rows.iterator();
+        reportsStatus = rows.hasNext();
+        if (!rows.hasNext()) {
+            return null;
+        }
+        List<?> row = (List<?>) rows.next();
+        return new SessionStatus((Boolean) row.get(0), (Boolean) row.get(1), (Boolean) row.get(2),
+                ZoneId.of((String) row.get(3)), (String) row.get(4));
+    }
+
+    /** Returns whether the server reports the status of a session. Such a server also keeps the keys of a batch. */
+    boolean reportsStatus() {
+        Boolean known = reportsStatus;
+        return known != null ? known : status() != null;
+    }
+
+    /** Executes a statement of the driver's own that returns no rows. */
+    void command(String sql) {
+        int id = createStatement(connection.handle).id;
+        call(options(null), s -> s.apply(new Service.PrepareAndExecuteRequest(connection.id, id, sql, -1, 0)));
+    }
+
+    /** Ends a transaction that the driver has begun, so that later statements cannot become part of it. */
+    void rollBackOrClose(Throwable failure) {
+        try {
+            rollback(connection.handle);
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+            abandon(link, failure);
+        }
     }
 
     @Override
@@ -159,6 +212,11 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public void closeStatement(StatementHandle h) {
+        multiStatements.remove(h.id);
+        release(h);
+    }
+
+    private void release(StatementHandle h) {
         if (heldByServer.remove(h.id)) {
             call(s -> s.apply(new Service.CloseStatementRequest(h.connectionId, h.id)));
         }
@@ -167,15 +225,71 @@ final class ClientMeta extends MetaImpl {
     /** Lets the server free a result that is not read to its end; a prepared statement stays. */
     void closeResult(StatementHandle h) {
         if (h.id >= FIRST_CLIENT_MADE_ID) {
-            closeStatement(h);
+            release(h);
         }
     }
 
     @Override
     public StatementHandle prepare(ConnectionHandle ch, String sql, long maxRowCount) {
+        MultiStatement several = multiStatement(sql);
+        if (several != null) {
+            int id = createStatement(ch).id;
+            multiStatements.put(id, several);
+            return new StatementHandle(ch.id, id, several.signature());
+        }
         StatementHandle h = call(s -> s.apply(new Service.PrepareRequest(ch.id, sql, maxRowCount))).statement;
         heldByServer.add(h.id);
         return h;
+    }
+
+    /** Returns null for a single statement, and for an earlier server, which then rejects the text. */
+    private MultiStatement multiStatement(String sql) {
+        List<String> statements = MultiStatement.split(sql);
+        return statements.isEmpty() || !reportsStatus() ? null : new MultiStatement(this, statements);
+    }
+
+    /** Executes several statements. Each takes as many of the values as it has parameters. */
+    private ExecuteResult executeAll(StatementHandle h, MultiStatement several, List<TypedValue> values) {
+        CallOptions options = options(statement(h));
+        Iterator<TypedValue> remaining = values.iterator();
+        changeLock.lock();
+        try {
+            MetaResultSet first = several.execute(sql -> executePart(h, sql, remaining, options));
+            return new ExecuteResult(List.of(withoutKeys(h, first)));
+        } finally {
+            changeLock.unlock();
+        }
+    }
+
+    private MetaResultSet executePart(StatementHandle h, String sql, Iterator<TypedValue> remaining,
+            CallOptions options) {
+        StatementHandle part = remaining.hasNext()
+                ? prepare(connection.handle, sql, -1)
+                : createStatement(connection.handle);
+        runningParts.put(h.id, part.id);
+        try {
+            List<TypedValue> values = new ArrayList<>();
+            while (remaining.hasNext() && values.size() < part.signature.parameters.size()) {
+                values.add(remaining.next());
+            }
+            requireAll(values);
+            MetaResultSet result = result(part, call(options, s -> part.signature == null
+                    ? s.apply(new Service.PrepareAndExecuteRequest(part.connectionId, part.id, sql, -1, 0))
+                    : s.apply(new Service.ExecuteRequest(part, values, 0)))).resultSets.get(0);
+            return result.updateCount != -1
+                    ? result
+                    : MetaResultSet.create(h.connectionId, h.id, false, result.signature,
+                            new Frame(0, true, allRows(part, result.firstFrame)));
+        } finally {
+            runningParts.remove(h.id);
+            release(part);
+        }
+    }
+
+    /** Returns the next result of a text with several statements, or null. */
+    MetaResultSet nextResult(StatementHandle h) {
+        MultiStatement several = multiStatements.get(h.id);
+        return several == null ? null : several.nextResult();
     }
 
     @Deprecated
@@ -192,9 +306,12 @@ final class ClientMeta extends MetaImpl {
             AvaticaStatement statement = statement(h);
             int firstFrameRows = statement == null ? maxRowsInFirstFrame : statement.getFetchSize();
             long maxRows = keys(statement) == null ? maxRowCount : -1;
-            Service.ExecuteResponse response = call(options(statement), s -> s
-                    .apply(new Service.PrepareAndExecuteRequest(h.connectionId, h.id, sql, maxRows, firstFrameRows)));
-            ExecuteResult result = result(h, response);
+            MultiStatement several = multiStatement(sql);
+            multiStatements.compute(h.id, (id, earlier) -> several);
+            ExecuteResult result = several != null
+                    ? executeAll(h, several, List.of())
+                    : result(h, call(options(statement), s -> s.apply(
+                            new Service.PrepareAndExecuteRequest(h.connectionId, h.id, sql, maxRows, firstFrameRows))));
             MetaResultSet first = result.resultSets.get(0);
             callback.assign(first.signature, first.firstFrame, first.updateCount);
             callback.execute();
@@ -212,6 +329,10 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public ExecuteResult execute(StatementHandle h, List<TypedValue> values, int maxRowsInFirstFrame) {
+        MultiStatement several = multiStatements.get(h.id);
+        if (several != null) {
+            return executeAll(h, several, values);
+        }
         requireAll(values);
         StatementHandle bare = new StatementHandle(h.connectionId, h.id, null);
         return result(h, call(options(statement(h)),
@@ -233,21 +354,29 @@ final class ClientMeta extends MetaImpl {
         if (h.id >= FIRST_CLIENT_MADE_ID) {
             note(h, r.firstFrame == null || r.firstFrame.done);
         }
-        GeneratedKeys keys = keys(statement(h));
-        return new ExecuteResult(List.of(keys == null || r.updateCount != -1 ? toResult(r) : keep(keys, h, r)));
+        return new ExecuteResult(List.of(withoutKeys(h, toResult(r))));
     }
 
-    /** Each row that was changed has returned one. */
-    private MetaResultSet keep(GeneratedKeys keys, StatementHandle h, Service.ResultSetResponse r) {
+    /** Stores the rows as generated keys if the statement wants them, and then returns their number as the update count. */
+    private MetaResultSet withoutKeys(StatementHandle h, MetaResultSet result) {
+        GeneratedKeys keys = keys(statement(h));
+        if (keys == null || result.updateCount != -1) {
+            return result;
+        }
+        List<Object> rows = allRows(h, result.firstFrame);
+        keys.keep(result.signature, rows);
+        return MetaResultSet.count(result.connectionId, result.statementId, rows.size());
+    }
+
+    private List<Object> allRows(StatementHandle h, Frame first) {
         List<Object> rows = new ArrayList<>();
-        Frame frame = r.firstFrame;
+        Frame frame = first;
         frame.rows.forEach(rows::add);
         while (!frame.done) {
             frame = fetch(h, rows.size(), 0);
             frame.rows.forEach(rows::add);
         }
-        keys.keep(r.signature, rows);
-        return MetaResultSet.count(r.connectionId, r.statementId, rows.size());
+        return rows;
     }
 
     private static MetaResultSet toResult(Service.ResultSetResponse r) {
@@ -266,7 +395,10 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public Frame fetch(StatementHandle h, long offset, int fetchMaxRowCount) {
-        Service.FetchResponse response = call(
+        CallOptions options = statement(h) instanceof StatementWarnings.Owner owner
+                ? new CallOptions(0, 0, networkTimeoutMillis, false, owner.warnings()::add)
+                : options();
+        Service.FetchResponse response = call(options,
                 s -> s.apply(new Service.FetchRequest(h.connectionId, h.id, offset, fetchMaxRowCount)));
         if (response.missingStatement || response.missingResults) {
             throw new LinkFailure("24000", "the result set no longer exists on the server", null);
@@ -291,9 +423,21 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public ExecuteBatchResult executeBatch(StatementHandle h, List<List<TypedValue>> rows) {
+        if (multiStatements.containsKey(h.id)) {
+            throw new LinkFailure("0A000", "a batch cannot execute a text with several statements", null);
+        }
         rows.forEach(ClientMeta::requireAll);
-        return new ExecuteBatchResult(call(options(statement(h)),
-                s -> s.apply(new Service.ExecuteBatchRequest(h.connectionId, h.id, rows))).updateCounts);
+        long[] counts = call(options(statement(h)),
+                s -> s.apply(new Service.ExecuteBatchRequest(h.connectionId, h.id, rows))).updateCounts;
+        GeneratedKeys keys = keys(statement(h));
+        if (keys != null && !h.signature.columns.isEmpty() && reportsStatus()) {
+            try {
+                keys.keep(h.signature, allRows(h, fetch(h, 0, 0)));
+            } catch (LinkFailure e) {
+                throw new LinkFailure("08007", "the batch was executed, but its keys were lost: " + e.getMessage(), e);
+            }
+        }
+        return new ExecuteBatchResult(counts);
     }
 
     // Metadata
@@ -379,5 +523,13 @@ final class ClientMeta extends MetaImpl {
     @Override
     public MetaResultSet getFunctions(ConnectionHandle ch, String catalog, Pat schema, Pat name) {
         return getTables(ch, catalog, schema, name, List.of("nokv:functions"));
+    }
+
+    /** Sends the pattern of the columns in place of the catalog. A server before release 0.8.0 returns an empty list of tables. */
+    @Override
+    public MetaResultSet getPseudoColumns(ConnectionHandle ch, String catalog, Pat schema, Pat table, Pat column) {
+        return reportsStatus()
+                ? getTables(ch, column.s, schema, table, List.of("nokv:pseudo-columns"))
+                : super.getPseudoColumns(ch, catalog, schema, table, column);
     }
 }

@@ -224,7 +224,7 @@ final class ColumnAccessor implements Cursor.Accessor {
 
     @Override
     public InputStream getBinaryStream() throws SQLException {
-        byte[] bytes = getBytes();
+        byte[] bytes = owner.getBytes(number);
         return bytes == null ? null : new ByteArrayInputStream(bytes);
     }
 

@@ -25,7 +25,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
 
     /** Known names, as documented in {@link NokvDriver}. */
     static final Set<String> NAMES = Set.of("user", "password", "passwordFile", "tokenFile", "mount", "timeZone",
-            "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot", "snapshotViews",
+            "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot", "snapshotViews", "compatibility",
             "connectTimeoutMillis", "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert",
             "sslkey");
 
@@ -138,6 +138,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
             properties.remove("password");
         }
         zone(properties);
+        isLikePostgres(properties);
         for (String name : new String[]{"statementTimeoutMillis", "maxStalenessMillis", "connectTimeoutMillis",
                 "networkTimeoutMillis",
                 "fetchSize"}) {
@@ -165,6 +166,16 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
                     + "'; use a name such as Europe/Berlin or GMT+02:00", "08001");
         }
         return zone;
+    }
+
+    /** Returns whether the property {@code compatibility} selects PostgreSQL's behavior. */
+    static boolean isLikePostgres(Map<String, String> properties) throws SQLException {
+        String value = properties.getOrDefault("compatibility", "");
+        if (!Set.of("", "nokv", "postgresql").contains(value)) {
+            throw new SQLException("connection property 'compatibility' must be nokv or postgresql, not '" + value + "'",
+                    "08001");
+        }
+        return value.equals("postgresql");
     }
 
     /** A whole number of at least 0. */

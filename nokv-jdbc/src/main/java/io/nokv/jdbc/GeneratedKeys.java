@@ -2,6 +2,8 @@ package io.nokv.jdbc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.calcite.avatica.Meta;
 
 /** What a change returned for {@code getGeneratedKeys}. */
@@ -34,12 +36,16 @@ final class GeneratedKeys {
      * The text to execute for them.
      *
      * @param columns null: the inode that an INSERT made
+     * @param likePostgres whether null means all columns, and a change may start with WITH
      */
-    String wanted(String sql, String[] columns) {
+    String wanted(String sql, String[] columns, boolean likePostgres) {
         unwanted();
-        KeysClause clause = KeysClause.of(sql);
+        // The keys of several statements are those of the first.
+        List<String> statements = MultiStatement.split(sql);
+        KeysClause clause = KeysClause.of(statements.isEmpty() ? sql : statements.get(0), likePostgres);
         wanted = clause.isOfChange();
-        return clause.with(columns);
+        return Stream.concat(Stream.of(clause.with(columns)), statements.stream().skip(1))
+                .collect(Collectors.joining(";"));
     }
 
     /** Discards the keys of the last execution. */

@@ -24,6 +24,8 @@ import java.util.function.BooleanSupplier;
  * Not thread-safe.
  */
 final class HttpExchange implements Closeable {
+    /** A server closes no socket that has been idle for less, and the check for that takes a millisecond. */
+    private static final long MIN_IDLE_NANOS = 900_000_000L;
     private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_BODY_BYTES = 512 << 20;
     private static final int ALLOCATED_BYTES = 8 << 20;
@@ -34,6 +36,7 @@ final class HttpExchange implements Closeable {
     private final OutputStream out;
     private final String hostHeader;
     private boolean reusable = true;
+    private long lastResponseNanos = System.nanoTime();
 
     /** Set by the last {@link #post}. */
     int status;
@@ -71,6 +74,21 @@ final class HttpExchange implements Closeable {
     /** Whether the server keeps the connection open for another request. */
     boolean reusable() {
         return reusable && !socket.isClosed();
+    }
+
+    /** Returns whether the server has closed the idle socket. A request that was sent on it would have an unknown outcome. */
+    boolean wasClosedWhileIdle() {
+        if (System.nanoTime() - lastResponseNanos < MIN_IDLE_NANOS) {
+            return false;
+        }
+        try {
+            socket.setSoTimeout(1);
+            // Between requests, a byte makes the socket as unusable as its end does.
+            in.read();
+            return true;
+        } catch (IOException e) {
+            return !(e instanceof SocketTimeoutException);
+        }
     }
 
     /** @param headers complete lines, each ended by CR LF; @param timeoutMillis 0 for none */
@@ -163,6 +181,7 @@ final class HttpExchange implements Closeable {
         }
         byte[] body = chunked ? chunks() : length >= 0 ? exactly(length) : in.readAllBytes();
         reusable = keep && (chunked || length >= 0);
+        lastResponseNanos = System.nanoTime();
         return body;
     }
 

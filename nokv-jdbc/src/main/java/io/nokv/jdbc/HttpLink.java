@@ -147,6 +147,9 @@ final class HttpLink implements DatabaseLink {
                 if (exchange == null || !exchange.reusable()) {
                     drop();
                     connect(first == null ? 0 : RETURN_NANOS);
+                } else if (exchange.wasClosedWhileIdle()) {
+                    drop();
+                    connect(RETURN_NANOS);
                 }
                 sent = true;
                 HttpExchange used = exchange;

@@ -15,18 +15,20 @@ final class KeysClause {
     private static final Set<String> NUMBERED = Set.of("ENTRIES", "DENTRIES");
 
     private final String sql;
+    private final boolean likePostgres;
     /** Words, names and symbols up to the table's name, in upper case. */
     private final List<String> beginning = new ArrayList<>();
     private boolean returning;
     /** Behind the last token that is no ';'. */
     private int end;
 
-    private KeysClause(String sql) {
+    private KeysClause(String sql, boolean likePostgres) {
+        this.likePostgres = likePostgres;
         this.sql = sql == null ? "" : sql;
     }
 
-    static KeysClause of(String sql) {
-        KeysClause clause = new KeysClause(sql);
+    static KeysClause of(String sql, boolean likePostgres) {
+        KeysClause clause = new KeysClause(sql, likePostgres);
         clause.scan();
         return clause;
     }
@@ -39,13 +41,14 @@ final class KeysClause {
     /**
      * The text itself when the statement has a RETURNING or nothing to return.
      *
-     * @param columns null for the inode or the identity columns of an INSERT
+     * @param columns null for the inode or the identity columns of an INSERT, or for all columns as with pgJDBC
      */
     String with(String[] columns) {
-        if (columns == null && !returning && isOfChange() && beginning.get(0).equals("INSERT") && !makesInodes()) {
+        if (columns == null && !likePostgres && !returning && isOfChange() && beginning.get(0).equals("INSERT") && !makesInodes()) {
             return sql.substring(0, end) + SqlLexer.GENERATED_KEYS;
         }
-        String wanted = columns == null
+        boolean isAll = columns == null ? likePostgres : columns.length == 1 && "*".equals(columns[0]);
+        String wanted = isAll ? "*" : columns == null
                 ? makesInodes() ? "inode" : ""
                 : Stream.of(columns).map(name -> '"' + String.valueOf(name).replace("\"", "\"\"") + '"')
                         .collect(Collectors.joining(", "));
@@ -62,8 +65,15 @@ final class KeysClause {
 
     private void scan() {
         SqlLexer lexer = new SqlLexer(sql);
+        boolean inWith = likePostgres && SqlLexer.firstWord(sql).equals("WITH");
+        boolean afterParenthesis = false;
+        int depth = 0;
         while (lexer.nextSignificant() != SqlLexer.Kind.END) {
-            if (!lexer.is(';')) {
+            // The main statement follows the closing parenthesis of the last WITH query.
+            inWith &= !(depth == 0 && afterParenthesis && CHANGES.contains(lexer.word()));
+            afterParenthesis = lexer.is(')');
+            depth += lexer.is('(') ? 1 : afterParenthesis ? -1 : 0;
+            if (!lexer.is(';') && !inWith) {
                 token(lexer.text().toUpperCase(Locale.ROOT));
                 end = lexer.end();
             }

@@ -32,8 +32,15 @@ final class NokvArray implements java.sql.Array {
     private final NokvConnection connection;
     private final String typeName;
     private final Object[] elements;
+    /** The text that the server has sent to a connection with PostgreSQL's behavior, or null. */
+    private final String literal;
 
     NokvArray(NokvConnection connection, String typeName, Object[] elements) {
+        this(connection, typeName, elements, null);
+    }
+
+    NokvArray(NokvConnection connection, String typeName, Object[] elements, String literal) {
+        this.literal = literal;
         this.connection = connection;
         this.typeName = typeName;
         this.elements = elements.clone();
@@ -42,7 +49,8 @@ final class NokvArray implements java.sql.Array {
     /** Creates the array of a result from its text and the type name of its column. */
     static NokvArray parse(NokvConnection connection, String columnType, String text) {
         String typeName = columnType.substring(0, columnType.length() - TYPE_SUFFIX.length());
-        return new NokvArray(connection, typeName, ArrayReader.read(text, ArrayElementType.named(typeName)));
+        ArrayElementType type = ArrayElementType.named(typeName);
+        return new NokvArray(connection, typeName, ArrayReader.read(text, type.javaClass, type.parser));
     }
 
     static boolean isArray(Object value) {
@@ -67,8 +75,10 @@ final class NokvArray implements java.sql.Array {
         for (Object element : elements) {
             hasMicros |= element instanceof Timestamp t && connection.sendsMicros(t.getNanos());
         }
-        if (hasMicros || !DECLARABLE.contains(type)) {
-            return TypedValue.ofSerial(Rep.STRING, text(elements, new StringBuilder()).toString());
+        boolean hasFields = connection.isLikePostgres()
+                && (type == ArrayElementType.TIMESTAMP || type == ArrayElementType.DATE);
+        if (hasMicros || hasFields || !DECLARABLE.contains(type)) {
+            return TypedValue.ofSerial(Rep.STRING, text(connection, elements, new StringBuilder()).toString());
         }
         TimeZone zone = type == ArrayElementType.DATE ? TimeZone.getDefault() : TimeZone.getTimeZone("UTC");
         return TypedValue.ofJdbc(Rep.ARRAY, new NokvArray(connection, type.name(), elements),
@@ -82,7 +92,7 @@ final class NokvArray implements java.sql.Array {
         return elements;
     }
 
-    private static StringBuilder text(Object[] elements, StringBuilder out) throws SQLException {
+    private static StringBuilder text(NokvConnection connection, Object[] elements, StringBuilder out) throws SQLException {
         out.append('{');
         for (int i = 0; i < elements.length; i++) {
             Object value = elements[i];
@@ -90,7 +100,9 @@ final class NokvArray implements java.sql.Array {
             if (value == null) {
                 out.append("NULL");
             } else if (isArray(value)) {
-                text(elements(value), out);
+                text(connection, elements(value), out);
+            } else if (connection.isLikePostgres() && value instanceof java.util.Date time) {
+                out.append('"').append(connection.times().parameterText(time, null)).append('"');
             } else {
                 String text = value instanceof Timestamp t
                         ? t.toInstant().toString()
@@ -149,6 +161,13 @@ final class NokvArray implements java.sql.Array {
     @Override
     public ResultSet getResultSet(long index, int count) throws SQLException {
         List<Object> rows = new ArrayList<>();
+        if (literal != null && !elements.getClass().getComponentType().isArray()) {
+            Object[] texts = ArrayReader.read(literal, String.class, text -> text);
+            for (int i = (int) index, end = i + getArray(index, count).length; i < end; i++) {
+                rows.add(Arrays.asList(Integer.toString(i), texts[i - 1]));
+            }
+            return connection.result(ArrayRows.textSignature(typeName), rows);
+        }
         for (Object element : getArray(index, count)) {
             if (isArray(element)) {
                 throw Errors.unsupported("a result set over an array with several dimensions");
@@ -168,6 +187,6 @@ final class NokvArray implements java.sql.Array {
 
     @Override
     public String toString() {
-        return Arrays.deepToString(elements);
+        return literal != null ? literal : Arrays.deepToString(elements);
     }
 }

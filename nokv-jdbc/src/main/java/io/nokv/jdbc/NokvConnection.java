@@ -1,5 +1,6 @@
 package io.nokv.jdbc;
 
+import io.nokv.jdbc.lexer.SqlLexer;
 import java.sql.Array;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,6 +10,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Executor;
@@ -27,6 +29,7 @@ final class NokvConnection extends RefusingConnection {
     private final ClientMeta client;
     private final DatabaseLink link;
     private final SessionTimes times;
+    private final boolean isLikePostgres;
     /** Null until it is needed. */
     private Boolean isPostgresMode;
     private final AtomicInteger lastSavepoint = new AtomicInteger();
@@ -36,6 +39,7 @@ final class NokvConnection extends RefusingConnection {
         super(driver, factory, url, info);
         this.link = link;
         times = new SessionTimes(ConnectionUrl.zone(parsed.properties()).toZoneId());
+        isLikePostgres = ConnectionUrl.isLikePostgres(parsed.properties());
         client = (ClientMeta) meta;
         client.attach(link);
         if (link instanceof HttpLink http) {
@@ -50,6 +54,11 @@ final class NokvConnection extends RefusingConnection {
 
     void open(Map<String, String> info) {
         client.openConnection(handle, info);
+    }
+
+    /** Returns whether the connection has {@code compatibility=postgresql}. */
+    boolean isLikePostgres() {
+        return isLikePostgres;
     }
 
     SessionTimes times() {
@@ -97,8 +106,13 @@ final class NokvConnection extends RefusingConnection {
     /** Uses SHOW, so that the current transaction keeps the level that it reports. */
     @Override
     public int getTransactionIsolation() throws SQLException {
+        return isolation("transaction_isolation");
+    }
+
+    /** Returns the level that a setting names. */
+    int isolation(String setting) throws SQLException {
         try (Statement statement = createStatement();
-                ResultSet level = statement.executeQuery("SHOW transaction_isolation")) {
+                ResultSet level = statement.executeQuery("SHOW " + setting)) {
             return level.next() && level.getString(1).equals("repeatable read")
                     ? TRANSACTION_REPEATABLE_READ
                     : TRANSACTION_READ_COMMITTED;
@@ -118,7 +132,8 @@ final class NokvConnection extends RefusingConnection {
 
     @Override
     public String getSchema() throws SQLException {
-        return Errors.call(super::getSchema);
+        String schema = Errors.call(super::getSchema);
+        return isLikePostgres ? schema.toLowerCase(Locale.ROOT) : schema;
     }
 
     /** Catalogs are not used: JDBC wants such a call ignored. */
@@ -224,7 +239,10 @@ final class NokvConnection extends RefusingConnection {
     /** @param columns null: the inode that an INSERT made */
     private PreparedStatement withKeys(String sql, String[] columns) throws SQLException {
         GeneratedKeys keys = new GeneratedKeys();
-        NokvPreparedStatement prepared = (NokvPreparedStatement) prepareStatement(keys.wanted(sql, columns));
+        String text = keys.wanted(sql, columns, isLikePostgres);
+        boolean ofBatches = keys.areWanted() && Errors.call(client::reportsStatus);
+        NokvPreparedStatement prepared = (NokvPreparedStatement) prepareStatement(
+                ofBatches ? SqlLexer.BATCH_KEYS + text : text);
         prepared.setKeys(keys);
         return prepared;
     }
@@ -241,6 +259,17 @@ final class NokvConnection extends RefusingConnection {
 
     private ResultSet result(GeneratedKeys keys) throws SQLException {
         return Errors.call(() -> createResultSet(keys.result(client.createStatement(handle)), new QueryState("")));
+    }
+
+    /** Opens a further result of a statement, whose rows the driver has. Returns null for an update count. */
+    NokvResultSet open(AvaticaStatement statement, Meta.MetaResultSet result) throws SQLException {
+        if (result.updateCount != -1) {
+            return null;
+        }
+        NokvResultSet rows = ((NokvFactory) factory).newResultSet(statement, new QueryState(""), result.signature,
+                getTimeZone(), result.firstFrame);
+        rows.execute();
+        return rows;
     }
 
     /** Returns a result over rows that the driver has. */
@@ -349,7 +378,7 @@ final class NokvConnection extends RefusingConnection {
             return false;
         }
         if (isPostgresMode == null) {
-            isPostgresMode = "PUBLIC".equals(getSchema());
+            isPostgresMode = "PUBLIC".equalsIgnoreCase(getSchema());
         }
         return isPostgresMode;
     }

@@ -108,7 +108,7 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     }
 
     private int part(int index) throws SQLException {
-        String[] parts = getDatabaseProductVersion().split("[.-]");
+        String[] parts = getDatabaseProductVersion().split("[ .-]");
         return index < parts.length && parts[index].matches("\\d{1,6}") ? Integer.parseInt(parts[index]) : 0;
     }
 
@@ -145,8 +145,17 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     }
 
     @Override
-    public int getDefaultTransactionIsolation() {
-        return Connection.TRANSACTION_REPEATABLE_READ;
+    public int getDefaultTransactionIsolation() throws SQLException {
+        NokvConnection own = (NokvConnection) connection;
+        // A released program may pass the result to setTransactionIsolation, and rely on that level.
+        return own.isLikePostgres()
+                ? own.isolation("default_transaction_isolation")
+                : Connection.TRANSACTION_REPEATABLE_READ;
+    }
+
+    @Override
+    public boolean supportsMultipleResultSets() throws SQLException {
+        return ((NokvConnection) connection).isLikePostgres();
     }
 
     @Override

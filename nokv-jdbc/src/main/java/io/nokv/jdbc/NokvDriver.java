@@ -41,6 +41,7 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * TIMESTAMP is an instant in any zone
  * <li>{@code statementTimeoutMillis}: limit of statements that set none with setQueryTimeout; 0 for none; the server has a default
  * <li>{@code maxStalenessMillis}: a query outside a transaction may miss what a cluster acknowledged within so long before it; 0 unless given
+ * <li>{@code compatibility}: postgresql gives statements the effects and values that they have with pgJDBC; nokv unless given
  * <li>{@code dialect}: nokv or postgresql, for the results that differ between the two; the server has a default
  * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; 1,000 unless given
  * <li>{@code connectTimeoutMillis}: 10,000 unless given
@@ -108,7 +109,7 @@ public final class NokvDriver extends UnregisteredDriver {
             opened = true;
             return connection;
         } catch (RuntimeException e) {
-            throw explainOldServer(Errors.translate(e));
+            throw explainOldServer(Errors.translate(e), parsed);
         } finally {
             if (!opened) {
                 link.close();
@@ -120,9 +121,13 @@ public final class NokvDriver extends UnregisteredDriver {
      * The driver announces the features that it needs as connection properties, and checks the user's properties itself. A server
      * that rejects one as unknown is therefore too old, and a retry cannot help.
      */
-    private static SQLException explainOldServer(SQLException e) {
+    private static SQLException explainOldServer(SQLException e, ConnectionUrl url) throws SQLException {
         if (!String.valueOf(e.getMessage()).contains("[UNKNOWN_PROPERTY]")) {
             return e;
+        }
+        if (ConnectionUrl.isLikePostgres(url.properties())) {
+            return Errors.of("08004", 0, "the server is too old for compatibility=postgresql, which needs NoKV 0.8.0 "
+                    + "or newer; upgrade the server, or remove the property", e);
         }
         return Errors.of("08004", 0, "the server is too old for this driver (" + VERSION + "), which needs NoKV "
                 + MIN_SERVER_VERSION + " or newer; upgrade the server, or use the driver of its release", e);
@@ -190,6 +195,9 @@ public final class NokvDriver extends UnregisteredDriver {
         Map<String, String> out = new HashMap<>();
         out.put("timeZone", ConnectionUrl.zone(properties).getID());
         out.put("instants", "true");
+        if (ConnectionUrl.isLikePostgres(properties)) {
+            out.put("compatibility", "postgresql");
+        }
         for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis", "maxStalenessMillis",
                 "dialect", "snapshot", "snapshotViews"}) {
             boolean told = !name.equals("password") || !url.kind().equals("remote");

@@ -45,8 +45,10 @@ final class NokvFactory implements AvaticaFactory {
     @Override
     public NokvResultSet newResultSet(AvaticaStatement statement, QueryState state, Meta.Signature signature,
             TimeZone timeZone, Meta.Frame firstFrame) throws SQLException {
-        return new NokvResultSet(statement, state, signature, newResultSetMetaData(statement, signature), timeZone,
-                firstFrame);
+        ResultSetMetaData columns = newResultSetMetaData(statement, signature);
+        return TextType.isUsedBy(signature)
+                ? new TextResultSet(statement, state, signature, columns, timeZone, firstFrame)
+                : new NokvResultSet(statement, state, signature, columns, timeZone, firstFrame);
     }
 
     @Override

@@ -102,7 +102,9 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             if (returnsRows()) {
                 throw new SQLException("this statement returns rows; use executeQuery", "07005");
             }
-            owner.runPrepared(this, true);
+            if (owner.runPrepared(this, true) != null) {
+                throw new SQLException("the statements were executed, but the first returns rows; use execute", "07005");
+            }
             return updateCount;
         });
     }
@@ -133,8 +135,16 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public boolean getMoreResults(int current) throws SQLException {
-        return Errors.call(
-                () -> super.getMoreResults(current == CLOSE_ALL_RESULTS ? CLOSE_CURRENT_RESULT : current));
+        return Errors.call(() -> {
+            super.getMoreResults(current == CLOSE_ALL_RESULTS ? CLOSE_CURRENT_RESULT : current);
+            Meta.MetaResultSet next = owner.client().nextResult(handle);
+            if (next == null) {
+                return false;
+            }
+            updateCount = next.updateCount;
+            openResultSet = owner.open(this, next);
+            return openResultSet != null;
+        });
     }
 
     @Override
@@ -199,6 +209,9 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setTimestamp(int index, Timestamp x, Calendar calendar) throws SQLException {
+        if (bindsAsText(index, x, calendar)) {
+            return;
+        }
         getSite(index);
         AvaticaParameter wanted = inferred.get(index - 1);
         // The server marks a timestamp without a time zone as signed.
@@ -220,6 +233,9 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setDate(int index, Date x, Calendar calendar) throws SQLException {
+        if (bindsAsText(index, x, calendar)) {
+            return;
+        }
         setLocal(index, x == null ? null : SessionTimes.date(x, calendar));
     }
 
@@ -230,7 +246,19 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setTime(int index, Time x, Calendar calendar) throws SQLException {
+        if (bindsAsText(index, x, calendar)) {
+            return;
+        }
         setLocal(index, x == null ? null : SessionTimes.time(x, calendar));
+    }
+
+    /** Binds a time as pgJDBC does if the connection has its behavior, and returns whether it has done so. */
+    private boolean bindsAsText(int index, java.util.Date x, Calendar calendar) throws SQLException {
+        if (x == null || !owner.isLikePostgres()) {
+            return false;
+        }
+        setString(index, owner.times().parameterText(x, calendar));
+        return true;
     }
 
     /** @param x a LocalDateTime, LocalDate or LocalTime, or null */
@@ -273,8 +301,22 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             getSite(index);
             slots[index - 1] = NokvArray.parameter(owner, x);
         } else {
-            throw Errors.unsupported("a parameter of class " + x.getClass().getName());
+            setString(index, textOfPgObject(x));
         }
+    }
+
+    /** Returns the text of pgJDBC's PGobject, in which libraries bind JSON, intervals and enums. Rejects any other object. */
+    private static String textOfPgObject(Object x) throws SQLException {
+        for (Class<?> type = x.getClass(); type != null; type = type.getSuperclass()) {
+            if (type.getName().equals("org.postgresql.util.PGobject")) {
+                try {
+                    return (String) type.getMethod("getValue").invoke(x);
+                } catch (ReflectiveOperationException e) {
+                    throw new SQLDataException("cannot read a parameter of class " + x.getClass().getName(), "22000", e);
+                }
+            }
+        }
+        throw Errors.unsupported("a parameter of class " + x.getClass().getName());
     }
 
     @Override

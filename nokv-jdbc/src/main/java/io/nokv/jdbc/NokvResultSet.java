@@ -35,7 +35,7 @@ import org.apache.calcite.avatica.QueryState;
  * OffsetDateTime it is that instant; as text, LocalDateTime, Date and Time it is what clocks show in the session's zone, or
  * in that of a calendar. A number that does not fit into the Java type asked for is refused (22003).
  */
-final class NokvResultSet extends LabeledResultSet {
+class NokvResultSet extends LabeledResultSet {
     private static final LocalTime LAST = LocalTime.MAX;
     private static final int DAY_MILLIS = 86_400_000;
     private static final long NANOS = 1_000_000L;
@@ -206,7 +206,7 @@ final class NokvResultSet extends LabeledResultSet {
     }
 
     /** A fraction is cut off, as JDBC drivers do. */
-    private long whole(int column, long min, long max, String java) throws SQLException {
+    long whole(int column, long min, long max, String java) throws SQLException {
         long value;
         switch (type(column)) {
             case Types.DOUBLE -> {
@@ -233,7 +233,7 @@ final class NokvResultSet extends LabeledResultSet {
         return value;
     }
 
-    private static SQLException outOfRange(int column, Object value, String java) {
+    static SQLException outOfRange(int column, Object value, String java) {
         return new SQLDataException("column " + column + ": value " + value + " is out of range for type " + java,
                 "22003");
     }
@@ -339,7 +339,7 @@ final class NokvResultSet extends LabeledResultSet {
     }
 
     /** Fails unless the value is NULL, which has every type. */
-    private <T> T refuse(int column, Class<?> type) throws SQLException {
+    <T> T refuse(int column, Class<?> type) throws SQLException {
         if (super.getObject(column) == null) {
             return null;
         }
@@ -440,7 +440,7 @@ final class NokvResultSet extends LabeledResultSet {
         return javaTime(column, type);
     }
 
-    private Object javaTime(int column, Class<?> type) throws SQLException {
+    Object javaTime(int column, Class<?> type) throws SQLException {
         int sqlType = type(column);
         if (type == LocalTime.class && sqlType == Types.TIME) {
             long millis = super.getLong(column);

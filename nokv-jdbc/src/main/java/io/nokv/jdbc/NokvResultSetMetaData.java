@@ -9,12 +9,24 @@ import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
 
 /** The columns of a result. */
-final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
+final class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultColumns {
     private final int count;
+    private final boolean hasText;
 
     NokvResultSetMetaData(AvaticaStatement statement, Meta.Signature signature) {
         super(statement, null, signature);
         count = signature.columns.size();
+        hasText = TextType.isUsedBy(signature);
+    }
+
+    @Override
+    public boolean hasPostgresText() {
+        return hasText;
+    }
+
+    @Override
+    public boolean isLocalTimestamp(int column) throws SQLException {
+        return getColumnType(column) == Types.TIMESTAMP && super.isSigned(column);
     }
 
     static void requireColumn(int column, int count) throws SQLException {
@@ -111,6 +123,9 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     @Override
     public int getColumnType(int column) throws SQLException {
+        if (hasText) {
+            return TextType.named(getColumnTypeName(column)).jdbcType;
+        }
         int type = super.getColumnType(known(column));
         return type == Types.OTHER && getColumnTypeName(column).endsWith(NokvArray.TYPE_SUFFIX) ? Types.ARRAY : type;
     }
@@ -137,6 +152,9 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     @Override
     public String getColumnClassName(int column) throws SQLException {
+        if (hasText) {
+            return TextType.named(getColumnTypeName(column)).javaClass.getName();
+        }
         if (isUuid(getColumnTypeName(column))) {
             return UUID.class.getName();
         }

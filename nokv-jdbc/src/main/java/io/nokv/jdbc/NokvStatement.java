@@ -32,6 +32,10 @@ final class NokvStatement extends AvaticaStatement
 
     @Override
     public ResultSet executeQuery(String sql) throws SQLException {
+        if (!MultiStatement.split(sql).isEmpty()) {
+            throw Errors.of("42601", 0, "syntax error: only one statement is allowed in a query, but another follows "
+                    + "the semicolon [SYNTAX_ERROR]", null);
+        }
         keys.unwanted();
         return Errors.call(() -> {
             super.execute(sql);
@@ -111,8 +115,16 @@ final class NokvStatement extends AvaticaStatement
 
     @Override
     public boolean getMoreResults(int current) throws SQLException {
-        return Errors.call(
-                () -> super.getMoreResults(current == CLOSE_ALL_RESULTS ? CLOSE_CURRENT_RESULT : current));
+        return Errors.call(() -> {
+            super.getMoreResults(current == CLOSE_ALL_RESULTS ? CLOSE_CURRENT_RESULT : current);
+            Meta.MetaResultSet next = client.nextResult(handle);
+            if (next == null) {
+                return false;
+            }
+            updateCount = next.updateCount;
+            openResultSet = ((NokvConnection) connection).open(this, next);
+            return openResultSet != null;
+        });
     }
 
     /** JDBC escapes are ordinary SQL here, so that there is nothing to switch. */
@@ -156,11 +168,11 @@ final class NokvStatement extends AvaticaStatement
 
     /** @param columns null: the inode that an INSERT made */
     private long updateWithKeys(String sql, String[] columns) throws SQLException {
-        return update(keys.wanted(sql, columns));
+        return update(keys.wanted(sql, columns, ((NokvConnection) connection).isLikePostgres()));
     }
 
     private boolean executeWithKeys(String sql, String[] columns) throws SQLException {
-        String returning = keys.wanted(sql, columns);
+        String returning = keys.wanted(sql, columns, ((NokvConnection) connection).isLikePostgres());
         return Errors.call(() -> super.execute(returning));
     }
 

@@ -40,7 +40,7 @@ record SessionTimes(ZoneId zone) {
         return calendar == null ? zone : calendar.getTimeZone().toZoneId();
     }
 
-    private static ZoneId javaZone(Calendar calendar) {
+    static ZoneId javaZone(Calendar calendar) {
         return (calendar == null ? TimeZone.getDefault() : calendar.getTimeZone()).toZoneId();
     }
 
@@ -52,6 +52,11 @@ record SessionTimes(ZoneId zone) {
         ZonedDateTime time = instant.atZone(zone);
         boolean firstOfTwo = !time.withLaterOffsetAtOverlap().getOffset().equals(time.getOffset());
         return TEXT.format(time) + micros(time.getNano()) + (firstOfTwo ? time.getOffset().getId() : "");
+    }
+
+    /** Returns the text that pgJDBC sends for a Timestamp, a Date or a Time. The calendar may be null. */
+    String parameterText(java.util.Date value, Calendar calendar) {
+        return TimeFields.format(value, value instanceof Timestamp ? zone(calendar) : javaZone(calendar));
     }
 
     static String text(LocalTime time) {
@@ -92,7 +97,7 @@ record SessionTimes(ZoneId zone) {
     }
 
     /** By the rules of the server: the second of two like times, and as much later for one that is skipped. */
-    private static long instant(LocalDateTime local, ZoneId zone) {
+    static long instant(LocalDateTime local, ZoneId zone) {
         if (local.getYear() < FIRST_MODERN_YEAR) {
             Calendar calendar = new GregorianCalendar(TimeZone.getTimeZone(zone), Locale.ROOT);
             calendar.clear();
@@ -133,7 +138,7 @@ record SessionTimes(ZoneId zone) {
                     "a value without a time zone uses the connection's zone " + zone
                             + ", not the Calendar's " + wanted
                             + "; convert the column to timestamptz, or set the property timeZone=" + wanted
-                            + " if no rows are stored yet");
+                            + " or compatibility=postgresql if no rows are stored yet");
         }
     }
 

@@ -151,7 +151,7 @@ public final class DatabaseTools implements AutoCloseable {
         ArrayNode row = JSON.createArrayNode();
         for (int i = 1; i <= columns.getColumnCount(); i++) {
             switch (columns.getColumnType(i)) {
-                case Types.BOOLEAN -> {
+                case Types.BOOLEAN, Types.BIT -> {
                     boolean value = rows.getBoolean(i);
                     row.add(rows.wasNull() ? null : (Boolean) value);
                 }

@@ -45,16 +45,17 @@ final class ResultColumn {
         this.name = name;
         this.position = position;
         String typeName = metadata.getColumnTypeName(position);
-        this.array = typeName.endsWith(" ARRAY");
-        this.kind = switch (typeName.replace(" ARRAY", "")) {
-            case "BOOLEAN" -> Kind.BOOLEAN;
-            case "SMALLINT", "INTEGER" -> Kind.INTEGER;
-            case "BIGINT", "OID" -> Kind.BIGINT;
-            case "REAL", "DOUBLE" -> Kind.DOUBLE;
-            case "DECIMAL" -> Kind.DECIMAL;
-            case "VARBINARY" -> Kind.BINARY;
-            case "TIMESTAMP", "LOCAL_TIMESTAMP" -> Kind.TIMESTAMP;
-            case "DATE" -> Kind.DATE;
+        // A connection with compatibility=postgresql reports the names of pg_type.
+        this.array = typeName.endsWith(" ARRAY") || typeName.startsWith("_");
+        this.kind = switch (typeName.replaceAll("^_| ARRAY", "")) {
+            case "BOOLEAN", "bool" -> Kind.BOOLEAN;
+            case "SMALLINT", "INTEGER", "int2", "int4" -> Kind.INTEGER;
+            case "BIGINT", "OID", "int8", "oid" -> Kind.BIGINT;
+            case "REAL", "DOUBLE", "float4", "float8" -> Kind.DOUBLE;
+            case "DECIMAL", "numeric" -> Kind.DECIMAL;
+            case "VARBINARY", "bytea" -> Kind.BINARY;
+            case "TIMESTAMP", "LOCAL_TIMESTAMP", "timestamp", "timestamptz" -> Kind.TIMESTAMP;
+            case "DATE", "date" -> Kind.DATE;
             default -> Kind.STRING;
         };
         int precision = metadata.getPrecision(position);

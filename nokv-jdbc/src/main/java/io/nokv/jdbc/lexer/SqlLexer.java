@@ -17,6 +17,8 @@ import java.util.Locale;
 public final class SqlLexer {
     /** The end of an INSERT whose client wants the serial and identity columns returned. Servers before 0.6.0 ignore it. */
     public static final String GENERATED_KEYS = " /* nokv: return generated keys */";
+    /** The start of a prepared statement whose client fetches the rows of a batch, as its generated keys. */
+    public static final String BATCH_KEYS = "/* nokv: keep the keys of batches */";
 
     /** The kinds of token. */
     public enum Kind {

@@ -333,6 +333,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public boolean hasTemporaryObjects() {
+            return executor.hasTemporaryObjects();
+        }
+
+        @Override
         public boolean holdsRowLocks() {
             return executor.holdsRowLocks();
         }

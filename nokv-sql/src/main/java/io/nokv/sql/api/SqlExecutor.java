@@ -93,6 +93,9 @@ public interface SqlExecutor extends AutoCloseable {
     /** Returns whether the open transaction holds locks of FOR UPDATE or FOR SHARE. */
     boolean holdsRowLocks();
 
+    /** Returns whether the session has temporary tables, views or sequences. */
+    boolean hasTemporaryObjects();
+
     SessionLocks advisoryLocks();
 
     /** Returns the settings that ALTER USER has stored for the session's user. */

@@ -2,6 +2,7 @@ package io.nokv.sql.api;
 
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -64,6 +65,24 @@ public interface SqlSession extends AutoCloseable {
 
     /** Sets the receiver of the notices of statements. It is called by the thread that executes them. */
     void sendNoticesTo(Consumer<String> receiver);
+
+    /** Turns the errors of commands without an effect, such as COMMIT outside a transaction, into notices. */
+    void warnOfMisplacedCommands();
+
+    /** Aborts an open transaction after an error, as PostgreSQL does. Statements then fail with 25P02 until a rollback. */
+    void abortTransaction();
+
+    /** Fails with 25P02 if the transaction is aborted. */
+    void requireNotAborted();
+
+    /** Turns autocommit on again after a batch, and commits or rolls back. A block that the batch has opened with BEGIN stays open. */
+    void endBatch(boolean commit);
+
+    /** Returns whether the session has temporary objects, cursors, or statements of PREPARE. */
+    boolean hasObjects();
+
+    /** Returns the settings in effect, by lower-case name. */
+    Map<String, String> settings();
 
     boolean autoCommit();
 

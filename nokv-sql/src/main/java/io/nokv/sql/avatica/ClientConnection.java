@@ -4,14 +4,18 @@ import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.session.RecentTexts;
 import java.sql.Connection;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * One client connection: its session, its statements, its recent answers. Everything but {@link #cancel} is used by the
@@ -40,6 +44,8 @@ final class ClientConnection {
     int reportedIsolation;
     /** Whether a prepared change was autocommitted since the last request that a stock client precedes with its pending settings. */
     boolean mayHaveCommittedEarly;
+    /** Whether the running statement is COMMIT, whose failure ends the transaction instead of aborting it. */
+    boolean isCommitting;
     /** The timer for the idle timeout that the session has set, or null. */
     Scheduler.Timer idleTimer;
     private final MetaOptions limits;
@@ -107,6 +113,26 @@ final class ClientConnection {
     /** Records that a prepared change or a batch has succeeded. */
     void notePreparedChange() {
         mayHaveCommittedEarly = !options.instants() && session.autoCommit() && !session.inTransaction();
+    }
+
+    /** Prepares or executes a statement. An error aborts the transaction if the client has chosen PostgreSQL's behavior. */
+    <T> T runStatement(Function<ClientConnection, T> work) {
+        isCommitting = false;
+        try {
+            return work.apply(this);
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            if (options.likePostgres() && !isCommitting) {
+                session.abortTransaction();
+            }
+            throw e;
+        }
+    }
+
+    /** Returns a result in the form in which the client receives values. */
+    SqlResult rowsForClient(SqlResult result, List<Column> columns) {
+        return options.likePostgres()
+                ? new TextRows(result, columns, session.zone())
+                : JdbcRows.of(result, columns, options);
     }
 
     void requireTransaction() {

@@ -18,6 +18,10 @@ abstract class MetadataCalls implements ProtobufMeta {
 
     /** As the only entry of getTables' type list: the rows of getCrossReference. The catalog names the parent, and the table the child. */
     public static final String FOREIGN_KEYS = "nokv:foreign-keys";
+    /** As the only entry of getTables' type list: the rows of getPseudoColumns. The catalog is the pattern of the columns. */
+    private static final String PSEUDO_COLUMNS = "nokv:pseudo-columns";
+    /** As the only entry of getTables' type list: one row with the status of the session. */
+    private static final String SESSION = "nokv:session";
 
     /** Runs {@code work} in the connection's turn, with failures translated. */
     abstract <T> T on(String connectionId, Function<ClientConnection, T> work);
@@ -51,6 +55,12 @@ abstract class MetadataCalls implements ProtobufMeta {
                 }
                 case FOREIGN_KEYS -> {
                     return answer(ch, m -> m.foreignKeys(schema.s, catalog, table.s));
+                }
+                case PSEUDO_COLUMNS -> {
+                    return getPseudoColumns(ch, null, schema, table, Pat.of(catalog));
+                }
+                case SESSION -> {
+                    return on(ch.id, c -> answer(c, MetadataRows.status(c.session)));
                 }
                 case FUNCTIONS -> {
                     return getFunctions(ch, catalog, schema, table);
@@ -185,6 +195,7 @@ abstract class MetadataCalls implements ProtobufMeta {
 
     @Override
     public MetaResultSet getPseudoColumns(ConnectionHandle ch, String catalog, Pat schema, Pat table, Pat column) {
-        return none(ch, "COLUMN_NAME");
+        return on(ch.id, c -> answer(c,
+                new MetadataRows(c.session.catalog()).pseudoColumns(schema, table, column, c.session.builtInCatalog())));
     }
 }

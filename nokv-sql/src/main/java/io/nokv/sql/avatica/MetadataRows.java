@@ -2,13 +2,17 @@ package io.nokv.sql.avatica;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.catalog.SystemColumnList;
 import java.sql.DatabaseMetaData;
+import java.sql.PseudoColumnUsage;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.calcite.avatica.ColumnMetaData;
 import org.apache.calcite.avatica.Meta;
@@ -131,6 +135,32 @@ final class MetadataRows {
                 "ORDINAL_POSITION", int.class, "IS_NULLABLE", String.class, "SCOPE_CATALOG", String.class,
                 "SCOPE_SCHEMA", String.class, "SCOPE_TABLE", String.class, "SOURCE_DATA_TYPE", Short.class,
                 "IS_AUTOINCREMENT", String.class, "IS_GENERATEDCOLUMN", String.class), rows);
+    }
+
+    /** Returns the system columns. A user's relation has none, even if it has the name of one in {@code builtIn}. */
+    Answer pseudoColumns(Meta.Pat schema, Meta.Pat table, Meta.Pat name, SqlCatalog builtIn) {
+        List<Object> rows = new ArrayList<>();
+        tables(schema, table).stream().filter(found -> builtIn.tables().contains(found.table()))
+                .forEach(found -> SystemColumnList.of(found.table().name()).stream()
+                        .filter(c -> Like.matches(name, c.label())).sorted(Comparator.comparing(Column::label))
+                        .forEach(c -> rows.add(row(null, found.schema(), found.table().name(), c.label(),
+                                WireTypes.jdbcType(c.type()), WireTypes.columnSize(c), null, null,
+                                PseudoColumnUsage.USAGE_UNKNOWN.name(), c.remarks(), null, c.nullable() ? "YES" : "NO",
+                                WireTypes.typeName(c.type())))));
+        return new Answer(columns("TABLE_CAT", String.class, "TABLE_SCHEM", String.class, "TABLE_NAME", String.class,
+                "COLUMN_NAME", String.class, "DATA_TYPE", int.class, "COLUMN_SIZE", Integer.class, "DECIMAL_DIGITS",
+                Integer.class, "NUM_PREC_RADIX", Integer.class, "COLUMN_USAGE", String.class, "REMARKS", String.class,
+                "CHAR_OCTET_LENGTH", Integer.class, "IS_NULLABLE", String.class, "TYPE_NAME", String.class), rows);
+    }
+
+    /** Returns the fields of the driver's {@code SessionStatus}. It reads nothing from the database, and starts no transaction. */
+    static Answer status(SqlSession session) {
+        return new Answer(
+                columns("AUTO_COMMIT", boolean.class, "IN_TRANSACTION", boolean.class, "HAS_OBJECTS", boolean.class,
+                        "ZONE", String.class, "SETTINGS", String.class),
+                List.of(row(session.autoCommit(), session.inTransaction(), session.holdsLocks() || session.hasObjects(),
+                        session.zone().getId(),
+                        session.autoCommit() + " " + session.readOnly() + " " + new TreeMap<>(session.settings()))));
     }
 
     private static Object columnRow(String schema, SqlCatalog.Table t, Column c, int ordinal) {

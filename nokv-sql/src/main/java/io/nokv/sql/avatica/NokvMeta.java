@@ -6,6 +6,7 @@ import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -175,6 +176,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         return on(connections.require(connectionId, RequestContext.current().principal()), work);
     }
 
+    private <T> T onStatement(String connectionId, Function<ClientConnection, T> work) {
+        return on(connectionId, c -> c.runStatement(work));
+    }
+
     private <T> T on(ClientConnection c, Function<ClientConnection, T> work) {
         if (!c.turns.tryAcquire()) {
             WaitFree.refuse();
@@ -219,8 +224,12 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             session = engine.open(new SqlEngine.SessionOptions(mount,
                     context.principal().isEmpty() ? open.user() : Principals.name(context.principal()),
                     context.principal(),
-                    open.zone()).withMaxStalenessMillis(open.maxStalenessMillis())
+                    open.zone(), open.likePostgres()).withMaxStalenessMillis(open.maxStalenessMillis())
                     .withDefaults(options.defaultSettings()).withSettings(open.settings()));
+            if (open.instants()) {
+                // Avatica's own driver receives no warnings.
+                session.warnOfMisplacedCommands();
+            }
             if (open.settings().containsKey(SettingRegistry.SNAPSHOT)) {
                 // The first query resolves the snapshot, so a wrong name fails the connection attempt.
                 session.execute(session.prepare("SELECT 1"), List.of(), 0, 0, 0).close();
@@ -358,10 +367,13 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     @Override
     public StatementHandle prepare(ConnectionHandle ch, String sql, long maxRowCount) {
-        return on(ch.id, c -> {
+        return onStatement(ch.id, c -> {
             c.mayHaveCommittedEarly = false;
-            TypedStatement plans = TypedStatement.prepare(c.session, sql);
+            boolean keepsKeys = sql != null && sql.startsWith(SqlLexer.BATCH_KEYS);
+            TypedStatement plans = TypedStatement.prepare(c.session,
+                    keepsKeys ? sql.substring(SqlLexer.BATCH_KEYS.length()) : sql);
             OpenStatement s = c.create(c.nextStatementId());
+            s.keepsBatchKeys = keepsKeys;
             try {
                 adopt(c, s, plans.inferred(), maxRowCount);
             } catch (RuntimeException e) {
@@ -378,7 +390,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (s.prepared != prepared) {
             s.memory.setStatement(prepared.sql(), prepared, COLUMN_BYTES * prepared.columns().size());
             s.prepared = prepared;
-            s.signature = WireTypes.signature(prepared, c.session.builtInCatalog().schema());
+            s.signature = WireTypes.signature(prepared, c.session.builtInCatalog().schema(), c.options.likePostgres());
         }
         s.maxRows = Math.max(0, maxRowCount);
     }
@@ -393,7 +405,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public ExecuteResult prepareAndExecute(StatementHandle h, String sql, long maxRowCount, int maxRowsInFirstFrame,
             PrepareCallback callback) {
-        return on(h.connectionId, c -> {
+        return onStatement(h.connectionId, c -> {
             OpenStatement known = c.find(h.id);
             if (!c.isOutsideTransaction() || (known != null && known.hasOpenCursor())) {
                 WaitFree.requireWaitingThread();
@@ -424,7 +436,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     @Override
     public ExecuteResult execute(StatementHandle h, List<TypedValue> values, int maxRowsInFirstFrame) {
-        return on(h.connectionId, c -> {
+        return onStatement(h.connectionId, c -> {
             OpenStatement s = prepared(c, h.id);
             Parameters parameters = parameters(c, s, values);
             if (!c.needsNoWait(s)) {
@@ -446,7 +458,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     private static Parameters parameters(ClientConnection c, OpenStatement s, List<TypedValue> values) {
         Parameters parameters = Parameters.of(s.prepared.parameters().size(), values, c.options.instants());
-        if (parameters.values().isEmpty() || c.session.zone().equals(c.options.zone())) {
+        if (parameters.values().isEmpty() || c.options.likePostgres() || c.session.zone().equals(c.options.zone())) {
             return parameters;
         }
         // Clients convert timestamps in the zone of their connection, also after SET TIME ZONE.
@@ -470,6 +482,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (s.prepared.kind() != PreparedSql.Kind.CONTROL) {
             c.requireTransaction();
         } else if (s.prepared.isCommit()) {
+            c.isCommitting = true;
             c.failLostTransaction();
         } else {
             c.forgetLostTransaction();
@@ -485,7 +498,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 return one(MetaResultSet.count(c.id, s.id, Math.max(0, result.updateCount())));
             }
         }
-        s.cursor = new RowCursor(JdbcRows.of(result, s.prepared.columns(), c.options),
+        s.cursor = new RowCursor(c.rowsForClient(result, s.prepared.columns()),
                 s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), c.keptFrames);
         Frame first = read(c, s, 0, firstFrameRows);
         if (first.done) {
@@ -523,7 +536,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     @Override
     public Frame fetch(StatementHandle h, long offset, int fetchMaxRowCount) {
-        return on(h.connectionId, c -> {
+        return onStatement(h.connectionId, c -> {
             OpenStatement s = c.find(h.id);
             if (s == null || s.cursor == null) {
                 throw Failures.of("24000", "NO_OPEN_RESULT",
@@ -555,11 +568,11 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     @Override
     public ExecuteBatchResult prepareAndExecuteBatch(StatementHandle h, List<String> commands) {
-        return on(h.connectionId, c -> {
+        return onStatement(h.connectionId, c -> {
             try (SessionMemory.Charge memory = c.memory.newCharge()) {
                 OpenStatement s = new OpenStatement(h.id, memory);
                 ExecuteBatchResult result = Batches.run(c, () -> commands.stream().mapToLong(command -> {
-                    adopt(c, s, Batches.change(c.session.prepare(command)), 0);
+                    adopt(c, s, Batches.admitted(c, c.session.prepare(command)), 0);
                     return Batches.update(c, s, s.prepared, List.of(List.of()))[0];
                 }).toArray());
                 c.notePreparedChange();
@@ -570,11 +583,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
 
     @Override
     public ExecuteBatchResult executeBatch(StatementHandle h, List<List<TypedValue>> rows) {
-        return on(h.connectionId, c -> {
+        return onStatement(h.connectionId, c -> {
             OpenStatement s = prepared(c, h.id);
-            TypedStatement plans = Batches.plans(c, s);
-            ExecuteBatchResult result = Batches.run(c,
-                    () -> Batches.update(c, s, plans, rows.stream().map(row -> parameters(c, s, row)).toList()));
+            ExecuteBatchResult result = Batches.execute(c, s, rows.stream().map(row -> parameters(c, s, row)).toList());
             c.notePreparedChange();
             return result;
         });
@@ -598,8 +609,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public Map<DatabaseProperty, Object> getDatabaseProperties(ConnectionHandle ch) {
         return on(ch.id, c -> {
             Map<DatabaseProperty, Object> map = new EnumMap<>(DatabaseProperty.class);
-            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_NAME, "NoKV");
-            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_VERSION, options.productVersion());
+            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_NAME, c.options.likePostgres() ? "PostgreSQL" : "NoKV");
+            map.put(DatabaseProperty.GET_DATABASE_PRODUCT_VERSION, c.options.likePostgres()
+                    ? SettingRegistry.POSTGRES_VERSION + " (NoKV " + options.productVersion() + ")"
+                    : options.productVersion());
             map.put(DatabaseProperty.GET_DEFAULT_TRANSACTION_ISOLATION,
                     c.session.builtInCatalog().separatesSchemas()
                             ? Connection.TRANSACTION_READ_COMMITTED

@@ -13,15 +13,16 @@ import java.util.TreeMap;
 
 /**
  * The properties with which a client opens a connection, read through an allowlist: user, mount, timeZone (or
- * timezone), instants, statementTimeoutMillis, maxStalenessMillis, dialect, snapshot, and an empty password, which client tools send unasked. Everything else is
+ * timezone), instants, statementTimeoutMillis, maxStalenessMillis, dialect, snapshot, compatibility, and an empty password, which client tools send unasked. Everything else is
  * refused by name, because a property may name classes to load or files to read.
  *
  * @param zone of the session; UTC when the client names none
  * @param instants whether timestamps travel as instants; otherwise as the clocks of the zone show them, which is what
  *        Avatica's own client makes of them
+ * @param likePostgres whether statements have the effects and values that they have on the PostgreSQL port
  * @param settings the values that the other properties give to settings of the session
  */
-record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long maxStalenessMillis,
+record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boolean likePostgres, long maxStalenessMillis,
         Map<String, String> settings) {
     private static final int MAX_LENGTH = 1_024;
 
@@ -31,6 +32,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
         String mount = "";
         ZoneId zone = ZoneOffset.UTC;
         boolean instants = false;
+        boolean likePostgres = false;
         long staleness = 0;
         for (Map.Entry<String, String> e : new TreeMap<>(info).entrySet()) {
             String name = e.getKey();
@@ -46,6 +48,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
                 case "snapshotViews" -> settings.put(SettingRegistry.SNAPSHOT_VIEWS, value);
                 case "timeZone", "timezone" -> zone = zone(name, value);
                 case "instants" -> instants = Boolean.parseBoolean(value);
+                case "compatibility" -> likePostgres = isPostgres(value);
                 case "statementTimeoutMillis" ->
                     settings.put("statement_timeout", Long.toString(Math.min(millis(name, value), Integer.MAX_VALUE)));
                 case "maxStalenessMillis" -> staleness = millis(name, value);
@@ -64,7 +67,18 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
             throw Failures.of("22023", "BAD_PROPERTY",
                     "connection property 'maxStalenessMillis' must be at most " + CallContext.MOST_STALENESS_MILLIS);
         }
-        return new OpenOptions(user, mount, zone, instants, staleness, settings);
+        if (likePostgres && !instants) {
+            throw Failures.of("22023", "BAD_PROPERTY", "connection property 'compatibility' needs NoKV's JDBC driver");
+        }
+        return new OpenOptions(user, mount, zone, instants, likePostgres, staleness, settings);
+    }
+
+    private static boolean isPostgres(String value) {
+        if (!value.equals("postgresql") && !value.equals("nokv")) {
+            throw Failures.of("22023", "BAD_PROPERTY",
+                    "connection property 'compatibility' must be nokv or postgresql, not '" + shown(value) + "'");
+        }
+        return value.equals("postgresql");
     }
 
     private static Dialect dialect(String value) {

@@ -16,6 +16,8 @@ final class OpenStatement {
     Meta.Signature signature;
     /** Of every execution of the prepared statement; 0 for all. */
     long maxRows;
+    /** Whether the client fetches the rows that a batch returns, as its generated keys. */
+    boolean keepsBatchKeys;
     /** The result that is not read to its end, or null. */
     RowCursor cursor;
 

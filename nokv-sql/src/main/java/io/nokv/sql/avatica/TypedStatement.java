@@ -38,6 +38,9 @@ final class TypedStatement {
         try {
             return new TypedStatement(session.prepare(sql), false);
         } catch (SqlFailure untyped) {
+            if (!untyped.sqlState().equals(SqlState.SYNTAX_ERROR.code())) {
+                session.requireNotAborted();
+            }
             int marks = TYPE_ERRORS.contains(untyped.sqlState())
                     ? (int) sql.chars().filter(c -> c == '?' || c == '$').count()
                     : 0;

@@ -2,6 +2,7 @@ package io.nokv.sql.avatica;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.DataType;
 import java.sql.DatabaseMetaData;
@@ -20,6 +21,9 @@ final class WireTypes {
      * other representations to it, and with one form every client, also an embedded one, reads values the same way.
      */
     private record Wire(int jdbcType, String name, Rep rep, String className, int displaySize, boolean signed) {}
+
+    /** The class name of a column whose values are PostgreSQL's texts. Its type name is then PostgreSQL's too. */
+    private static final String TEXT_FORM = "nokv:text";
 
     private WireTypes() {}
 
@@ -73,8 +77,12 @@ final class WireTypes {
         };
     }
 
-    private static ColumnMetaData column(Column c, int ordinal, String schema) {
-        Wire w = wire(c.type());
+    private static ColumnMetaData column(Column c, int ordinal, String schema, boolean asText) {
+        Wire typed = wire(c.type());
+        Wire w = asText
+                ? new Wire(Types.VARCHAR, PostgresType.nameOf(c.type()), Rep.STRING, TEXT_FORM, typed.displaySize,
+                        typed.signed)
+                : typed;
         int size = w.displaySize > 0 ? w.displaySize : Math.min(columnSize(c), 65_535);
         int precision = switch (c.type()) {
             case TIMESTAMP, LOCAL_TIMESTAMP, TIME -> c.precision();
@@ -91,10 +99,10 @@ final class WireTypes {
     }
 
     /** Rows travel as lists in the order of the columns. */
-    static Meta.Signature signature(PreparedSql prepared, String schema) {
+    static Meta.Signature signature(PreparedSql prepared, String schema, boolean asText) {
         List<ColumnMetaData> columns = new ArrayList<>(prepared.columns().size());
         for (Column c : prepared.columns()) {
-            columns.add(column(c, columns.size(), schema));
+            columns.add(column(c, columns.size(), schema, asText));
         }
         List<AvaticaParameter> parameters = new ArrayList<>(prepared.parameters().size());
         for (Column.Type type : prepared.describedParameters()) {

@@ -528,6 +528,12 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
+    public boolean hasTemporaryObjects() {
+        TempSchema schema = context.temporary.current();
+        return !schema.tables().isEmpty() || !schema.definitions().views().isEmpty() || !schema.sequences().isEmpty();
+    }
+
+    @Override
     public TemporarySpace scratch() {
         return engine.scratch();
     }

@@ -55,6 +55,10 @@ public final class PreparedStatements {
         }
     }
 
+    boolean isEmpty() {
+        return statements.isEmpty();
+    }
+
     void removeNamed() {
         statements.keySet().stream().filter(name -> !name.isEmpty()).toList().forEach(this::remove);
     }

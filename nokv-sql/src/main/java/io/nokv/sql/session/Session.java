@@ -216,6 +216,28 @@ public final class Session implements SqlSession {
     // ---- transactions -----------------------------------------------------------------------------------------
 
     @Override
+    public void warnOfMisplacedCommands() {
+        transaction.sendWarningsTo(settings.warnings());
+    }
+
+    @Override
+    public void abortTransaction() {
+        if (transaction.inBlock()) {
+            transaction.fail();
+        }
+    }
+
+    @Override
+    public void requireNotAborted() {
+        transaction.requireNotFailed();
+    }
+
+    @Override
+    public void endBatch(boolean commit) {
+        transaction.endBatch(commit);
+    }
+
+    @Override
     public boolean autoCommit() {
         return transaction.autoCommit();
     }
@@ -277,6 +299,17 @@ public final class Session implements SqlSession {
     }
 
     // ---- properties -------------------------------------------------------------------------------------------
+
+    @Override
+    public boolean hasObjects() {
+        return executor.hasTemporaryObjects() || !preparer.portals().all().isEmpty()
+                || !preparer.statements().isEmpty();
+    }
+
+    @Override
+    public Map<String, String> settings() {
+        return settings.values();
+    }
 
     @Override
     public ZoneId zone() {

@@ -109,7 +109,7 @@ public final class Transaction {
 
     /** Returns whether BEGIN has opened a block, or a statement has left something that ends with the transaction. */
     boolean isInProgress() {
-        return explicit || executor.hasVersion() || !savepoints.isEmpty();
+        return explicit || isFailed() || executor.hasVersion() || !savepoints.isEmpty();
     }
 
     // ---- admission --------------------------------------------------------------------------------------------
@@ -382,11 +382,31 @@ public final class Transaction {
 
     /** Sets JDBC's mode. Turning autocommit on commits the open block. */
     void setAutoCommit(boolean on) {
+        if (isFailed()) {
+            autoCommit = on;
+            if (on) {
+                commit();
+            }
+            return;
+        }
         if (on || !inBlock()) {
             commit();
         }
         autoCommit = on;
         state = on ? State.DEFAULT : State.OPEN;
+    }
+
+    /** See {@link SqlSession#endBatch}. */
+    void endBatch(boolean commit) {
+        autoCommit = true;
+        if (explicit) {
+            return;
+        }
+        if (commit) {
+            commit();
+        } else {
+            rollback();
+        }
     }
 
     /** Executes BEGIN. Earlier statements of the current transaction become part of the block. */
@@ -456,6 +476,10 @@ public final class Transaction {
     /** A commit that fails also ends the transaction. */
     void commit() {
         try {
+            if (isFailed()) {
+                throw SqlState.FAILED_TRANSACTION
+                        .failure("cannot commit, because a statement has failed; the transaction was rolled back");
+            }
             portals.closeIf(portal -> portal.depth != Portal.COMMITTED && !(portal.held && portal.runnable));
             if (executorBegun) {
                 executions.run(id -> executor.checkConstraints(true, id, timeout(0)));

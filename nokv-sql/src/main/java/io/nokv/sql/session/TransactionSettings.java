@@ -68,6 +68,11 @@ final class TransactionSettings implements SessionState {
         notices = receiver;
     }
 
+    /** Returns the receiver of warnings, which by default sends them as notices. */
+    BiConsumer<String, String> warnings() {
+        return warnings;
+    }
+
     void sendWarningsTo(BiConsumer<String, String> receiver) {
         warnings = receiver;
     }

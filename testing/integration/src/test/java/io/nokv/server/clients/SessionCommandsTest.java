@@ -129,9 +129,7 @@ class SessionCommandsTest {
     @Test
     void overJdbcAFailedStatementUndoesOnlyItself() throws SQLException {
         try (Connection c = SERVER.connectNatively("ada")) {
-            assertEquals("25P01", run(c, "SET LOCAL lock_timeout = 1"));
-            execute(c, "BEGIN", insert("a"));
-            assertEquals("25001", run(c, "BEGIN"));
+            execute(c, "SET LOCAL lock_timeout = 1", "BEGIN", insert("a"), "BEGIN");
             assertEquals("23505", run(c,
                     "INSERT INTO files (path) VALUES (set_config('application_name', '/out/a', false))"));
             assertEquals("22012", run(c, "DECLARE c CURSOR FOR SELECT 1 / (size - 1) FROM files FOR UPDATE"));

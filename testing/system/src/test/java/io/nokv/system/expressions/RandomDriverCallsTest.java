@@ -34,9 +34,12 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +51,14 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A JDBC call that succeeds with pgJDBC gives the same value with NoKV's driver, on the same server. {@code -Dnokv.seconds=N} runs for that long.
@@ -60,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 final class RandomDriverCallsTest {
     private static final String FAILED = "failed: ";
+    private static final List<String> ZONES = List.of("UTC", "Europe/Berlin", "America/St_Johns", "Asia/Tokyo");
     private static final List<String> GETTERS = List.of("getString", "getBoolean", "getByte", "getShort", "getInt",
             "getLong", "getFloat", "getDouble",
             "getBigDecimal", "getBytes", "getDate", "getTime", "getTimestamp", "getObject", "getArray",
@@ -82,6 +89,9 @@ final class RandomDriverCallsTest {
     private Connection nokv;
     private Connection postgres;
     private int compared;
+    private boolean likePostgres;
+    /** The zone of the calls that take a Calendar. */
+    private String calendarZone = "Asia/Kolkata";
 
     @BeforeEach
     void start(@TempDir Path directory) throws SQLException {
@@ -105,8 +115,74 @@ final class RandomDriverCallsTest {
         }
     }
 
+    private void connectLikePostgres() throws SQLException {
+        nokv.close();
+        nokv = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default?compatibility=postgresql");
+        likePostgres = true;
+    }
+
     @Test
-    void bothDriversReadAndWriteTheSameValues() {
+    void withThePropertyStatementsHaveTheSameEffects() throws SQLException {
+        connectLikePostgres();
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", Tier.size(0, 60)));
+        TestSeed.check(RandomDriverCallsTest.class, random -> {
+            RandomSessionCalls calls = new RandomSessionCalls(random);
+            Deque<String> recent = new ArrayDeque<>(Collections.nCopies(12, ""));
+            RandomSessionCalls.Step step = RandomSessionCalls.plain(RandomSessionCalls.TABLE);
+            for (; compared < 1_500 || System.nanoTime() - end < 0; compared++, step = calls.next()) {
+                String expected = step.on(postgres);
+                recent.remove();
+                recent.add(step.description + " -> " + expected);
+                assertEquals(expected, step.on(nokv), () -> String.join("\n", recent));
+            }
+            System.out.println(compared + " calls compared");
+        });
+    }
+
+    @Test
+    void withThePropertyAnAbortedTransactionCannotCommit() throws SQLException {
+        execute("CREATE TABLE t (n int PRIMARY KEY, parent int REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
+        connectLikePostgres();
+        assertEquals(Connection.TRANSACTION_READ_COMMITTED, nokv.getMetaData().getDefaultTransactionIsolation());
+        nokv.setAutoCommit(false);
+        RandomSessionCalls.Step failing = RandomSessionCalls
+                .plain("INSERT INTO t VALUES (1); SAVEPOINT s; SELECT 1 / (n - 3000) FROM generate_series(1, 3000) n");
+        assertEquals("error 23503", RandomSessionCalls.plain("INSERT INTO t VALUES (1, 2); COMMIT").on(nokv));
+        assertEquals("error 22012", failing.on(nokv));
+        assertEquals("25P02", assertThrows(SQLException.class, nokv::commit).getSQLState());
+        assertEquals("error 22012", failing.on(nokv));
+        assertEquals("25P02", assertThrows(SQLException.class, () -> nokv.setAutoCommit(true)).getSQLState());
+        assertEquals("0", text(nokv, "SELECT count(*) FROM t"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"COMMIT", "SET LOCAL lock_timeout = 1", "INSERT INTO t (n) VALUES (1); SELECT * FROM t",
+            "INSERT INTO t (n) VALUES (1); SELECT 1 / 0", "BEGIN; BEGIN; INSERT INTO t (n) VALUES (1); COMMIT"})
+    void severalStatementsAndBatchKeysNeedNoProperty(String sql) {
+        String insert = "INSERT INTO t (n) VALUES (?)";
+        for (RandomSessionCalls.Step step : List.of(RandomSessionCalls.plain("CREATE TEMP TABLE t (id serial, n int)"),
+                RandomSessionCalls.plain(sql), RandomSessionCalls.withKeys(insert, new int[1_001], true, true),
+                RandomSessionCalls.batch(List.of("SET lock_timeout = 9", "DELETE FROM t WHERE n = 0", "COMMIT")),
+                RandomSessionCalls.plain("SELECT * FROM t"))) {
+            assertEquals(step.on(postgres), step.on(nokv), step.description);
+        }
+    }
+
+    @Test
+    void avaticasDriverReceivesErrorsInPlaceOfWarnings() throws SQLException {
+        try (Connection stock = stockConnection()) {
+            assertEquals(List.of("error 25P01", "error 42601", "[0]", "error 25001"),
+                    Stream.of("COMMIT", "SELECT 1; SELECT 2", "BEGIN", "BEGIN")
+                            .map(sql -> RandomSessionCalls.plain(sql).on(stock)).toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bothDriversReadAndWriteTheSameValues(boolean withProperty) throws SQLException {
+        if (withProperty) {
+            connectLikePostgres();
+        }
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("nokv.seconds", Tier.size(0, 60)));
         TestSeed.check(RandomDriverCallsTest.class, random -> assertDoesNotThrow(() -> {
             for (SampleType type : SampleType.ALL) {
@@ -117,6 +193,12 @@ final class RandomDriverCallsTest {
             }
             do {
                 for (Setter setter : setters(random)) {
+                    if (likePostgres) {
+                        calendarZone = ZONES.get(random.nextInt(ZONES.size()));
+                        String set = "SELECT set_config('TimeZone', '" + ZONES.get(random.nextInt(ZONES.size()))
+                                + "', false)";
+                        assertEquals(text(postgres, set), text(nokv, set));
+                    }
                     compareSetter(setter);
                 }
             } while (System.nanoTime() - end < 0);
@@ -306,12 +388,19 @@ final class RandomDriverCallsTest {
     private void compareSetter(Setter setter) throws SQLException {
         String table = '"' + "of " + setter.column + '"';
         execute("CREATE TABLE IF NOT EXISTS " + table + " (v " + setter.column + "); DELETE FROM " + table);
-        for (String method : List.of("setObject", "setObject with a type", "setNull")) {
+        for (String method : List.of("setObject", "setObject with a type", "setNull", "set with a Calendar")) {
+            if (method.endsWith("Calendar") && !(likePostgres && setter.value instanceof java.util.Date)) {
+                continue;
+            }
             compare(setter.column + " " + method + " " + setter.value.getClass().getSimpleName(),
                     String.valueOf(setter.value), connection -> {
                         try (PreparedStatement insert = connection
                                 .prepareStatement("INSERT INTO " + table + " VALUES (?) RETURNING v::text")) {
                             switch (method) {
+                                case "set with a Calendar" -> PreparedStatement.class
+                                        .getMethod("set" + setter.value.getClass().getSimpleName(), int.class,
+                                                setter.value.getClass(), Calendar.class)
+                                        .invoke(insert, 1, setter.value, calendar());
                                 case "setNull" -> insert.setNull(1, setter.sqlType);
                                 case "setObject" -> insert.setObject(1, setter.value);
                                 default -> insert.setObject(1, setter.value, setter.sqlType);
@@ -342,8 +431,33 @@ final class RandomDriverCallsTest {
                             connection -> rows.get(connection).getObject(1, wanted));
                 }
                 compare(type + " wasNull", value, connection -> rows.get(connection).wasNull());
+                if (likePostgres) {
+                    compareExactly(type, value, rows);
+                }
             }
         }
+    }
+
+    private Calendar calendar() {
+        return Calendar.getInstance(TimeZone.getTimeZone(calendarZone));
+    }
+
+    /** Compares the calls that agree only with {@code compatibility=postgresql}. */
+    private void compareExactly(String type, String value, Map<Connection, ResultSet> rows) {
+        for (String getter : List.of("getDate", "getTime", "getTimestamp")) {
+            compare(type + " " + getter, value, connection -> ResultSet.class
+                    .getMethod(getter, int.class, Calendar.class).invoke(rows.get(connection), 1, calendar()));
+        }
+        compare(type + " type", value, connection -> rows.get(connection).getMetaData().getColumnType(1) + " "
+                + rows.get(connection).getMetaData().getColumnTypeName(1));
+        compare(type + " bound again", value, connection -> {
+            try (PreparedStatement same = connection.prepareStatement("SELECT ?::text::" + type + " = ?")) {
+                same.setString(1, value);
+                same.setObject(2, rows.get(connection).getObject(1));
+                ResultSet row = same.executeQuery();
+                return row.next() && row.getBoolean(1);
+            }
+        });
     }
 
     private void compare(String kind, String value, Call call) {
@@ -358,7 +472,7 @@ final class RandomDriverCallsTest {
     }
 
     /** Returns whether the manual lists a difference. None concerns a stored value. */
-    private static boolean isReleasedDifference(String kind, String value, String actual, String expected) {
+    private boolean isReleasedDifference(String kind, String value, String actual, String expected) {
         // Allowed: driver-values
         if (value == null || kind.contains(" set")) {
             return false;
@@ -369,6 +483,9 @@ final class RandomDriverCallsTest {
                     ? kind.endsWith("getByte")
                     : kind.matches("\\S+ get(Date|Time|Timestamp)") && (kind.matches("(interval|date|time) .*")
                             || !value.matches("\\d{4}-\\d\\d-.*|\\d\\d:.*"));
+        }
+        if (likePostgres) {
+            return kind.matches("(interval|jsonb) getObject") && actual.equals("String " + value);
         }
         if (kind.matches("numeric get(String|CharacterStream|Bytes|BinaryStream)")) {
             String text = new BigDecimal(value).toString();
