@@ -1,13 +1,48 @@
 package sqlline;
 
 import java.io.PrintStream;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
-/** A {@link SqlLine} whose subclasses can change the values of a result before they are formatted. */
+/** A {@link SqlLine} whose subclasses can intercept commands, and change the values of a result before they are formatted. */
 public abstract class ExtensibleSqlLine extends SqlLine {
     /** Returns the result set that is printed in place of {@code rows}. */
-    protected abstract ResultSet beforePrinting(ResultSet rows);
+    protected abstract ResultSet beforePrinting(ResultSet rows) throws SQLException;
+
+    /** Handles an input of the terminal or a command of a script, usually with {@link #executeDirectly}. */
+    protected abstract void execute(String input, DispatchCallback callback);
+
+    @Override
+    final void dispatch(String input, DispatchCallback callback) {
+        if (input == null) {
+            setExit(true);
+        } else {
+            execute(input, callback);
+        }
+    }
+
+    /** Executes an input as sqlline does. */
+    public final void executeDirectly(String input, DispatchCallback callback) {
+        super.dispatch(input, callback);
+    }
+
+    /** Returns the current connection, or null if there is none. */
+    public final @Nullable Connection currentConnection() {
+        return getDatabaseConnection() == null ? null : getDatabaseConnection().connection;
+    }
+
+    /** Replaces the current connection by a new one. */
+    public final Connection reconnect() throws SQLException {
+        getDatabaseConnection().close();
+        return getDatabaseConnection().getConnection();
+    }
+
+    /** Prints a result in the current format. */
+    public final void printRows(ResultSet rows, DispatchCallback callback) throws SQLException {
+        print(rows, callback);
+    }
 
     /** Consumes a result instead of printing it, and returns the number of rows; or returns -1 if it is to be printed. */
     protected long divert(ResultSet rows) throws SQLException {

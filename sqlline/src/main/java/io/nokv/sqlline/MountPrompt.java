@@ -25,6 +25,9 @@ final class MountPrompt extends PromptHandler {
             first = false;
             setSizes(sqlLine.getOpts());
         }
+        if (sqlLine instanceof NokvSqlLine line) {
+            line.session();
+        }
         boolean ours = sqlLine.getOpts().isDefault(BuiltInProperty.PROMPT)
                 && sqlLine.getOpts().isDefault(BuiltInProperty.PROMPT_SCRIPT);
         return ours ? new AttributedString(prompt(sqlLine.getConnectionMetadata().getUrl())) : super.getPrompt();

@@ -70,6 +70,8 @@ public final class NokvApplication extends Application {
         opts.set(BuiltInProperty.TIMESTAMP_FORMAT, TIMESTAMP);
         opts.set(BuiltInProperty.CSV_QUOTE_CHARACTER, '"');
         opts.set(BuiltInProperty.MAX_WIDTH, NO_MAX_WIDTH);
+        // A completed name has its own closing quote.
+        opts.set(BuiltInProperty.AUTO_PAIRING, false);
         opts.set(BuiltInProperty.ISOLATION, "TRANSACTION_REPEATABLE_READ");
         return opts;
     }
@@ -79,6 +81,7 @@ public final class NokvApplication extends Application {
         List<CommandHandler> handlers = new ArrayList<>(super.getCommandHandlers(line));
         if (line instanceof NokvSqlLine ours) {
             handlers.replaceAll(h -> h.getName().equals("run") ? new RunCommand(ours) : h);
+            handlers.add(new SystemColumnsCommand(ours));
         }
         return handlers;
     }

@@ -1,14 +1,21 @@
 package io.nokv.sqlline;
 
+import io.nokv.jdbc.SessionStatus;
 import io.nokv.sqlline.Script.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jline.reader.History;
 import org.jline.reader.LineReader;
@@ -25,12 +32,19 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private static final Set<String> EXACT_FORMATS = Set.of("csv", "tsv", "xmlattr", "xmlattrs", "xmlelements");
     private static final Pattern FAREWELL = Pattern.compile("\\s*(exit|quit)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern SQL_COMMAND = Pattern.compile("^!sql\\s");
+    private static final Pattern SETS_ZONE = Pattern.compile(
+            "^(!sql\\s+)?set\\s+(\\w+\\s+)?\"?time\\s*zone|set_config\\s*\\(\\s*'timezone'", Pattern.CASE_INSENSITIVE);
+
     private final boolean forScripts;
     private final boolean outputIsTerminal;
     private final OpenTransaction transaction = new OpenTransaction();
     /** Null while a person types. */
     private Run running;
     private Shell.ResultSink sink;
+    private final Map<Connection, InteractiveSession> sessions = new IdentityHashMap<>();
+    /** Whether a statement has set the time zone. Until then, a script prints UTC, as in earlier releases. */
+    private boolean hasSetZone;
 
     /** A command, and the statement that sqlline executes for it. */
     private static final class Run extends DispatchCallback {
@@ -66,13 +80,92 @@ final class NokvSqlLine extends ExtensibleSqlLine {
 
     /** Escapes the values before the columns are aligned, so that each row stays on one line. */
     @Override
-    protected ResultSet beforePrinting(ResultSet rows) {
+    protected ResultSet beforePrinting(ResultSet result) throws SQLException {
+        ResultSet rows = PrintedValues.of(result, getOpts(), printedZone());
         return switch (getOpts().getOutputFormat()) {
             case "table", "vertical", "ansiconsole" -> MappedText.of(rows, ControlCharacters::escape);
             case NokvApplication.SAFE_CSV, NokvApplication.SAFE_TSV -> MappedText.of(rows, SpreadsheetCells::asText);
             case "json" -> MappedText.forJson(rows);
             default -> rows;
         };
+    }
+
+    /** Returns the zone in which instants are printed with their offset, or null for UTC without an offset. */
+    private ZoneId printedZone() throws SQLException {
+        if (forScripts && !hasSetZone) {
+            return null;
+        }
+        SessionStatus status = SessionStatus.of(currentConnection());
+        if (status == null) {
+            // An earlier server does not report its zone. The offset still identifies the instant.
+            return hasSetZone ? ZoneOffset.UTC : null;
+        }
+        return status.zone().normalized().equals(ZoneOffset.UTC) ? null : status.zone();
+    }
+
+    /** Executes the statements of an input one by one, because sqlline would ignore their errors. */
+    @Override
+    protected void execute(String input, DispatchCallback callback) {
+        String text = SQL_COMMAND.matcher(input.strip()).replaceFirst("");
+        boolean fine = true;
+        try {
+            for (String command : text.startsWith("!")
+                    ? List.of(text)
+                    : Script.split("", text).stream().map(Command::text).toList()) {
+                executeOne(command, callback);
+                fine &= callback.isSuccess();
+                if (isExit() || (!fine && running != null && !getOpts().getForce())) {
+                    break;
+                }
+            }
+        } catch (ScriptException e) {
+            fine = error(e.getMessage());
+        }
+        if (fine) {
+            callback.setToSuccess();
+        } else {
+            callback.setToFailure();
+        }
+    }
+
+    private void executeOne(String command, DispatchCallback callback) {
+        hasSetZone |= SETS_ZONE.matcher(command).find();
+        if (forScripts || currentConnection() == null || InteractiveSession.isLocal(command)) {
+            executeDirectly(command, callback);
+        } else if (liveConnection(this::error) != null) {
+            session().execute(command, callback);
+        } else {
+            callback.setToFailure();
+        }
+    }
+
+    /** Returns the session of the current connection, or null without one. The prompt calls it, so a session is known before it can expire. */
+    InteractiveSession session() {
+        Connection current = currentConnection();
+        return current == null ? null : sessions.computeIfAbsent(current, _ -> new InteractiveSession(this, current));
+    }
+
+    /** Returns the current connection, or a new one if the server has closed a session without state. Otherwise returns null. */
+    private Connection liveConnection(Consumer<String> messages) {
+        InteractiveSession session = session();
+        if (session == null || !session.isClosed()) {
+            return currentConnection();
+        }
+        if (session.stateAtRisk() != null) {
+            messages.accept("not executed: the server has closed the session, and discarded " + session.stateAtRisk()
+                    + "; enter !reconnect to start a new session");
+            return null;
+        }
+        try {
+            sessions.remove(currentConnection());
+            Connection connection = reconnect();
+            session();
+            messages.accept("the server had closed the session; reconnected");
+            return connection;
+        } catch (SQLException e) {
+            messages.accept("cannot reconnect: " + e.getMessage() + "; enter !reconnect to try again");
+            return null;
+        }
     }
 
     /** Escapes everything but the rows that a program reads from a pipe or a file, which must stay exact. */
@@ -95,7 +188,14 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     @Override
     public LineReader getConsoleReader(InputStream in, History history) throws IOException {
         LineReader reader = super.getConsoleReader(in, history);
-        ((LineReaderImpl) reader).setParser(new StatementParser(this));
+        LineReaderImpl editor = (LineReaderImpl) reader;
+        editor.setParser(new StatementParser(this));
+        if (!forScripts) {
+            // Tab must not replace a name by a similar one.
+            editor.setVariable(LineReader.ERRORS, 0);
+            editor.setCompleter(new NameCompleter(editor.getCompleter(),
+                    () -> liveConnection(message -> reader.printAbove(ControlCharacters.escape(message)))));
+        }
         reader.getWidgets().put(LineReader.ACCEPT_LINE, () -> {
             if (isFarewell(reader.getBuffer().toString())) {
                 reader.getBuffer().clear();

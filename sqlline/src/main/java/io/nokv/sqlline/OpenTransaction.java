@@ -63,6 +63,10 @@ final class OpenTransaction {
         }
     }
 
+    boolean isInBlock() {
+        return block;
+    }
+
     boolean hasChanges() {
         return rows > 0;
     }

@@ -74,14 +74,20 @@ final class Script {
         return out;
     }
 
-    /** What {@code statement} needs until it can run; {@link Open#SEMICOLON} when only that. */
-    static Open unfinished(String statement) {
-        Script script = new Script(statement);
-        if (!script.skipBlank()) {
-            return script.open;
+    /** Returns what the last statement of an input needs before the input can run; {@link Open#SEMICOLON} if only that. */
+    static Open unfinished(String input) {
+        Script script = new Script(input);
+        while (script.open == Open.NOTHING && script.skipBlank()) {
+            if (input.charAt(script.at) == '!') {
+                script.command();
+                continue;
+            }
+            script.statement();
+            if (script.open == Open.NOTHING && script.at == input.length()) {
+                return Open.SEMICOLON;
+            }
         }
-        script.statement();
-        return script.open == Open.NOTHING && script.at == statement.length() ? Open.SEMICOLON : script.open;
+        return script.open;
     }
 
     private void requireComplete(String name) throws ScriptException {

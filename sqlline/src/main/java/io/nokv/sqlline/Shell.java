@@ -1,5 +1,6 @@
 package io.nokv.sqlline;
 
+import io.nokv.jdbc.SessionStatus;
 import io.nokv.sqlline.Script.Command;
 import java.io.IOException;
 import java.io.InputStream;
@@ -130,7 +131,7 @@ public final class Shell {
             try {
                 Map<String, String> all = withDefaults(settings, probe);
                 return interactive
-                        ? talk(url, all, streams, err)
+                        ? talk(forTerminal(url, probe), all, streams, err)
                         : execute(url, commands, all, streams, err, sink);
             } finally {
                 probe.close();
@@ -144,11 +145,22 @@ public final class Shell {
         }
     }
 
-    /** In PostgreSQL mode, whose schema is PUBLIC, the shell keeps the session's isolation level and prints all digits of a time. */
+    private static boolean isPostgresMode(Connection connection) throws SQLException {
+        return "PUBLIC".equalsIgnoreCase(connection.getSchema());
+    }
+
+    /** Returns the URL of the interactive shell. In PostgreSQL mode it requests psql's values, if the server can send them. */
+    private static String forTerminal(String url, Connection probe) throws SQLException {
+        return isPostgresMode(probe) && SessionStatus.of(probe) != null && !url.matches(".*[?&;]compatibility=.*")
+                ? url + ";compatibility=postgresql"
+                : url;
+    }
+
+    /** In PostgreSQL mode, the shell keeps the session's isolation level and prints all digits of a time. */
     private static Map<String, String> withDefaults(Map<String, String> settings, Connection connection)
             throws SQLException {
         Map<String, String> all = new LinkedHashMap<>();
-        if ("PUBLIC".equals(connection.getSchema())) {
+        if (isPostgresMode(connection)) {
             all.put("timestampFormat", "default");
             if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED) {
                 all.put("isolation", "TRANSACTION_READ_COMMITTED");

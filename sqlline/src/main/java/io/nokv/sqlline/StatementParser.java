@@ -1,6 +1,7 @@
 package io.nokv.sqlline;
 
 import io.nokv.sqlline.Script.Open;
+import org.jline.reader.ParsedLine;
 import sqlline.SqlLine;
 import sqlline.SqlLineParser;
 
@@ -11,6 +12,13 @@ import sqlline.SqlLineParser;
 final class StatementParser extends SqlLineParser {
     StatementParser(SqlLine line) {
         super(line);
+    }
+
+    @Override
+    public ParsedLine parse(String line, int cursor, ParseContext context) {
+        return context == ParseContext.COMPLETE && NameCompleter.appliesTo(line)
+                ? NameAtCursor.of(line, cursor)
+                : super.parse(line, cursor, context);
     }
 
     @Override
