@@ -1,11 +1,15 @@
 package io.nokv.server.database;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.nokv.server.cli.CapturedRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data directory of every format there has been opens, with all that was written to it; {@link DataDirectoryRecipe} made them. */
@@ -32,6 +36,19 @@ class DataDirectoryFormatsTest {
         DataDirectoryRecipe.unpack(format, backup);
         Path data = directory.resolve("data");
         CapturedRun.of("restore", backup.toString(), "--data", data.toString()).expect(0);
+        DataDirectoryRecipe.check(data);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, nothing to finalize"})
+    void aStoppedDatabaseIsFinalized(String format, String result) throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        DataDirectoryRecipe.unpack(format, data);
+        String status = CapturedRun.of("status", "--data", data.toString()).expect(0).out();
+        assertEquals(result.equals("finalized"), status.contains("pending; nokv upgrade"), status);
+        String output = CapturedRun.of("upgrade", "--data", data.toString()).expect(0).out();
+        assertTrue(output.startsWith(result), output);
+        assertEquals(8, DataDirectory.formatOf(data));
         DataDirectoryRecipe.check(data);
     }
 

@@ -111,7 +111,7 @@ public final class FormatActivation {
         if (reason != null) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "cannot finalize the upgrade: " + reason
                     + "; run release " + StorageFormat.releaseOf(StorageFormat.NEWEST)
-                    + " on every node and gateway, remove lost nodes, and try again");
+                    + " on every node and gateway, repair or remove failed nodes, and try again");
         }
     }
 
@@ -211,23 +211,27 @@ public final class FormatActivation {
         // The coordinator admits no new node below its own mark, so the members cannot change for the worse.
         record(led, Math.min(supported, StorageFormat.AUTOMATIC));
         if (wanted > active.get() && wanted <= supported) {
-            // A node that joins after this mark gets the format with its admission, so the members are read again.
-            directory.raise(wanted);
-            for (long id : otherMembers(led).keySet()) {
-                mark(id, wanted);
+            String failure = markAll(led, wanted);
+            if (failure != null) {
+                return active.get() >= format ? "" : failure;
             }
             record(led, wanted);
         }
         return reason;
     }
 
-    private void mark(long id, int format) {
-        try {
-            rpc.send(id, MARK, (long) format, MARK_NANOS).await();
-        } catch (NokvException e) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "node " + id + " has not stored format " + format
-                    + ": " + e.getMessage() + "; the upgrade completes when that node is repaired or removed", e);
+    /** Marks the directories of all members. Returns the first failure, or null. */
+    private @Nullable String markAll(LedRegion led, int format) {
+        // A node that joins after this mark gets the format with its admission, so the members are read afterwards.
+        directory.raise(format);
+        for (long id : otherMembers(led).keySet()) {
+            try {
+                rpc.send(id, MARK, (long) format, MARK_NANOS).await();
+            } catch (NokvException e) {
+                return "node " + id + " has not stored format " + format + " (" + e.getMessage() + ")";
+            }
         }
+        return null;
     }
 
     /** Returns the addresses of the other nodes that store data. */

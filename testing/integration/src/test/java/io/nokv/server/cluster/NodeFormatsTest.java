@@ -1,6 +1,7 @@
 package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ClusterSection;
@@ -8,15 +9,18 @@ import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -27,6 +31,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeFormatsTest {
     @TempDir
     private Path directory;
+
+    private static void assertFormat(TestCluster cluster, int format, int... nodes) throws IOException {
+        for (int node : nodes) {
+            assertEquals("nokv " + format + " node\n", Files.readString(cluster.data(node).resolve("nokv.format")));
+        }
+        cluster.awaitReady();
+        for (ClusterNode node : cluster.running()) {
+            String status = CapturedRun.of("status", "--addr", node.grpcAddress()).expect(0).out();
+            assertTrue(status.contains("format:        " + format), status);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aNewClusterHasTheNewestFormat(int founders) throws IOException {
+        try (TestCluster cluster = TestCluster.stopped(directory, founders).startAll()) {
+            assertFormat(cluster, 8, IntStream.rangeClosed(1, cluster.join()).toArray());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nokv-6, 7", "nokv-8, 8"})
+    void aGrownServerKeepsItsFormatUntilTheOperatorsStep(String sample, int format) throws IOException {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        DataDirectoryRecipe.unpack(sample, data);
+        try (TestCluster cluster = new TestCluster(directory, data)) {
+            int joined = cluster.join();
+            ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
+            assertFormat(cluster, format, joined);
+            CapturedRun.of("upgrade", "--addr", gateway.grpcAddress()).expect(0);
+            assertFormat(cluster, 8, joined);
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(strings = "nokv-2-node")

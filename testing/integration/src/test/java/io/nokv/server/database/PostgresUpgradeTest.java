@@ -105,6 +105,13 @@ class PostgresUpgradeTest {
     }
 
     @Test
+    void aNewStoreHasTheNewestFormat() {
+        try (Database database = open(InstalledPostgres.shared().database(), true)) {
+            assertEquals(8, database.namespace().storageFormat().active());
+        }
+    }
+
+    @Test
     void aMigrationGivesWayToADumpAndThenRejectsEarlierServers() throws Exception {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress address = restore("active");

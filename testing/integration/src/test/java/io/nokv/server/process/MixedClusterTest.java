@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.FileName;
@@ -82,11 +83,7 @@ class MixedClusterTest {
         try (HeldPorts ports = new HeldPorts(1);
                 StormCluster cluster = new StormCluster(directory, old);
                 NamespaceClient first = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().getFirst());
-                ServerProcess gateway = ServerProcess.ready(ServerProcess.commandOf(old,
-                        directory.resolve("gateway.log"),
-                        "server", "--gateway", "--join", String.join(",", cluster.nodeAddresses()), "--cluster-address",
-                        "127.0.0.1:" + ports.get(0), "--data", directory.resolve("gateway").toString(), "--jdbc-port",
-                        "0", "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0"))) {
+                ServerProcess gateway = startGateway(cluster, old, ports)) {
             long cursor = first.readVersion();
             for (int node = 0; node < StormCluster.NODES; node++) {
                 cluster.upgrade(node);
@@ -116,10 +113,10 @@ class MixedClusterTest {
         }
     }
 
-    /** Nodes before 0.3.0 cannot run beside later ones. */
+    /** Nodes before 0.3.0 cannot run beside later ones. CI runs the last two releases, because only the older one lacks format 7. */
     static List<Release> releases() {
-        return Release.built().stream().filter(release -> !List.of("0.1.0", "0.2.0").contains(release.version()))
-                .toList();
+        List<Release> all = Release.all();
+        return all.subList(all.indexOf(Release.of(Release.built().size() == 1 ? "0.6.0" : "0.3.0")), all.size());
     }
 
     /** The split records of this release, and the commits that it logs in the root, reach leaders of the earlier one. */
@@ -154,8 +151,37 @@ class MixedClusterTest {
                         warnings);
                 CapturedRun.of("backup", backup, "--verify").expect(0);
                 assertNewFormatsWaitForTheLastNode(cluster, release, upgraded, to);
+                Await.until("format 7 to be active", () -> upgraded.storageFormat().active() == 7);
+                if (release.version().equals("0.7.0")) {
+                    finalizeAfterAnEarlierGateway(cluster, old, upgraded);
+                }
+                assertEquals(8, upgraded.finalizeUpgrade().active());
             }
         }
+    }
+
+    /** A gateway of 0.7.0 can still join the upgraded nodes. It prevents the finalization until its lease ends. */
+    private void finalizeAfterAnEarlierGateway(StormCluster cluster, OtherVersion old, Namespace upgraded)
+            throws Exception {
+        try (HeldPorts ports = new HeldPorts(1);
+                ServerProcess gateway = startGateway(cluster, old, ports);
+                NamespaceClient throughGateway = gateway.connectWithFewRetries()) {
+            create(throughGateway, "through the gateway");
+            String message = assertThrows(NamespaceException.class, upgraded::finalizeUpgrade).getMessage();
+            assertTrue(message.startsWith("cannot finalize the upgrade: gateway"), message);
+            gateway.signal("STOP");
+            Await.until("the finalization", () -> CapturedRun
+                    .of("upgrade", "--addr", "127.0.0.1:" + cluster.grpcPorts().getFirst()).code() == 0);
+            gateway.signal("CONT");
+            assertThrows(NamespaceException.class, () -> create(throughGateway, "too late"));
+        }
+    }
+
+    private ServerProcess startGateway(StormCluster cluster, OtherVersion release, HeldPorts ports) throws Exception {
+        return ServerProcess.ready(ServerProcess.commandOf(release, directory.resolve("gateway.log"), "server",
+                "--gateway", "--join", String.join(",", cluster.nodeAddresses()), "--cluster-address",
+                "127.0.0.1:" + ports.get(0), "--data", directory.resolve("gateway").toString(), "--jdbc-port", "0",
+                "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0"));
     }
 
     /** Starts with only node 0 upgraded. The cluster keeps the features of its release's format meanwhile. */
@@ -177,9 +203,15 @@ class MixedClusterTest {
             execute(cluster, "CREATE OR REPLACE VIEW of_upgraded AS SELECT " + node + " AS n");
             assertEquals(List.of(Integer.toString(node)),
                     ReleasedDefinitions.run(url(cluster, node), List.of("SELECT n FROM of_upgraded")));
-            assertRequires("0.7.0", NamespaceException.class, () -> upgraded.drafts().markHistory(MOUNT));
-            assertRequires("0.7.0", NamespaceException.class, () -> upgraded.drafts().stagePatch(MOUNT,
-                    new Patch(directory, 1, 1, 1, new CommitLabel("pushed", "", "")), 0, List.of()));
+            assertThrows(NamespaceException.class, upgraded::finalizeUpgrade);
+            assertEquals(release.version(), StorageFormat.releaseOf(upgraded.storageFormat().active()));
+            if (release.version().equals("0.7.0")) {
+                assertTrue(upgraded.drafts().hasHistory(MOUNT, upgraded.drafts().markHistory(MOUNT)));
+            } else {
+                assertRequires("0.7.0", NamespaceException.class, () -> upgraded.drafts().markHistory(MOUNT));
+                assertRequires("0.7.0", NamespaceException.class, () -> upgraded.drafts().stagePatch(MOUNT,
+                        new Patch(directory, 1, 1, 1, new CommitLabel("pushed", "", "")), 0, List.of()));
+            }
             if (release.version().equals("0.5.0")) {
                 assertRequires("0.6.0", NamespaceException.class, () -> mergeWithLabel(upgraded));
                 assertRequires("0.6.0", SQLException.class,

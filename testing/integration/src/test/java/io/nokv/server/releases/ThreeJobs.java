@@ -54,6 +54,7 @@ final class ThreeJobs {
         if (round == 1) {
             nokv(server, "mount", "set-storage", "default", "--blob-store", directory.resolve("blobs").toString())
                     .expect(0);
+            nokv(server, "blobs", "claim").expect(0);
             nokv(server, "mount", "register", "indexed").expect(0);
             sql(server, "indexed", "INSERT INTO journals (mount) VALUES ('indexed')");
         }
