@@ -1,6 +1,10 @@
 package io.nokv.server.cli;
 
 import io.nokv.fsmeta.api.FormatStatus;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.OpenNamespace;
@@ -30,11 +34,24 @@ final class UpgradeCommand implements Callable<Integer> {
         try (OpenNamespace open = open()) {
             FormatStatus before = open.namespace().storageFormat();
             terminal.out().println(before.isPending()
-                    ? "finalized the upgrade: the database has format " + open.namespace().finalizeUpgrade().active()
+                    ? "finalized the upgrade: the database has format " + activate(open.namespace())
                             + ", which earlier releases cannot open"
                     : "nothing to finalize: the database has format " + before.active());
         }
         return ExitCode.OK;
+    }
+
+    private static int activate(Namespace namespace) {
+        try {
+            return namespace.finalizeUpgrade().active();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.LOCKED) {
+                throw e;
+            }
+            // A server reports the details of this reason only in its log.
+            throw new CommandFailure(ExitCode.UNAVAILABLE, "cannot finalize the upgrade while another program, such as"
+                    + " pg_dump, uses the tables of the store; try again when it has finished");
+        }
     }
 
     private OpenNamespace open() {

@@ -158,6 +158,7 @@ class PostgresUpgradeTest {
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
         assertEquals(7, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
         try (Database database = open(address, !active)) {
+            assertEquals(8, database.namespace().finalizeUpgrade().active());
             assertWhole(database);
             assertChangeable(database);
         }

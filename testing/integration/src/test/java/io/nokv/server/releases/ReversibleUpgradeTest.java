@@ -90,6 +90,9 @@ final class ReversibleUpgradeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aPostgresStore(boolean active) throws Exception {
+        if (!active) {
+            Tier.requireAll();
+        }
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress address = postgres.database();
         try (servers) {
@@ -99,9 +102,7 @@ final class ReversibleUpgradeTest {
             goBackAndUpgradeAgain();
             try (Connection dump = postgres.connect(address.database()); Statement statement = dump.createStatement()) {
                 statement.execute("BEGIN; LOCK nokv.servers IN ACCESS SHARE MODE");
-                if (active) {
-                    assertContains("pg_dump", nokv("upgrade").err());
-                }
+                assertContains("pg_dump", nokv("upgrade").expect(3).err());
                 try (ChildProcess _ = new ChildProcess(
                         Jvm.nokv().command("upgrade", "--addr", servers.get(0).address("grpc")),
                         directory.resolve("upgrade.log"))) {
@@ -127,10 +128,8 @@ final class ReversibleUpgradeTest {
             if (server > 0) {
                 assertContains("cannot finalize the upgrade", nokv("upgrade").expect(1).err());
             }
-            servers.replace(server, Jvm.nokv()).readyLine();
-            if (server == 0 && servers.size() > 1) {
-                jobs.run(servers.get(0));
-            }
+            servers.replace(server, Jvm.nokv());
+            servers.awaitReady();
         }
         jobs.run(servers.get(0));
         assertFormat(7);

@@ -72,7 +72,7 @@ final class ThreeJobs {
     }
 
     /** Checks the data of all rounds. The server's own fsck reports any row that its release cannot read. */
-    void check(ChildProcess server) throws Exception {
+    private void check(ChildProcess server) throws Exception {
         long bytes = 0;
         for (int round = 1; round <= rounds; round++) {
             bytes += content(round).length();

@@ -1,6 +1,7 @@
 package io.nokv.server.releases;
 
 import io.nokv.server.process.OtherVersion;
+import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.ServerConfigs;
@@ -55,7 +56,11 @@ final class UpgradedServers implements AutoCloseable {
     }
 
     void awaitReady() {
-        processes.forEach(ChildProcess::readyLine);
+        for (ChildProcess server : processes) {
+            server.readyLine();
+            // On a busy machine, a node can lose its leader while the others start.
+            Await.until("the server to respond", () -> ThreeJobs.nokv(server, "mount", "list").code() == 0);
+        }
     }
 
     void kill() {
