@@ -117,8 +117,10 @@ class PythonClientTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Tag(Tier.SLOW)
     void aReleasedPackagePassesItsOwnTests(Release release) throws Exception {
+        if (!release.equals(Release.previous())) {
+            Tier.requireAll();
+        }
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
         Path project = release.unpack(directory.resolve("release")).resolve("clients/python");
         // Its stubs are compared with the schema of its own release.

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.server.Programs;
 import io.nokv.server.cli.UserShell;
 import io.nokv.server.testing.LocalServer;
-import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -32,9 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the commands, statements and programs of the guide to inventories, and compares their output with the page. Only addresses and paths are replaced. */
 @Tag(Tier.SYSTEM)
+@ParameterizedClass
+@MethodSource("io.nokv.server.docs.Edition#withProjects")
 final class DatasetGuideTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
     private static final String RUN_SQL = """
@@ -50,13 +54,17 @@ final class DatasetGuideTest {
         String run(String code) throws Exception;
     }
 
+    @Parameter
+    private Edition edition;
     @TempDir
     private Path directory;
+    private Path manual;
     private LocalServer server;
 
     @BeforeEach
-    void start() {
-        server = Edition.CURRENT.start(directory);
+    void start() throws Exception {
+        manual = edition.root();
+        server = edition.start(directory);
     }
 
     @AfterEach
@@ -80,7 +88,7 @@ final class DatasetGuideTest {
     private void follow(String language, Runner program, Runner sql) throws Exception {
         String output = "";
         int programs = 0;
-        for (Page.Block block : Page.of("docs/guides/inventory.md").blocks()) {
+        for (Page.Block block : edition.page("docs/guides/inventory.md").blocks()) {
             String code = local(block.text());
             switch (block.info()) {
                 case "sh" -> output = command(code);
@@ -106,7 +114,7 @@ final class DatasetGuideTest {
         return code.replace("localhost:8090", server.grpcAddress()).replace("localhost:8765", server.jdbcAddress())
                 .replace("host=localhost port=8432",
                         "host=127.0.0.1 port=" + postgres.substring(postgres.lastIndexOf(':') + 1))
-                .replace("datasets/", SourceTree.ROOT + "/docs/guides/datasets/")
+                .replace("datasets/", manual + "/docs/guides/datasets/")
                 .replace("photos-v1.parquet", directory.resolve("photos-v1.parquet").toString());
     }
 

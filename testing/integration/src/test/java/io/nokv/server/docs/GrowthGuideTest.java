@@ -16,17 +16,30 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows the blocks of {@code docs/guides/cluster.md} as they are written, on five hosts: a single server grows, and its data spreads. */
 @Tag(Tier.CLUSTER)
 @Tag(Tier.SLOW)
+@ParameterizedClass
+@MethodSource("editions")
 class GrowthGuideTest {
+    private static final String GUIDE = "docs/guides/cluster.md";
     private static final int HOSTS = 5;
     private static final int REPLICAS = 3;
 
-    private final Page page = Page.of("docs/guides/cluster.md");
+    private final Page page;
     private final Map<Integer, Process> servers = new TreeMap<>();
     private TestHosts hosts;
+
+    GrowthGuideTest(Edition edition) throws IOException, InterruptedException {
+        page = edition.page(GUIDE);
+    }
+
+    static List<Edition> editions() throws IOException, InterruptedException {
+        return Edition.distinct(GUIDE);
+    }
 
     @Test
     void aSingleServerGrowsToFiveNodesAndTheDataSpreads(@TempDir Path directory) throws Exception {

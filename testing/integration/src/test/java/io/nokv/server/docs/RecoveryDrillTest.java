@@ -53,20 +53,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows the guide to recovering from a bucket, with three nodes and MinIO. It replaces addresses and the time, and shortens the retention and the
  * interval.
  */
 @Tag(Tier.CLUSTER)
+@ParameterizedClass
+@MethodSource("editions")
 final class RecoveryDrillTest {
+    private static final String GUIDE = "docs/guides/recovery-drill.md";
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
     private static final List<Integer> NODES = List.of(1, 2, 3);
 
-    private final Page page = Page.of("docs/guides/recovery-drill.md");
-    private final Deque<String> commands = page.blocks().stream().filter(block -> block.info().equals("sh"))
-            .flatMap(block -> block.text().lines()).collect(Collectors.toCollection(ArrayDeque::new));
+    private final Page page;
+    private final Deque<String> commands;
     private final HeldPorts ports = new HeldPorts(2 * NODES.size());
     private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
     private final Random random = new Random(1);
@@ -76,6 +80,16 @@ final class RecoveryDrillTest {
     @TempDir
     private Path directory;
     private boolean outlastsRetention;
+
+    RecoveryDrillTest(Edition edition) throws IOException, InterruptedException {
+        page = edition.page(GUIDE);
+        commands = page.blocks().stream().filter(block -> block.info().equals("sh"))
+            .flatMap(block -> block.text().lines()).collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    static List<Edition> editions() throws IOException, InterruptedException {
+        return Edition.distinct(GUIDE);
+    }
 
     @AfterEach
     void stop() {

@@ -38,11 +38,11 @@ final class ReleasedGuidesTest {
         UserShell shell = UserShell.at(directory).cd("laptop").with("PYTHONPATH",
                 SourceTree.resolve("clients/python/src").toString());
         Files.writeString(shell.cd("images").file("photo"), "pixels");
-        try (LocalServer server = Edition.RELEASED.start(directory);
+        try (LocalServer server = Edition.BEFORE_PROJECTS.start(directory);
                 Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default");
                 Statement statement = connection.createStatement()) {
             String output = "";
-            for (Page.Block block : Edition.RELEASED.page("docs/guides/" + guide + ".md").blocks()) {
+            for (Page.Block block : Edition.BEFORE_PROJECTS.page("docs/guides/" + guide + ".md").blocks()) {
                 String code = block.text().replace("localhost:8090", server.grpcAddress())
                         .replace("localhost:8765", server.jdbcAddress())
                         .replace("host=localhost port=8432", "host=" + server.postgresAddress().replace(":", " port="))

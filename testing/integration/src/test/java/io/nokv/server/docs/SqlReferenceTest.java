@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
+import io.nokv.server.releases.Release;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlSession;
@@ -35,9 +36,22 @@ class SqlReferenceTest {
     @Test
     @Tag(Tier.INTEGRATION)
     void everyStatementRuns() throws SQLException {
+        runPages(Page.of("docs/reference/sql/README.md"), Page.allIn("docs/reference/sql"));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void everyStatementOfThePreviousReleaseRuns() throws Exception {
+        List<Page> pages = new ArrayList<>();
+        for (String name : Release.previous().files("docs/reference/sql/[^/]*\\.md")) {
+            pages.add(Edition.PREVIOUS.page(name));
+        }
+        runPages(Edition.PREVIOUS.page("docs/reference/sql/README.md"), pages);
+    }
+
+    private static void runPages(Page overview, List<Page> pages) throws SQLException {
         List<String> failures = new ArrayList<>();
-        Page overview = Page.of("docs/reference/sql/README.md");
-        for (Page page : Page.allIn("docs/reference/sql")) {
+        for (Page page : pages) {
             try (Connection connection = inPostgresMode(
                     "jdbc:nokv:mem:" + Path.of(page.name()).getFileName().toString().replace(".md", "-page"))) {
                 failures.addAll(run(connection, overview));

@@ -19,9 +19,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows the guides to versions and to drafts, and compares the output with the pages. Only the server's port is replaced. */
 @Tag(Tier.SYSTEM)
+@ParameterizedClass
+@MethodSource("io.nokv.server.docs.Edition#withProjects")
 final class VersionGuidesTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
     /** The package of the source tree lacks the entry point that registers its URLs. */
@@ -32,6 +37,8 @@ final class VersionGuidesTest {
             runpy.run_path(sys.argv[0])
             """;
 
+    @Parameter
+    private Edition edition;
     @TempDir
     private Path top;
     private UserShell shell;
@@ -66,7 +73,7 @@ final class VersionGuidesTest {
         shell = UserShell.at(top).with("GIT_CONFIG_GLOBAL", git.toString()).with("GIT_CONFIG_NOSYSTEM", "1")
                 .with("PYTHONPATH", SourceTree.resolve("clients/python/src").toString());
         String output = "";
-        for (Page.Block block : Page.of(page).blocks()) {
+        for (Page.Block block : edition.page(page).blocks()) {
             switch (block.info()) {
                 case "sql" -> {
                     for (String statement : block.text().strip().split(";\n", -1)) {

@@ -40,6 +40,11 @@ public record Release(String version, String commit) {
         return all().stream().filter(release -> release.version.equals(version)).findFirst().orElseThrow();
     }
 
+    /** Returns the newest release, whose own tests run against the current code. */
+    public static Release previous() {
+        return all().getLast();
+    }
+
     /** Returns the releases that the current tier builds: the newest one, or all of them with {@code --all}. */
     public static List<Release> built() {
         List<Release> all = all();
@@ -65,13 +70,13 @@ public record Release(String version, String commit) {
     }
 
     /** Returns the paths of the commit's files that match {@code regex}. */
-    List<String> files(String regex) throws InterruptedException {
+    public List<String> files(String regex) throws InterruptedException {
         requireCommit();
         return run(Map.of(), "git", "ls-tree", "-r", "--name-only", commit).lines()
                 .filter(Pattern.compile(regex).asMatchPredicate()).toList();
     }
 
-    String source(String file) throws IOException, InterruptedException {
+    public String source(String file) throws IOException, InterruptedException {
         return Files.readString(tree().resolve(file));
     }
 
@@ -110,18 +115,28 @@ public record Release(String version, String commit) {
     /** Unpacks the release into {@code tree}, and returns the directory of its Python tests. Disables those that are listed as outdated. */
     public Path pythonTests(Path tree) throws IOException, InterruptedException {
         Path tests = unpack(tree).resolve("clients/python/tests");
-        for (String line : lines(RECORDS.resolve("outdated-python-tests.txt"))) {
-            String[] fields = line.split(" \\| ", -1);
-            if (fields[0].equals(version)) {
-                Path module = tests.resolve(fields[1] + ".py");
-                String source = Files.readString(module);
-                String definition = "def " + fields[2] + "(";
-                assertTrue(fields.length == 4 && source.contains(definition),
-                        "needs an existing test and a reason: " + line);
-                Files.writeString(module, source.replace(definition, "def outdated_" + fields[2] + "("));
-            }
+        for (String line : Differences.listed(this, Differences.Kind.PYTHON)) {
+            String[] words = line.split(" ", -1);
+            Path module = tests.resolve(words[0] + ".py");
+            String source = Files.readString(module);
+            String definition = "def " + words[1] + "(";
+            assertTrue(source.contains(definition), "no such test: " + line);
+            Files.writeString(module, source.replace(definition, "def outdated_" + words[1] + "("));
         }
         return tests;
+    }
+
+    /** Returns the lines of a page of the manual, with the listed corrections of its results. */
+    public List<String> page(String name) throws IOException, InterruptedException {
+        String text = source(name);
+        for (String line : Differences.listed(this, Differences.Kind.PAGE)) {
+            if (line.startsWith(name + " ")) {
+                String[] results = line.substring(name.length() + 1).translateEscapes().split(" => ", 2);
+                assertTrue(text.contains(results[0]), "no such result: " + line);
+                text = text.replace(results[0], results[1]);
+            }
+        }
+        return text.lines().toList();
     }
 
     /** Fetches the commit if a shallow clone lacks it. If it is still missing, the test fails in CI, and is skipped elsewhere. */

@@ -26,7 +26,7 @@ class ReleasedClientsTest {
 
     @Test
     void theDriverReceivesTheRecordedResults() throws Exception {
-        Differences differences = new Differences();
+        Differences differences = new Differences(Differences.Kind.RECORD);
         try (ReleasedDriver driver = new ReleasedDriver(release, directory, 0)) {
             for (SqlScript script : SqlScript.parse(Release.lines(release.record(SqlRecorder.FILE)))) {
                 // Definitions create users, after which a server requires a login.

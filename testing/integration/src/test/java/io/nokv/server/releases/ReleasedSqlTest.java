@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedSqlTest {
     @Test
     void theRecordedStatementsKeepTheirResults(@TempDir Path directory) throws Exception {
-        Differences differences = new Differences();
+        Differences differences = new Differences(Differences.Kind.RECORD);
         for (Release release : Release.all()) {
             for (SqlScript script : SqlScript.parse(Release.lines(release.record(SqlRecorder.FILE)))) {
                 if (script.mode() == SqlScript.Mode.POSTGRES) {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The tree that the SQL scripts of all releases expect in the mount {@code m}. The recorded results depend on it, so it cannot change. */
-final class SampleTree {
+public final class SampleTree {
     static final String MOUNT = "m";
 
     private final Namespace namespace;
@@ -20,6 +20,14 @@ final class SampleTree {
     /** Creates the tree. Uses only the API of the first release. */
     static void plant(Namespace namespace) {
         namespace.registerMount(MOUNT);
+        SampleTree tree = new SampleTree(namespace);
+        tree.plant();
+        // The manuals use this directory.
+        tree.file(tree.create(Namespace.ROOT_INODE, "data", NewInode.directory(0755)), "x.csv", 5_000, 1_000);
+    }
+
+    /** Creates only the entries that the scripts expect. The mount must exist. */
+    public static void plantForScripts(Namespace namespace) {
         new SampleTree(namespace).plant();
     }
 
@@ -39,8 +47,6 @@ final class SampleTree {
                 "日本".getBytes(StandardCharsets.UTF_8), "ÿ".getBytes(StandardCharsets.UTF_8), new byte[]{'z'})) {
             namespace.apply(new Mutation.Create(MOUNT, odd, FileName.of(name), NewInode.file(0600)), null);
         }
-        // The manuals use this directory.
-        file(create(Namespace.ROOT_INODE, "data", NewInode.directory(0755)), "x.csv", 5_000, 1_000);
     }
 
     private long file(long parent, String name, long size, int uid) {

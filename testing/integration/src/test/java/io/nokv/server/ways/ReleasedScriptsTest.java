@@ -1,0 +1,99 @@
+package io.nokv.server.ways;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.server.releases.Differences;
+import io.nokv.server.releases.Release;
+import io.nokv.server.releases.SampleTree;
+import io.nokv.server.testing.LocalServer;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.engine.NokvSqlEngine;
+import io.nokv.testing.Tier;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The SQL scripts of the previous release, unchanged from its commit, have their written results. They run in the configuration that they had there:
+ * without PostgreSQL mode and inline files.
+ */
+@Tag(Tier.SYSTEM)
+final class ReleasedScriptsTest {
+    private static final String DRIVER_SCRIPT = "testing/integration/src/test/resources/ways/same.iq";
+    private static final Pattern VERSION = Pattern
+            .compile("\\b" + (ManualClock.START_MILLIS << 18) / 100_000_000 + "\\d{8}\\b");
+
+    private final Release release = Release.previous();
+
+    /** These scripts need a clock that stands still, so they run without a socket. {@code ReleasedClientsTest} sends their statements to a server. */
+    @Test
+    void theScriptsOfTheEngine() throws Exception {
+        Differences differences = new Differences(Differences.Kind.SCRIPT);
+        List<String> files = release.files("nokv-sql/.*\\.iq");
+        assertFalse(files.isEmpty());
+        for (String file : files) {
+            try (NamespaceUnderTest fs = TestStore.KV.namespace();
+                    NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
+                            new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()));
+                    SqlSession session = engine
+                            .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester"))) {
+                SampleTree.plantForScripts(fs.namespace());
+                long id = 0;
+                for (Script.Part part : Script.parse(release.source(file)).statements()) {
+                    differences.compare(release, file, part.sql(), part.answer(), execute(session, part.text(), ++id));
+                }
+            }
+        }
+        differences.assertExact();
+    }
+
+    @Test
+    void theScriptOfTheDrivers(@TempDir Path directory) throws Exception {
+        Differences differences = new Differences(Differences.Kind.DRIVER);
+        LocalServer server = LocalServer.startEarlier(directory.resolve("data"));
+        try (OpenWay open = OpenWay.planted("jdbc:nokv://" + server.jdbcAddress() + "/default",
+                server.database().namespace(), server::close); Connection connection = open.connect()) {
+            Answers answers = new Answers(Way.OURS, connection, 0);
+            for (Script.Part part : Script.parse(release.source(DRIVER_SCRIPT)).statements()) {
+                differences.compare(release, DRIVER_SCRIPT, part.sql(), part.answer(), answers.of(part.sql()));
+            }
+        }
+        differences.assertExact();
+    }
+
+    /** Returns the result of a statement in the notation of the scripts. */
+    private static String execute(SqlSession session, String sql, long id) {
+        try (SqlResult result = session.execute(session.prepare(sql), List.of(), id, 0, 0)) {
+            if (result.updateCount() >= 0) {
+                return "= " + result.updateCount() + "\n";
+            }
+            StringBuilder rows = new StringBuilder();
+            for (Object[] row = result.next(); row != null; row = result.next()) {
+                rows.append(Stream.of(row).map(ReleasedScriptsTest::text).collect(Collectors.joining("|", "> ", "\n")));
+            }
+            return VERSION.matcher(rows).replaceAll("VERSION");
+        } catch (SqlFailure failure) {
+            return "! " + failure.sqlState() + " " + failure.getMessage();
+        }
+    }
+
+    private static String text(Object value) {
+        return value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : Objects.toString(value, "NULL");
+    }
+}
