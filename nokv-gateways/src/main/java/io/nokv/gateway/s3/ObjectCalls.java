@@ -161,7 +161,7 @@ final class ObjectCalls {
                         + source.size() + " bytes of the source, not " + text);
             }
         }
-        try (ObjectData data = ObjectData.copyPart(objects, source, from, to, number, upload.algorithm(),
+        try (ObjectData data = ObjectData.copyPart(objects, source, from, to, upload.algorithm(),
                 bytes -> uploads.limitByQuotas(request, bytes))) {
             answer.xml(copyResult("CopyPartResult", uploads.put(upload, number, data), data));
         }

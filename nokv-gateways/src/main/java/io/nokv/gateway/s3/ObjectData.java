@@ -6,8 +6,6 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,16 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** The durable bytes of an object or a part that is not published yet. Closing it before {@link #published} aborts its upload. Not thread-safe. */
 final class ObjectData implements AutoCloseable {
     static final int BUFFER_BYTES = 1 << 16;
-    /** The size from which the SDKs copy an object in parts. */
-    private static final long LARGE_BYTES = 8 << 20;
 
     private final Content content;
     private final String etag;
     private final @Nullable ObjectChecksum checksum;
     private final @Nullable String partSizes;
     private final @Nullable StagedContent upload;
-    /** The ETag of the object of which this is an unchanged part, or null. */
-    private @Nullable String partOf;
 
     private ObjectData(Content content, String etag, @Nullable ObjectChecksum checksum, @Nullable String partSizes,
             @Nullable StagedContent upload) {
@@ -99,35 +93,13 @@ final class ObjectData implements AutoCloseable {
         }
     }
 
-    /**
-     * Copies a range of an object into the part with this number, which is never inline. As in S3, the ETag of a copied part need not be an MD5 of its
-     * bytes, so the blobs of a large object are read only for a checksum.
-     */
-    static ObjectData copyPart(Objects objects, StoredObject source, long from, long to, int number,
+    /** Copies a range of an object into a part, which is never inline. It streams even shared bytes, because clients verify objects by their parts' MD5. */
+    static ObjectData copyPart(Objects objects, StoredObject source, long from, long to,
             @Nullable ChecksumAlgorithm algorithm, Consumer<PayloadBody> beforeUpload) throws IOException {
         Content shared = shared(objects, source, from, to, Uploads.maxExtents(to - from));
-        if (shared == null || algorithm != null || source.size() < LARGE_BYTES) {
-            try (PayloadBody bytes = PayloadBody.of(objects.read(source, from, to)).storing(algorithm)) {
-                return copy(objects, shared, bytes, 0, beforeUpload);
-            }
+        try (PayloadBody bytes = PayloadBody.of(objects.read(source, from, to)).storing(algorithm)) {
+            return copy(objects, shared, bytes, 0, beforeUpload);
         }
-        objects.read(source, from, from + 1).close(); // Fails if the blob is missing.
-        List<Long> sizes = PartSizes.parse(source.ofBytes(StoredObject.PARTS), source.size());
-        boolean isSamePart = number <= sizes.size() && PartSizes.sum(sizes.subList(0, number - 1)) == from
-                && sizes.get(number - 1) == to - from;
-        ObjectData part = of(shared,
-                isSamePart
-                        ? derivedEtag(source.storedEtag(), "" + number)
-                        : derivedEtag(source.etag(), from + "-" + to),
-                null, null);
-        part.partOf = isSamePart ? source.storedEtag() : null;
-        return part;
-    }
-
-    /** Returns an ETag for a piece of an object, which is named by its part number or its range. */
-    static String derivedEtag(String ofObject, String piece) {
-        return SignatureV4.hex(
-                ChecksumAlgorithm.MD5.newDigest().digest((ofObject + " " + piece).getBytes(StandardCharsets.UTF_8)));
     }
 
     private static ObjectData copy(Objects objects, @Nullable Content shared, PayloadBody bytes, int inlineBytes,
@@ -176,9 +148,6 @@ final class ObjectData implements AutoCloseable {
         }
         if (partSizes != null) {
             xattrs.put(StoredObject.PARTS, etag + " " + partSizes);
-        }
-        if (partOf != null) {
-            xattrs.put(StoredObject.PART_OF, etag + " " + partOf);
         }
         return xattrs;
     }

@@ -13,7 +13,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts that a CompleteMultipartUpload names, validated against the stored ones. */
@@ -54,8 +53,7 @@ final class PartList {
         if (parts.isEmpty()) {
             throw S3Error.MALFORMED_XML.because("the request names no part");
         }
-        String source = parts.getFirst().partOf();
-        this.etag = source != null && isCopyOf(source, body) ? source : etagOf(body);
+        this.etag = etagOf(body);
     }
 
     private static String partEtag(XmlElement element) {
@@ -73,14 +71,6 @@ final class PartList {
             md5.update(HexFormat.of().parseHex(etag));
         }
         return SignatureV4.hex(md5.digest()) + "-" + body.children().size();
-    }
-
-    /** Returns whether a request lists the copies of all parts of the object with this ETag. The new object then keeps that ETag. */
-    static boolean isCopyOf(String etag, XmlElement body) {
-        List<XmlElement> listed = body.children();
-        return etag.endsWith("-" + listed.size())
-                && IntStream.range(0, listed.size())
-                        .allMatch(i -> partEtag(listed.get(i)).equals(ObjectData.derivedEtag(etag, "" + (i + 1))));
     }
 
     private static int number(XmlElement element) {

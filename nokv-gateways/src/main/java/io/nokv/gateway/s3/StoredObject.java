@@ -34,8 +34,6 @@ record StoredObject(Attributes attributes, List<Xattr> xattrs, ContentPage conte
     static final String ORIGIN = "s3.upload-id";
     static final String CHECKSUM = "s3.checksum";
     static final String PARTS = "s3.parts";
-    /** The attribute of a copied part that has the ETag of its source. */
-    static final String PART_OF = "s3.part-of";
     static final String META = "x-amz-meta-";
     static final String EMPTY_MD5 = "d41d8cd98f00b204e9800998ecf8427e";
 

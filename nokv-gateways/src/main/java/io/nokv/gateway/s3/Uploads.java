@@ -74,8 +74,7 @@ final class Uploads {
     record Completed(String etag, @Nullable ObjectChecksum checksum) {}
 
     /** @param etag without quotes */
-    record Part(int number, Attributes attributes, Content content, String etag, @Nullable ObjectChecksum checksum,
-            @Nullable String partOf) {}
+    record Part(int number, Attributes attributes, Content content, String etag, @Nullable ObjectChecksum checksum) {}
 
     private final Objects objects;
     private final Objects user;
@@ -217,8 +216,7 @@ final class Uploads {
                 if (etag != null && PART.matcher(entry.name().escaped()).matches()) {
                     int number = Integer.parseInt(entry.name().escaped());
                     StoredObject part = StoredObject.of(entry.attributes(), xattrs.get(i), content, upload.version);
-                    parts.put(number, new Part(number, entry.attributes(), content.content(), etag, part.checksum(),
-                            part.ofBytes(StoredObject.PART_OF)));
+                    parts.put(number, new Part(number, entry.attributes(), content.content(), etag, part.checksum()));
                 }
             }
             after = page.page().next();
@@ -302,9 +300,7 @@ final class Uploads {
     private Completed published(Request request, XmlElement body) {
         try {
             StoredObject object = user.find(request.bucket(), request.key(), 0);
-            boolean isSame = object.storedEtag() != null
-                    && (object.storedEtag().equals(PartList.etagOf(body))
-                            || PartList.isCopyOf(object.storedEtag(), body))
+            boolean isSame = object.storedEtag() != null && object.storedEtag().equals(PartList.etagOf(body))
                     && request.query().get("uploadId").equals(StoredObject.text(object.xattrs(), StoredObject.ORIGIN));
             return isSame ? new Completed(object.etag(), object.checksum()) : null;
         } catch (S3Exception e) {

@@ -25,6 +25,9 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -177,7 +180,7 @@ class S3KeysTest {
     }
 
     @Test
-    void aCopyInPartsReadsOneBlockOfEach() throws IOException {
+    void aCopyInPartsHasTheDigestOfItsPartsAndSharesTheBlobs() throws Exception {
         t.bucket("copies", "first");
         byte[] bytes = new byte[11 << 20];
         new Random(1).nextBytes(bytes);
@@ -188,10 +191,16 @@ class S3KeysTest {
             t.own.transact(MountContents.replace(MOUNT, t.inode("/copies/first"), staged.finish()), null);
             staged.committed();
         }
-        long before = t.contents.traffic().readBytes();
-        assertEquals(copyInParts("first", "second", bytes.length), copyInParts("second", "third", bytes.length));
-        long read = t.contents.traffic().readBytes() - before;
-        assertTrue(read < 300_000, read + " bytes");
+        MessageDigest ofParts = MessageDigest.getInstance("MD5");
+        for (int from : List.of(0, bytes.length / 2)) {
+            ofParts.update(
+                    MessageDigest.getInstance("MD5").digest(Arrays.copyOfRange(bytes, from, from + bytes.length / 2)));
+        }
+        String etag = '"' + HexFormat.of().formatHex(ofParts.digest()) + "-2\"";
+        long written = t.contents.traffic().writtenBytes();
+        assertEquals(etag, copyInParts("first", "second", bytes.length));
+        assertEquals(etag, copyInParts("second", "third", bytes.length));
+        assertEquals(written, t.contents.traffic().writtenBytes());
         assertArrayEquals(bytes, t.s3.getObjectAsBytes(get -> get.bucket("copies").key("third")).asByteArray());
     }
 
