@@ -71,6 +71,17 @@ class LibraryTest(MountCase):
         datasets.Dataset.from_list(list(rows)).save_to_disk(self.url("/saved"), storage_options=options)
         self.assertEqual(3999, datasets.load_from_disk(self.url("/saved"), storage_options=options)[-1]["n"])
 
+    def test_streaming_from_a_discovered_server(self):
+        from unittest import mock
+        import datasets
+        self.fs.pipe(self.root + "/d/0.csv", b"n\n7\n")
+        self.client.snapshot("/d", "v1")
+        with mock.patch.dict(os.environ, NOKV_URL="nokv://" + os.environ["NOKV_SERVERS"]):
+            for name in ("*.csv", "0.csv"):
+                rows = datasets.load_dataset("csv", data_files=f"nokv://{self.root}@v1/d/{name}", split="train", streaming=True,
+                                             storage_options=dict(OPTIONS))
+                self.assertEqual([{"n": 7}], list(rows))
+
     def test_a_webdataset(self):
         import io
         import tarfile

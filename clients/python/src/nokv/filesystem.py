@@ -35,6 +35,8 @@ from nokv.trees import ResolvedPath
 _SCHEME = "nokv://"
 # The memory of a download, with its read-ahead.
 _BUFFERED_BLOCKS = 4
+# The host that means the discovered server. An empty host does too, but some libraries merge the slashes of a URL.
+_DISCOVERED = "_"
 _REMOTE_URL = re.compile(r"(?!file:|local:)[A-Za-z][A-Za-z0-9+.-]+://")
 
 
@@ -104,7 +106,7 @@ class NokvFileSystem(AbstractFileSystem):
             options.pop(name, None)  # Hugging Face's datasets adds these to the options of every file system.
         self._client = _MountClient(servers, **options)
         # The URLs of a discovered server name none, so that they keep its TLS settings and login.
-        self._url_servers = "" if servers is None and _discovery.find() else ",".join(self._client._connection.servers)
+        self._url_servers = _DISCOVERED if servers is None and _discovery.find() else ",".join(self._client._connection.servers)
         self._blobs = FsspecBlobStore(blobs, **(blob_options or {})) if isinstance(blobs, str) else blobs
         self._blob_options = blob_options
         self._stores = BlobStores(self._blobs, blob_options)
@@ -119,7 +121,7 @@ class NokvFileSystem(AbstractFileSystem):
     @staticmethod
     def _get_kwargs_from_urls(path: str) -> dict[str, str]:
         servers = path[len(_SCHEME):].partition("/")[0] if path.startswith(_SCHEME) else ""
-        return {"servers": servers} if servers else {}
+        return {"servers": servers} if servers not in ("", _DISCOVERED) else {}
 
     @classmethod
     def _strip_protocol(cls, path: Any) -> Any:

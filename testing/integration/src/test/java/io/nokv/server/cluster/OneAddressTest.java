@@ -65,6 +65,11 @@ class OneAddressTest {
             assertContains("running at", shell.status("server"));
             assertEquals(text.length() + "",
                     python(shell, "print(len(NokvFileSystem().cat('nokv:///default/data/f')))"));
+            // Hugging Face's datasets builds URLs in this way, and merges their slashes.
+            assertEquals(text.length() + " " + text.length(), python(shell, "fs = NokvFileSystem();"
+                    + " name, = fs.glob('nokv:///default@" + label + "/data/*', detail=True);"
+                    + " urls = [url.replace('///', '//') for url in ('nokv://' + name, fs.unstrip_protocol(name))];"
+                    + " print(*(len(NokvFileSystem(**fs._get_kwargs_from_urls(url)).cat(url)) for url in urls))"));
             assertEquals(143, gateway.terminate());
         }
     }
