@@ -37,13 +37,19 @@ public record ViewSource(Reference reference, String current, boolean isTemporar
 
     /**
      * Finds the relation, or returns null if none has the columns. A relation with the name in the text precedes the renamed original, so that a table can be
-     * replaced under its views.
+     * replaced under its views. If it has the columns with other types, the result is null, because the original's rows would be outdated.
      */
     public @Nullable Match resolve(RelationShape.Lookup lookup) {
-        Match match = match(lookup.find(reference.name, isTemporary, reference.version));
-        return match != null || current.equals(reference.name)
+        RelationShape named = lookup.find(reference.name, isTemporary, reference.version);
+        Match match = match(named);
+        return match != null || current.equals(reference.name) || (named != null && hasColumnNames(named))
                 ? match
                 : match(lookup.find(current, isTemporary, reference.version));
+    }
+
+    private boolean hasColumnNames(RelationShape relation) {
+        return columns.stream().allMatch(column -> relation.columns().stream().map(RelationShape.Attribute::label)
+                .anyMatch(name -> name.equalsIgnoreCase(column.label) || name.equalsIgnoreCase(column.current.label())));
     }
 
     private @Nullable Match match(@Nullable RelationShape relation) {

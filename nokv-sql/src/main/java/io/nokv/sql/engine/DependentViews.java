@@ -134,7 +134,7 @@ final class DependentViews {
         }
         if (hasLost) {
             context.state().warn(store.describe(name)
-                    + " depends on what this statement removes, and fails until that exists again; replace or drop the view, or use CASCADE");
+                    + " depends on what this statement removes or replaces, and fails until that exists again; replace or drop the view, or use CASCADE");
         }
         ViewDefinition updated = ViewBinder.bind(view.bound.withSources(sources), current(relations),
                 SearchPath.BUILT_IN_FIRST);
@@ -174,6 +174,12 @@ final class DependentViews {
         if (isReplaced) {
             context.state().warn(store.describe(view)
                     + " now reads the table or column that has taken the original name in \"" + next.current() + "\"");
+        }
+        String written = source.reference().name();
+        if (!next.current().equals(written) && change.names().contains(written)
+                && lookup.find(written, source.isTemporary(), "") != null) {
+            context.state().warn(store.describe(view) + " still reads \"" + next.current() + "\", because the new \""
+                    + written + "\" lacks its columns; replace the view to read the new relation");
         }
         return next;
     }
