@@ -22,13 +22,17 @@ import io.nokv.sql.type.EnumType;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The adaptation of a backup's tables and views to the target of a partial restore, so that they keep their meaning. It writes nothing. */
 final class RestoredDefinitions {
+    private static final Pattern REGEX_USE = Pattern.compile("(?i)~|regex|similar|substring");
     private static final int MILLISECOND_DIGITS = 3;
 
     private final BackupMount source;
@@ -70,10 +74,12 @@ final class RestoredDefinitions {
 
     /** Returns a table as the target must store it. Fails if it would have another meaning there. */
     StoredTable adapted(StoredTable stored) {
+        TableDefinition table = DefinitionCodec.decode(source.name(), stored);
+        checkRegexes("table " + table.name(), Stream.concat(table.fields().stream().map(field -> field.initial()),
+                table.checks().stream().map(TableDefinition.Check::expression)));
         if (!mayChangeMode() && dialect == null) {
             return stored;
         }
-        TableDefinition table = DefinitionCodec.decode(source.name(), stored);
         checkName(table.name());
         if (table.columns().stream()
                 .anyMatch(column -> column.hasExactTimes() && column.timeDigits() > MILLISECOND_DIGITS)) {
@@ -100,6 +106,7 @@ final class RestoredDefinitions {
     private String query(StoredView stored, MountRelations relations) {
         checkName(stored.name());
         ViewDefinition view = relations.bind(stored, source.namespace().users());
+        checkRegexes("view " + view.name(), Stream.of(view.query()));
         if (view.dialect() == null && dialect != null) {
             view = view.withDialect(dialect);
         } else if (OpenDialects.has(view)) {
@@ -115,6 +122,14 @@ final class RestoredDefinitions {
                     + ", which requires a superuser and release 0.7.0 on every server");
         }
         return plain.query();
+    }
+
+    private void checkRegexes(String object, Stream<String> texts) {
+        if (abilities.isPresent() && texts.filter(Objects::nonNull).anyMatch(REGEX_USE.asPredicate())
+                && targetHas(MountRestore.Describe.RE2) != source.namespace().usesRe2()) {
+            target.warn(object + " may have a regular expression, and the target has other nokv.regex_rules than the"
+                    + " backup; check its results, or restore into a new database");
+        }
     }
 
     private void checkName(String name) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.doctor.AclReport;
@@ -12,6 +13,7 @@ import io.nokv.testing.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -209,6 +211,42 @@ class ProjectCopiesTest {
         Files.move(original.directory(), home.file("moved"));
         assertContains("backups removed: 1", home.cd("moved").ok(backUp).out());
         home.fails(1, "several databases", "restore ./backups");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO files (path) VALUES ('/own')", "CREATE USER root SUPERUSER",
+            "CREATE TABLE own (k int)", "INSERT INTO mounts (mount) VALUES ('own')"})
+    void copiesShareASeriesOfBackupsUntilTheirFirstWrite(String write) throws IOException {
+        pushTwoVersions(true);
+        List<String> kept = new ArrayList<>(List.of(backUp("original/nokv-data")));
+        home.copy("original/nokv-data", "fork");
+        home.ok("fsck --data fork");
+        home.run("sql", "--data", "fork", "-e", write).expect(0);
+        kept.add(backUp("fork"));
+        home.copy("fork", "of-fork");
+        kept.add(backUp("of-fork"));
+        home.copy("original/nokv-data", "monday");
+        backUp("monday");
+        original.ok("mount register later");
+        home.copy("original/nokv-data", "tuesday");
+        home.run("sql", "--data", "tuesday", "-e", "SELECT count(*) FROM files").expect(0);
+        backUp("tuesday");
+        home.copy("tuesday", "offsite");
+        backUp("offsite");
+        kept.add(backUp("offsite"));
+        assertEquals(kept, backupNames());
+    }
+
+    /** Returns the name of the new backup. */
+    private String backUp(String data) {
+        home.ok("backup ./backups --keep 1 --data " + data);
+        return backupNames().getLast();
+    }
+
+    private List<String> backupNames() {
+        try (BackupDirectory backups = BackupDirectory.open(home.file("backups"))) {
+            return backups.names();
+        }
     }
 
     @Test

@@ -44,6 +44,7 @@ class ProjectModelTest {
         private String name = "first";
         private int content;
         private final List<Saved> backups = new ArrayList<>();
+        private final List<Saved> ofCopies = new ArrayList<>();
 
         List<Saved> current() {
             return backups.stream().filter(saved -> !saved.isOutdated).toList();
@@ -172,17 +173,24 @@ class ProjectModelTest {
         }
         sites.add(copy);
         push(site);
+        // Until its first write, the copy shares its backups with the other unchanged copies.
+        backUp(copy, site.ofCopies, 1);
+        push(copy);
         backUp(copy, 1);
     }
 
     private void backUp(Site site, int keep) throws IOException {
+        backUp(site, site.backups, keep);
+    }
+
+    private void backUp(Site site, List<Saved> series, int keep) throws IOException {
         String name = new ObjectMapper().readTree(shell(site).ok("backup ./../backups --json --keep " + keep).out())
                 .at("/0/name").asText();
         expected.add(name);
-        site.backups.add(new Saved(name, site.content, false));
-        while (site.backups.size() > keep) {
-            Saved oldest = site.backups.stream().filter(Saved::isOutdated).findFirst().orElse(site.backups.getFirst());
-            site.backups.remove(oldest);
+        series.add(new Saved(name, site.content, false));
+        while (series.size() > keep) {
+            Saved oldest = series.stream().filter(Saved::isOutdated).findFirst().orElse(series.getFirst());
+            series.remove(oldest);
             expected.remove(oldest.name);
         }
     }
@@ -213,6 +221,7 @@ class ProjectModelTest {
         shell(site).ok("mount confirm-blobs --all");
         site.content = saved.content;
         site.backups.clear();
+        site.ofCopies.clear();
         assertContent(site);
         backUp(site, 1);
     }

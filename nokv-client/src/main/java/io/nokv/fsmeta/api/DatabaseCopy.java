@@ -14,6 +14,17 @@ public interface DatabaseCopy extends AutoCloseable {
      */
     record File(String name, long bytes, int checksum) {}
 
+    /**
+     * The prefix that precedes the storage format in the name of a stamped copy's real file CURRENT. The files after that one are only for earlier
+     * releases.
+     */
+    String REAL_CURRENT = "CURRENT_OF_FORMAT_";
+
+    /** Returns the form that a server sends, which the backup commands of earlier releases accept. Closing this copy also releases that one. */
+    default DatabaseCopy stamped() {
+        return this;
+    }
+
     /** Of the data directory that the files are from. */
     String layout();
 

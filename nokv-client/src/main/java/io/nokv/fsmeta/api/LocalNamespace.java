@@ -67,6 +67,16 @@ public interface LocalNamespace extends Namespace {
         throw NamespaceException.notImplemented(this, "enablePostgresMode");
     }
 
+    /** Returns whether the regular expressions of SQL have the rules of release 0.6.0 in every dialect. */
+    default boolean usesRe2() {
+        return false;
+    }
+
+    /** Stores the value of {@link #usesRe2}. It needs a superuser. */
+    default void setUsesRe2(boolean usesRe2) {
+        throw NamespaceException.notImplemented(this, "setUsesRe2");
+    }
+
     default VersionLeases versionLeases() {
         throw NamespaceException.notImplemented(this, "versionLeases");
     }

@@ -60,5 +60,7 @@ public sealed interface MountRestore {
         public static final int POSTGRES_MODE = 1;
         /** Set if all nodes can read the binding of a view. */
         public static final int BOUND_VIEWS = 2;
+        /** Set if regular expressions have the rules of release 0.6.0. */
+        public static final int RE2 = 4;
     }
 }

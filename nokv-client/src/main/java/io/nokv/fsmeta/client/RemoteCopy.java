@@ -50,6 +50,19 @@ final class RemoteCopy implements DatabaseCopy {
                     file.getChecksum())));
             more = some.getMore();
         }
+        removeStamp();
+    }
+
+    /** Reverses {@link DatabaseCopy#stamped}. The remaining files keep their indexes. */
+    private void removeStamp() {
+        for (int i = 0; i < files.size(); i++) {
+            File file = files.get(i);
+            if (file.name().startsWith(REAL_CURRENT)) {
+                layout = "nokv " + file.name().substring(REAL_CURRENT.length());
+                files.subList(i, files.size()).clear();
+                files.add(new File("CURRENT", file.bytes(), file.checksum()));
+            }
+        }
     }
 
     private CopyDatabaseResponse next() {

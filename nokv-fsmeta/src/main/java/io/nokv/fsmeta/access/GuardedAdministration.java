@@ -30,6 +30,17 @@ interface GuardedAdministration extends GuardedCalls {
     }
 
     @Override
+    default boolean usesRe2() {
+        rights().requireUser();
+        return all().usesRe2();
+    }
+
+    @Override
+    default void setUsesRe2(boolean usesRe2) {
+        guard().administer("choose the rules of regular expressions").setUsesRe2(usesRe2);
+    }
+
+    @Override
     default void enablePostgresMode() {
         guard().administer("enable PostgreSQL mode").enablePostgresMode();
     }

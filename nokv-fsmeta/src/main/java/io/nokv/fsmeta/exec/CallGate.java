@@ -65,6 +65,7 @@ final class CallGate {
     /** Does what must precede the first write; see {@link NamespaceStartup#finish}. */
     void finishStartup() {
         startup.finish();
+        parts.restoreCompletion.diverge();
     }
 
     /** Rejects all later calls. Returns false if the gate was closed already. */

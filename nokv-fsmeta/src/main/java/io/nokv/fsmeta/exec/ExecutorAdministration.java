@@ -44,6 +44,16 @@ interface ExecutorAdministration extends ExecutorCalls {
     }
 
     @Override
+    default boolean usesRe2() {
+        return gate().call(() -> parts().migration.read(parts().viewAt(0)).usesRe2());
+    }
+
+    @Override
+    default void setUsesRe2(boolean usesRe2) {
+        gate().change(() -> parts().migration.setUsesRe2(usesRe2));
+    }
+
+    @Override
     default boolean isPostgresMode() {
         return gate().call(() -> parts().viewAt(0).get(Keys.postgresMode()) != null);
     }

@@ -22,10 +22,12 @@ import io.nokv.fsmeta.exec.content.ContentReads;
 import io.nokv.fsmeta.exec.content.ReleaseQueue;
 import io.nokv.fsmeta.exec.content.RetainedBlobs;
 import io.nokv.fsmeta.exec.mount.ViewTable;
+import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Contents} of an executor. Thread-safe. */
@@ -40,6 +42,10 @@ final class ExecutorContents implements Contents {
         this.parts = parts;
         this.reading = reading;
         this.changing = changing;
+    }
+
+    private <T> T changeHolds(Supplier<T> change) {
+        return RestoreCompletion.asHousekeeping(() -> changing.pass(change));
     }
 
     private ContentReads reads(String mount, long version) {
@@ -88,12 +94,12 @@ final class ExecutorContents implements Contents {
 
     @Override
     public BackupHold beginHold(String id, String destination, long ttlMillis) {
-        return changing.pass(() -> parts.holds.begin(id, destination, ttlMillis));
+        return changeHolds(() -> parts.holds.begin(id, destination, ttlMillis));
     }
 
     @Override
     public BackupHold finishHold(String id, String backup, long version) {
-        return changing.pass(() -> parts.holds.finish(id, backup, version));
+        return changeHolds(() -> parts.holds.finish(id, backup, version));
     }
 
     @Override
@@ -103,7 +109,7 @@ final class ExecutorContents implements Contents {
 
     @Override
     public void dropHold(String id) {
-        changing.pass(() -> parts.holds.drop(id));
+        changeHolds(() -> parts.holds.drop(id));
     }
 
     @Override

@@ -65,7 +65,8 @@ final class MountRestoreStep {
         if (table != null) {
             names.add(Base64.getEncoder().encodeToString(table.definition()));
         }
-        return (latest.get(Keys.postgresMode()) == null ? 0 : MountRestore.Describe.POSTGRES_MODE)
+        return (parts.migration.read(latest).usesRe2() ? MountRestore.Describe.RE2 : 0)
+                | (latest.get(Keys.postgresMode()) == null ? 0 : MountRestore.Describe.POSTGRES_MODE)
                 | (parts.runner.isActive(FormatFeature.BOUND_VIEWS) ? MountRestore.Describe.BOUND_VIEWS : 0);
     }
 

@@ -141,6 +141,14 @@ public final class NamespaceExecutor
         parts.mounts.createBlobStoresWith(factory);
     }
 
+    /** Records that the database comes from format 6 or earlier. Call it before any client is served. Idempotent. */
+    public void recordMigration() {
+        gate.call(() -> {
+            parts.migration.recordMigration();
+            return true;
+        });
+    }
+
     /** Separates the later backups of a copied single server from those of its original. */
     public void markCopy() {
         gate.change(parts.restoreCompletion::markCopy);

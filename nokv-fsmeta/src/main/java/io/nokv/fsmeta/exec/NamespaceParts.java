@@ -41,6 +41,7 @@ import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.ReadViews;
+import io.nokv.fsmeta.exec.recovery.MigrationState;
 import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.fsmeta.exec.request.AsynchronousChanges;
 import io.nokv.fsmeta.exec.request.EarlierAnswers;
@@ -91,6 +92,7 @@ final class NamespaceParts {
     final Snapshots snapshots;
     final SnapshotSchedules schedules;
     final RestoreCompletion restoreCompletion;
+    final MigrationState migration;
     final EarlierAnswers earlierAnswers;
     final UserTable users;
     final LockWaits lockWaits;
@@ -153,6 +155,8 @@ final class NamespaceParts {
         users = new UserTable(runner, ports, attempts, mounts);
         schedules = new SnapshotSchedules(runner, expiry, attempts, mounts, led, snapshots, users);
         restoreCompletion = new RestoreCompletion(runner, ports, expiry, attempts, policies.numbering());
+        users.beforeChange(restoreCompletion::diverge);
+        migration = new MigrationState(runner, attempts);
         AncestorCache ancestors = new AncestorCache(runner);
         TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());

@@ -20,7 +20,8 @@ record CopyDialogues(Namespace namespace) {
 
     /** Serves CopyDatabase. */
     void files(Client<CopyDatabaseRequest, CopyDatabaseResponse> client) throws InterruptedException {
-        try (DatabaseCopy copy = namespace.copyDatabase()) {
+        try (DatabaseCopy plain = namespace.copyDatabase()) {
+            DatabaseCopy copy = plain.stamped();
             List<DatabaseCopy.File> files = copy.files();
             list(copy, client);
             client.serve(request -> {

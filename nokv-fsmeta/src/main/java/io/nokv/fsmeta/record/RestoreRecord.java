@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param total the sum of the skips of all restores, with which a new mount starts
  * @param progress null when the restore is complete
  * @param copyId random and positive if the data directory was copied after the restore had completed; otherwise 0
+ * @param sharedId the id that the unchanged copies of one database have in common; 0 once the copy has accepted a write
  */
 public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip total, @Nullable Progress progress,
-        long copyId) {
+        long copyId, long sharedId) {
     public static final RestoreRecord NEVER = new RestoreRecord(0, 0, 0, Skip.NONE, Skip.NONE, null);
 
     /** The time after a restore during which nothing of the backup expires. */
@@ -26,14 +27,33 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
     private static final int IN_PROGRESS = 1;
     /** Requires format 7, which a single server has as soon as it is open. */
     private static final int COPIED = 2;
+    /** The version that appends the shared id. Releases 0.4.0 to 0.6.0 read the ids as a progress, and ignore the rest, so they can back up a copy. */
+    private static final int WITH_SHARED_ID = 2;
+    /** Ends the two varints that those releases read from a copy's id. */
+    private static final long COPY_ID_MASK = 0x7F7F_FFFF_FFFF_FFFFL;
 
     public RestoreRecord(long id, long count, long atMillis, Skip skip, Skip total, @Nullable Progress progress) {
-        this(id, count, atMillis, skip, total, progress, 0);
+        this(id, count, atMillis, skip, total, progress, 0, 0);
     }
 
     /** Returns the record of a copy. The restore must be complete. */
-    public RestoreRecord ofCopy(long newCopyId) {
-        return new RestoreRecord(id, count, atMillis, skip, total, null, newCopyId);
+    public RestoreRecord ofCopy(long randomId) {
+        // Random ids are odd, so a shared id is never that of a database.
+        return withIds(randomId & COPY_ID_MASK, sharedId != 0 ? sharedId : (seriesId() & ~1L) | 2);
+    }
+
+    /** Returns the record of a copy that has accepted a write. */
+    public RestoreRecord diverged() {
+        return withIds(copyId, 0);
+    }
+
+    private RestoreRecord withIds(long newCopyId, long newSharedId) {
+        return new RestoreRecord(id, count, atMillis, skip, total, null, newCopyId, newSharedId);
+    }
+
+    /** Returns the id of the series of backups to which those of this database belong. */
+    public long seriesId() {
+        return sharedId != 0 ? sharedId : copyId != 0 ? copyId : id;
     }
 
     public long graceEndMillis() {
@@ -88,10 +108,10 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
     }
 
     public byte[] encode() {
-        ByteWriter out = total
-                .write(skip.write(ValueHeader.write(RowKind.RESTORE).u64(id).varint(count).varint(atMillis)));
+        ByteWriter header = ValueHeader.write(RowKind.RESTORE, copyId == 0 ? ValueHeader.VERSION : WITH_SHARED_ID);
+        ByteWriter out = total.write(skip.write(header.u64(id).varint(count).varint(atMillis)));
         if (copyId != 0) {
-            return out.u8(COPIED).u64(copyId).toBytes();
+            return out.u8(COPIED).u64(copyId).u64(sharedId).toBytes();
         }
         return progress == null
                 ? out.u8(COMPLETE).toBytes()
@@ -106,11 +126,11 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
                 null);
         int state = in.u8();
         if (state == COPIED) {
-            record = record.ofCopy(in.u64());
+            record = record.withIds(in.u64(), version >= WITH_SHARED_ID ? in.u64() : 0);
         } else if (state != COMPLETE) {
             record = record.withProgress(new Progress(in.varint(), in.varint(), in.u8() == 1));
         }
-        ValueHeader.end(in, version);
+        ValueHeader.end(in, version, WITH_SHARED_ID);
         return record;
     }
 }

@@ -193,7 +193,11 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
             @Override
             public byte[] header() {
                 // The export's version is already chosen, so none of its rows has a later format.
-                return ExportHeader.withStorageFormat(activeFormat(), export.encodedHeader());
+                int active = activeFormat();
+                View latest = latest();
+                return RestoreGuard.applies(active, latest)
+                        ? ExportHeader.stamped(active, RestoreGuard.ranges(latest), export.encodedHeader())
+                        : ExportHeader.withStorageFormat(active, export.encodedHeader());
             }
 
             @Override

@@ -177,7 +177,7 @@ class AccessControlTest {
         refusals.remove("registerMount");
         refusals.remove("retireMount");
         refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase", "retention.keepsHistory",
-                "retention.setKeepsHistory", "isPostgresMode", "enablePostgresMode", "capabilities", "storageFormat",
+                "retention.setKeepsHistory", "isPostgresMode", "usesRe2", "setUsesRe2", "enablePostgresMode", "capabilities", "storageFormat",
                 "finalizeUpgrade"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);
@@ -197,7 +197,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "ensureSnapshot", "scheduleSnapshots", "retireSnapshot",
                         "createFixedSnapshot", "createSession", "detachedObjects", "dropDetached", "enablePostgresMode",
-                        "setLock", "renewSession", "finalizeUpgrade",
+                        "setLock", "renewSession", "setUsesRe2", "finalizeUpgrade",
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",

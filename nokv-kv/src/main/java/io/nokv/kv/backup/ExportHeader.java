@@ -2,11 +2,13 @@ package io.nokv.kv.backup;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.gc.SafePoints;
+import io.nokv.raft.region.KeyRange;
 import java.util.List;
 
 /**
@@ -20,8 +22,6 @@ import java.util.List;
 public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadMillis, List<byte[]> boundaries) {
     /** The first storage format with exports. */
     public static final int OLDEST_STORAGE_FORMAT = 3;
-    /** A server that states no storage format has at most this one. */
-    private static final int UNSTATED_STORAGE_FORMAT = 6;
 
     private static final int FORMAT = 1;
     /** The format with versions below the safe point, which an earlier release would drop. */
@@ -34,9 +34,21 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
         return out.toBytes();
     }
 
-    /** Decodes a header. UNSUPPORTED_VERSION if a later release wrote it. */
+    /** Decodes a header without its {@link FormatStamp}. UNSUPPORTED_VERSION if a later release wrote it. */
     public static ExportHeader decode(byte[] bytes) {
-        return read(new ByteReader(bytes));
+        ExportHeader header = read(new ByteReader(bytes));
+        return header.with(FormatStamp.remove(header.safePoints));
+    }
+
+    private ExportHeader with(SafePoints others) {
+        return new ExportHeader(version, others, aheadMillis, boundaries);
+    }
+
+    /** Adds a {@link FormatStamp} to an encoded header. The clients of all releases accept the result. */
+    public static byte[] stamped(int format, List<KeyRange> ranges, byte[] encoded) {
+        ByteReader in = new ByteReader(encoded);
+        ExportHeader header = read(in);
+        return Bytes.concat(header.with(FormatStamp.add(header.safePoints, ranges, format)).encode(), in.rest());
     }
 
     /** Returns the header for a client, with a last byte that offers {@link SliceTasks}. Clients of release 0.3.0 ignore that byte. */
@@ -59,7 +71,8 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
     /** Returns the storage format of the rows of the export with this encoded header. */
     public static int storageFormat(byte[] header) {
         int first = new ByteReader(header).u8();
-        return first >= OLDEST_STORAGE_FORMAT ? first : UNSTATED_STORAGE_FORMAT;
+        int stated = first >= OLDEST_STORAGE_FORMAT ? first : FormatStamp.formatOf(read(new ByteReader(header)).safePoints);
+        return stated != 0 ? stated : FormatStamp.LAST_UNSTATED_FORMAT;
     }
 
     private static ExportHeader read(ByteReader in) {

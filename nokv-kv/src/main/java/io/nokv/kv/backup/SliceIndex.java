@@ -62,6 +62,11 @@ public record SliceIndex(ExportHeader header, Timestamp changesFloor, List<Slice
         return new SliceIndex(ExportHeader.decode(in.bytes()), new Timestamp(in.u64()), Slice.CODEC.list().read(in));
     }
 
+    /** Returns the {@link ExportHeader#storageFormat} of an intact index that an earlier release has written. */
+    public static int storageFormat(byte[] index) {
+        return ExportHeader.storageFormat(new ByteReader(index, 1, index.length - 1).bytes());
+    }
+
     private static int checksum(byte[] bytes, int length) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes, 0, length);

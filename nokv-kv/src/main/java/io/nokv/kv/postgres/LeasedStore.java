@@ -137,6 +137,11 @@ public abstract sealed class LeasedStore implements TransactionalStore, FormatGa
         return new PostgresChanges(lease, this::forgotten, after, last);
     }
 
+    /** Returns whether release 0.8.0 or later has migrated the schema from format 6 or earlier. */
+    public final boolean isMigrated() {
+        return !lease.query(Schema.READ_MIGRATED, _ -> true).isEmpty();
+    }
+
     /** Invalidates the cursors between the last change and the current version. No commit may be in flight. */
     public final void expireCursorsAfterLastChange() {
         lease.query(new Query("INSERT INTO nokv.openings (version, before) SELECT ?, coalesce(max(version), 0)"

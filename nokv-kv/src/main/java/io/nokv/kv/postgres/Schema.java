@@ -104,6 +104,10 @@ final class Schema {
             "CREATE TABLE IF NOT EXISTS nokv.readable (id integer PRIMARY KEY, versions bytea NOT NULL)",
             "INSERT INTO nokv.readable VALUES (1, int8send(0)) ON CONFLICT (id) DO NOTHING");
 
+    /** Records that the store had format 6 or earlier, in a row like that of {@link LossRecord}. */
+    private static final String MARK_MIGRATED = "INSERT INTO nokv.claims VALUES ('old', 0, '9999-01-01') ON CONFLICT (key) DO NOTHING";
+    static final Query READ_MIGRATED = new Query("SELECT 1 FROM nokv.claims WHERE key = 'old'");
+
     private Schema() {}
 
     /** Returns the statement that rejects an active server of an earlier release which read the format just before it changed. */
@@ -194,6 +198,9 @@ final class Schema {
                 // Every lease raises the token, so a store with token 0 is new.
                 int target = has(statement, "SELECT 1 FROM nokv.store WHERE token = 0") ? StorageFormat.NEWEST : FORMAT;
                 create(statement, END_OF_LEASES);
+                if (target == FORMAT) {
+                    statement.execute(MARK_MIGRATED);
+                }
                 statement.execute("UPDATE nokv.store SET format = " + target);
                 if (format < VERSIONED_FORMAT) {
                     create(statement, VERSIONED_KEYS);

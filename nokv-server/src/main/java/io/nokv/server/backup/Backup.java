@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.DatabaseCopy;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -81,6 +84,19 @@ public record Backup(String name, long version, String layout, List<Part> parts,
     /** Returns the layout of a data directory with the same storage format. */
     String directoryLayout() {
         return hasRows() ? layout.substring(0, layout.length() - RowBackups.LAYOUT_SUFFIX.length()) : layout;
+    }
+
+    /** Returns the files of the store by name, without those of a {@linkplain DatabaseCopy#stamped stamp}. */
+    Map<String, Part> storeFiles() {
+        Map<String, Part> files = new LinkedHashMap<>();
+        for (Part part : parts) {
+            if (part.name().startsWith(DatabaseCopy.REAL_CURRENT)) {
+                files.put("CURRENT", part);
+                break;
+            }
+            files.put(part.name(), part);
+        }
+        return files;
     }
 
     public long bytes() {

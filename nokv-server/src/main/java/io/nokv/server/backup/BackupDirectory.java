@@ -7,6 +7,8 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.kv.backup.FormatStamp;
+import io.nokv.kv.backup.SliceIndex;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.database.BackupCatalog;
 import io.nokv.server.database.BorrowedFiles;
@@ -239,15 +241,39 @@ public final class BackupDirectory implements AutoCloseable {
 
     /** Reads the list of one of the {@link #names}. CORRUPTION if it is damaged. */
     public Backup read(String name) {
-        return Backup.decode(name, VfsIo.readAll(files, name + Backup.SUFFIX));
+        Backup listed = Backup.decode(name, VfsIo.readAll(files, name + Backup.SUFFIX));
+        int format = stampedFormat(listed);
+        return format <= FormatStamp.LAST_UNSTATED_FORMAT
+                ? listed
+                : new Backup(name, listed.version(), "nokv " + format + (listed.hasRows() ? RowBackups.LAYOUT_SUFFIX : ""),
+                        listed.parts(), listed.origin());
     }
 
-    /** Returns the origin of a backup, from its rows if its list has none. */
-    public Backup.Origin origin(Backup backup) {
+    /** Returns the format in the {@link FormatStamp} that the command of an earlier release has copied, or an earlier format if there is none. */
+    private int stampedFormat(Backup backup) {
         if (backup.origin() != null) {
-            return backup.origin();
+            return FormatStamp.formatOf(backup.origin().fromVersion());
+        }
+        if (backup.hasRows()) {
+            Part index = backup.parts().getLast();
+            // A restore reports the damage.
+            return verify(index, _ -> {}).isEmpty() ? SliceIndex.storageFormat(read(index)) : 0;
+        }
+        return backup.parts().stream().map(Part::name).filter(file -> file.startsWith(DatabaseCopy.REAL_CURRENT))
+                .mapToInt(file -> Integer.parseInt(file.substring(DatabaseCopy.REAL_CURRENT.length()))).max().orElse(0);
+    }
+
+    /** Returns the origin of a backup, from its rows if its list has none or has recorded a stamp as its first version. */
+    public Backup.Origin origin(Backup backup) {
+        Backup.Origin listed = backup.origin();
+        if (listed != null && stampedFormat(backup) <= FormatStamp.LAST_UNSTATED_FORMAT) {
+            return listed;
         }
         try (BackupCatalog catalog = catalog(backup)) {
+            if (listed != null) {
+                return new Backup.Origin(listed.database(), catalog.restoreId(), catalog.oldestVersion(), listed.hold(),
+                        listed.takenAtMillis(), listed.isScheduled(), listed.tiers());
+            }
             return new Backup.Origin(catalog.database(), catalog.restoreId(), catalog.oldestVersion(), "", 0, false,
                     List.of());
         }
@@ -454,15 +480,16 @@ public final class BackupDirectory implements AutoCloseable {
     /** The files of the store in {@code directory}, where they lie. */
     BorrowedFiles borrow(Backup backup, String directory) {
         Map<String, String> paths = new HashMap<>();
-        backup.parts().forEach(part -> paths.put(directory + "/" + part.name(), path(part)));
+        backup.storeFiles().forEach((name, part) -> paths.put(directory + "/" + name, path(part)));
         return new BorrowedFiles(files, paths);
     }
 
     /** Writes the files of the store into {@code directory} of {@code target}, durably. CORRUPTION naming the part. */
     void copyStore(Backup backup, Vfs target, String directory) {
         target.makeDirectories(directory);
-        for (Part part : backup.parts()) {
-            try (VfsFile out = target.open(directory + "/" + part.name(), Vfs.Mode.CREATE_NEW)) {
+        for (Map.Entry<String, Part> file : backup.storeFiles().entrySet()) {
+            Part part = file.getValue();
+            try (VfsFile out = target.open(directory + "/" + file.getKey(), Vfs.Mode.CREATE_NEW)) {
                 long[] at = {0};
                 int checksum = checksum(part, chunk -> {
                     int bytes = chunk.remaining();

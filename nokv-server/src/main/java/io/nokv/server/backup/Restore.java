@@ -12,6 +12,7 @@ import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.DirectoryRestore;
+import io.nokv.server.database.MigrationFile;
 import io.nokv.server.database.ReadOnlyDatabases;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,6 +63,9 @@ public final class Restore {
                 : backup.origin().takenAtMillis();
         Database database = openScratchCopy(backups, point, options.keepingTrash(),
                 new StoppedClock(takenAtMillis, new SystemClock()));
+        if (MigrationFile.isEarlier(backup.directoryLayout())) {
+            database.recordMigration();
+        }
         database.serveAsBackup();
         return database;
     }

@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MigrationRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.kv.backup.Rewind;
@@ -195,10 +196,12 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
 
     /**
      * Returns whether a row keeps its latest state. The holds do, because their backups still exist. So do the snapshots from before the covered range,
-     * because the backup has their versions only if they were not retired. So does the count of restores, which fencing tokens depend on.
+     * because the backup has their versions only if they were not retired. So does the count of restores, which fencing tokens depend on,
+     * and the record of a migration, which also applies to the versions before it.
      */
     private static boolean isExempt(byte[] key, long oldestVersion) {
         return Bytes.startsWith(key, ContentKeys.holds()) || Arrays.equals(key, Keys.restore())
+                || Arrays.equals(key, MigrationRecord.key())
                 || (Bytes.startsWith(key, Keys.mountPrefix(Keys.SYSTEM_MOUNT))
                         && RowKey.parse(key) instanceof RowKey.Snapshot snapshot
                         && snapshot.version() != SnapshotRecord.OWN_COMMIT && snapshot.version() < oldestVersion);

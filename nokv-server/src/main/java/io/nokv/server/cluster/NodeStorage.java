@@ -18,6 +18,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.LinkedLogFiles;
+import io.nokv.server.database.MigrationFile;
 import io.nokv.server.database.RetentionFile;
 import io.nokv.server.log.EngineLog;
 import java.net.InetAddress;
@@ -66,6 +67,10 @@ record NodeStorage(NokvConfig config, NodeIdentity identity, RaftNode raft, Vers
         NodeIdentity identity = new NodeStart(directory.toString(), config.cluster().settings(config.listen()), nodes,
                 ports).run(raft.engine(), contents, found -> {
                     if (!raft.engine().isEndedByFullDevice() || wasSingleServer) {
+                        // A directory that has yet to join says nothing about the format of its cluster.
+                        if (wasSingleServer || found.node() != 0) {
+                            MigrationFile.beforeConversion(ports.vfs());
+                        }
                         DataDirectory.convert(ports.vfs(), true);
                     }
                     completed(config, found);

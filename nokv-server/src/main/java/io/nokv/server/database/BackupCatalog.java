@@ -138,10 +138,9 @@ public final class BackupCatalog implements AutoCloseable {
         return mounts.stream().anyMatch(mount -> StoredBlobs.mayExist(latest, mount.mount()));
     }
 
-    /** Returns the id of the restore or copy that created the database, or 0. */
+    /** Returns the {@link RestoreRecord#seriesId}. */
     public long restoreId() {
-        RestoreRecord last = Restores.last(latest);
-        return last.copyId() != 0 ? last.copyId() : last.id();
+        return Restores.last(latest).seriesId();
     }
 
     /** Returns the versions of those snapshots of a mount that have {@code name} as their label or version. */

@@ -84,6 +84,11 @@ public final class Database implements ServedDatabase, AutoCloseable {
         namespace.copyWith(copies);
     }
 
+    /** Records that the database comes from format 6 or earlier. */
+    public void recordMigration() {
+        namespace.recordMigration();
+    }
+
     @Override
     public LocalNamespace namespace() {
         return served;

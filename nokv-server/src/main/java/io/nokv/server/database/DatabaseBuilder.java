@@ -136,6 +136,9 @@ final class DatabaseBuilder {
         }
         NamespaceExecutor executor = own(NamespaceExecutor.start(store.transactions, ports,
                 options.namespace().withColumnFileBytes(columnFileBytes)));
+        if (store.postgres != null ? store.postgres.isMigrated() : MigrationFile.isMigrated(ports.vfs())) {
+            executor.recordMigration();
+        }
         LocalNamespace served = forClients.apply(executor);
         executor.createBlobStoresWith((place, owner) -> BlobDirectories.create(dataDirectory, place, owner));
         if (executor.mountNames().isEmpty()) {

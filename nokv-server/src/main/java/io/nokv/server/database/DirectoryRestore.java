@@ -84,6 +84,7 @@ public final class DirectoryRestore {
         try (Closer locks = new Closer()) {
             DataDirectory.beginFilling(files, absolute.toString(), locks);
             content.accept(files);
+            MigrationFile.set(files, MigrationFile.isEarlier(layout));
             DataDirectory.endFilling(files, mark);
         }
     }

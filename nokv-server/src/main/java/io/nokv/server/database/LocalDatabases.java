@@ -53,6 +53,7 @@ public final class LocalDatabases {
         KvTxnRunner store = builder.openEngine(DataDirectory.ENGINE, options, () -> new DirectoryFormat(ports, false));
         Engine engine = store.kv().engine();
         if (!engine.isEndedByFullDevice()) {
+            MigrationFile.beforeConversion(files);
             DataDirectory.convert(files, false);
         }
         if (options.columnFileBytes() == 0) {
@@ -61,8 +62,9 @@ public final class LocalDatabases {
         Database database = builder.serve(DatabaseBuilder.Store.of(store), options,
                 files instanceof RealVfs ? options.columnFileBytes() : 0, executor -> executor);
         if (!(files instanceof MemVfs)) {
-            database.copyWith(new StoreCopy.Source(engine, ports, files, DataDirectory.ENGINE,
-                    false, store::readVersion)::copy);
+            StoreCopy.Source source = new StoreCopy.Source(engine, ports, files, DataDirectory.ENGINE, false,
+                    store::readVersion);
+            database.copyWith(() -> source.copy().of(store));
         }
         return database;
     }

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.lsm.vfs.RealVfs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,10 @@ final class Relocation {
 
     static void run(NamespaceExecutor namespace, Path data) {
         try {
-            new Relocation(namespace, data.toRealPath()).run();
+            RestoreCompletion.asHousekeeping(() -> {
+                new Relocation(namespace, data.toRealPath()).run();
+                return true;
+            });
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR,
                     "cannot check whether the database in " + data + " was moved or copied: " + e, e);

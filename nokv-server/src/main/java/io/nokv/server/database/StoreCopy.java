@@ -8,6 +8,8 @@ import io.nokv.base.vfs.VfsFile;
 import io.nokv.cluster.member.FormatMark;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.runtime.RestoreGuard;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.lsm.Engine;
@@ -65,6 +67,7 @@ final class StoreCopy implements DatabaseCopy {
     private final List<File> files;
     private final long version;
     private final String layout;
+    private TxnRunner server;
     private boolean closed;
 
     private StoreCopy(Source source) {
@@ -88,13 +91,31 @@ final class StoreCopy implements DatabaseCopy {
         }
     }
 
-    /** Commits go on while a checkpoint is made, so only the checkpoint itself knows which one is its last. */
-    private long versionOfCheckpoint(long present) {
+    /** Lets {@link #stamped} read the mounts of the single server that is copied. */
+    StoreCopy of(TxnRunner transactions) {
+        server = transactions;
+        return this;
+    }
+
+    @Override
+    public DatabaseCopy stamped() {
+        int format = DataDirectory.parseLayout(layout).format();
+        return server != null && RestoreGuard.applies(format, server.latest())
+                ? new StampedCopy(this, format, RestoreGuard.ranges(server.latest()), scratch())
+                : this;
+    }
+
+    /** Returns ports on which the checkpoint can be opened without changing it. */
+    private Ports scratch() {
         Map<String, String> paths = new HashMap<>();
         files.forEach(file -> paths.put(DataDirectory.ENGINE + "/" + file.name(), path(file)));
-        Ports ports = new Ports(source.ports.clock(), source.ports.entropy(), source.ports.scheduler(),
+        return new Ports(source.ports.clock(), source.ports.entropy(), source.ports.scheduler(),
                 new BorrowedFiles(source.files, paths));
-        try (Engine copy = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()), ports)) {
+    }
+
+    /** Commits go on while a checkpoint is made, so only the checkpoint itself knows which one is its last. */
+    private long versionOfCheckpoint(long present) {
+        try (Engine copy = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()), scratch())) {
             Timestamp cut = source.isOfNode ? ReplicaCut.oneVersion(copy) : Timestamp.MAX;
             if (cut == null) {
                 throw new NokvException(FailureCode.OVERLOADED,

@@ -328,6 +328,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public boolean usesRe2() {
+            return executor.usesRe2();
+        }
+
+        @Override
         public boolean isPostgresMode() {
             return executor.isPostgresMode();
         }

@@ -214,7 +214,7 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
             return (text, frame) -> like.matches(text, frame::tick);
         }
         Patterns.Cache cache = new Patterns.Cache(dialect);
-        return (text, frame) -> Patterns.isFound(cache, frame::tick, text, pattern,
+        return (text, frame) -> Patterns.isFound(cache, frame, text, pattern,
                 comparison.endsWith("*") ? "i" : "");
     }
 

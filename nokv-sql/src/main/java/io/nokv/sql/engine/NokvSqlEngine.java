@@ -141,18 +141,20 @@ public final class NokvSqlEngine implements SqlEngine {
 
     private SqlExecutor open(SessionOptions options, LocalNamespace seen, BooleanSupplier administers) {
         requireOpen();
+        boolean usesRe2;
         try {
-            CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
+            usesRe2 = CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
                     .call(() -> {
                         if (!isPostgresMode && namespace.isPostgresMode()) {
                             isPostgresMode = true;
                         }
-                        return seen.mount(options.mount());
+                        seen.mount(options.mount());
+                        return namespace.usesRe2();
                     });
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
-        return new SessionExecutor(this, options, seen, administers, isPostgresMode);
+        return new SessionExecutor(this, options, seen, administers, isPostgresMode, usesRe2);
     }
 
     /**

@@ -288,7 +288,7 @@ final class SessionContext {
                                         "cannot call a function that changes snapshots, trees or storage settings inside a transaction block or a statement that locks rows")
                         : null;
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
-                rules().isPostgresMode(),
+                rules().isPostgresMode(), rules()::usesRe2,
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
                 state().values(), administers, state(), advisoryLocks, backend,
                 new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations),

@@ -85,6 +85,7 @@ final class SessionExecutor implements SqlExecutor {
     private final SharedPlans sharedPlans;
     private final TempCommands tempCommands;
     private final boolean isPostgresMode;
+    private final boolean usesRe2;
     private boolean inBatch;
     /** Whether the next execution is a later row of a batch. All its rows start from one version. */
     private boolean continuesBatch;
@@ -95,7 +96,8 @@ final class SessionExecutor implements SqlExecutor {
      * @param administers whether it is one of an administrator at present
      */
     SessionExecutor(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
-            BooleanSupplier administers, boolean isPostgresMode) {
+            BooleanSupplier administers, boolean isPostgresMode, boolean usesRe2) {
+        this.usesRe2 = usesRe2;
         this.isPostgresMode = isPostgresMode;
         this.engine = engine;
         this.namespace = namespace;
@@ -124,6 +126,7 @@ final class SessionExecutor implements SqlExecutor {
         requireOpen();
         return switch (StatementParser.definition(sql)) {
             case ParsedStatement.EnablePostgresMode enable -> new EnablePostgresMode(sql, enable.isPreview());
+            case ParsedStatement.SetRegexRules set -> new SetRegexRules(sql, set.usesRe2());
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
             case RelationStatement.CreateTableAs table ->
@@ -174,6 +177,7 @@ final class SessionExecutor implements SqlExecutor {
                         () -> changes.changeDirectly(change, statementId, timeoutMillis));
                 case EnablePostgresMode enable ->
                     enable.execute(context, new DefinitionRun(context, plans, statementId, timeoutMillis));
+                case SetRegexRules set -> set.execute(context);
                 case PreparedUserStatement prepared -> changeUsers(prepared.statement(), statementId, timeoutMillis);
                 case PreparedIndexStatement prepared -> changeIndexes(prepared.statement(), statementId, timeoutMillis);
                 case PreparedRelationStatement prepared -> StatementTime.limit(engine.ports().clock(), timeoutMillis,
@@ -510,6 +514,11 @@ final class SessionExecutor implements SqlExecutor {
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }
+    }
+
+    @Override
+    public boolean usesRe2() {
+        return usesRe2;
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class Execution implements Frame, AutoCloseable {
      * @param backend the client's connection; null unless it uses PostgreSQL's protocol
      */
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode,
-            long timeoutNanos,
+            BooleanSupplier usesRe2, long timeoutNanos,
             MemoryPool memory,
             Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
@@ -277,6 +277,11 @@ public final class Execution implements Frame, AutoCloseable {
     @Override
     public long statementMillis() {
         return statementMillis;
+    }
+
+    @Override
+    public boolean usesRe2() {
+        return terms.usesRe2().getAsBoolean();
     }
 
     @Override

@@ -4,12 +4,9 @@ import io.nokv.sql.limit.RowMemory;
 import java.time.ZoneId;
 
 /** What an expression may ask of the running statement besides its row. One thread at a time. */
-public interface Frame {
+public interface Frame extends MatchContext {
     /** Stands for the version that the statement reads, including the changes of its transaction. */
     long STATEMENT_VERSION = 0;
-
-    /** A check point of work that may take long: fails when the statement was cancelled or its time is over. */
-    void tick();
 
     /** Value of the i-th '?', from 0. */
     Object parameter(int index);

@@ -33,29 +33,31 @@ public final class Patterns {
             this.dialect = dialect;
         }
 
-        /** @param tick runs regularly during a search, and fails if the statement is cancelled */
-        public Matches matches(Runnable tick, String text, String pattern, String flags) {
+        public Matches matches(MatchContext context, String text, String pattern, String flags) {
             Compiled known = last.get();
-            if (known == null || !known.pattern.equals(pattern) || !known.flags.equals(flags)) {
-                known = new Compiled(pattern, flags, compile(pattern, flags, dialect));
+            boolean usesRe2 = context.usesRe2();
+            if (known == null || known.usesRe2 != usesRe2 || !known.pattern.equals(pattern) || !known.flags.equals(flags)) {
+                known = new Compiled(pattern, flags, usesRe2, compile(pattern, flags, dialect, usesRe2));
                 last = new SoftReference<>(known);
             }
-            return known.compiled.apply(text, tick);
+            return known.compiled.apply(text, context::tick);
         }
     }
 
-    private record Compiled(String pattern, String flags, BiFunction<String, Runnable, Matches> compiled) {}
+    private record Compiled(String pattern, String flags, boolean usesRe2, BiFunction<String, Runnable, Matches> compiled) {}
 
     private Patterns() {}
 
     /** @param flags letters of PostgreSQL: i, c, n, s; g is the caller's */
-    private static BiFunction<String, Runnable, Matches> compile(String pattern, String flags, Dialect dialect) {
+    private static BiFunction<String, Runnable, Matches> compile(String pattern, String flags, Dialect dialect,
+            boolean usesRe2) {
         if (pattern.length() > MAX_PATTERN_CHARS) {
             throw SqlState.LIMIT_EXCEEDED
                     .failure("regular expression exceeds the limit of " + MAX_PATTERN_CHARS + " characters");
         }
         // PostgreSQL takes the longest match, unless a quantifier is not greedy.
-        int options = Pattern.DOTALL | (hasLazyQuantifier(pattern) ? 0 : Pattern.LONGEST_MATCH);
+        boolean isLazy = usesRe2 ? pattern.matches("(?s).*[*+?}]\\?.*") : hasLazyQuantifier(pattern);
+        int options = Pattern.DOTALL | (isLazy ? 0 : Pattern.LONGEST_MATCH);
         for (char flag : flags.toCharArray()) {
             options = switch (flag) {
                 case 'i' -> options | Pattern.CASE_INSENSITIVE;
@@ -69,8 +71,8 @@ public final class Patterns {
         }
         try {
             // RE2 checks the syntax for both dialects.
-            Pattern checked = Pattern.compile(translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
-            return dialect == Dialect.POSTGRESQL
+            Pattern checked = Pattern.compile(usesRe2 ? pattern : translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
+            return dialect == Dialect.POSTGRESQL && !usesRe2
                     ? new Automaton(pattern, options)::matches
                     : (text, tick) -> Re2Matches.of(checked, text, tick);
         } catch (PatternSyntaxException e) {
@@ -132,14 +134,14 @@ public final class Patterns {
         return i;
     }
 
-    public static boolean isFound(Cache cache, Runnable tick, String text, String pattern, String flags) {
-        return cache.matches(tick, text, pattern, flags).exists();
+    public static boolean isFound(Cache cache, MatchContext context, String text, String pattern, String flags) {
+        return cache.matches(context, text, pattern, flags).exists();
     }
 
     /** The first match, or all with the flag g. In the replacement \1 to \9 are groups and \& is the match. */
-    public static String replace(Cache cache, Runnable tick, String text, String pattern, String replacement,
+    public static String replace(Cache cache, MatchContext context, String text, String pattern, String replacement,
             String flags) {
-        Matches matcher = cache.matches(tick, text, pattern, flags);
+        Matches matcher = cache.matches(context, text, pattern, flags);
         boolean all = flags.indexOf('g') >= 0;
         StringBuilder out = new StringBuilder();
         int copied = 0;
@@ -175,19 +177,19 @@ public final class Patterns {
     }
 
     /** Returns the first match, or with {@code group} its first group if the pattern has one. Returns null if nothing matches. */
-    public static String first(Cache cache, Runnable tick, String text, String pattern, boolean group) {
-        Matches matcher = cache.matches(tick, text, pattern, "");
+    public static String first(Cache cache, MatchContext context, String text, String pattern, boolean group) {
+        Matches matcher = cache.matches(context, text, pattern, "");
         return matcher.find() ? matcher.group(group && matcher.groupCount() > 0 ? 1 : 0) : null;
     }
 
     /** Returns the position of the first match in characters from 1, or 0. */
-    public static int position(Cache cache, Runnable tick, String text, String pattern) {
-        Matches matcher = cache.matches(tick, text, pattern, "");
+    public static int position(Cache cache, MatchContext context, String text, String pattern) {
+        Matches matcher = cache.matches(context, text, pattern, "");
         return matcher.find() ? text.codePointCount(0, matcher.start()) + 1 : 0;
     }
 
-    public static int count(Cache cache, Runnable tick, String text, String pattern) {
-        Matches matcher = cache.matches(tick, text, pattern, "");
+    public static int count(Cache cache, MatchContext context, String text, String pattern) {
+        Matches matcher = cache.matches(context, text, pattern, "");
         int count = 0;
         while (matcher.find()) {
             count++;

@@ -5,7 +5,9 @@ import static io.nokv.sql.api.Column.Type.INTEGER;
 import static io.nokv.sql.api.Column.Type.VARCHAR;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.MatchContext;
 import io.nokv.sql.expr.Patterns;
+import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Resolution;
@@ -19,7 +21,7 @@ final class PatternFunctions {
     @FunctionalInterface
     private interface Body {
         @Nullable
-        Object apply(Patterns.Cache cache, Runnable tick, String[] arguments);
+        Object apply(Patterns.Cache cache, MatchContext context, String[] arguments);
     }
 
     private PatternFunctions() {}
@@ -27,25 +29,26 @@ final class PatternFunctions {
     static void register(FunctionTable table) {
         for (boolean negated : new boolean[]{false, true}) {
             add(table, negated ? "!~" : "~", BOOLEAN, 2,
-                    (cache, tick, v) -> Patterns.isFound(cache, tick, v[0], v[1], "") != negated);
+                    (cache, context, v) -> Patterns.isFound(cache, context, v[0], v[1], "") != negated);
             add(table, negated ? "!~*" : "~*", BOOLEAN, 2,
-                    (cache, tick, v) -> Patterns.isFound(cache, tick, v[0], v[1], "i") != negated);
+                    (cache, context, v) -> Patterns.isFound(cache, context, v[0], v[1], "i") != negated);
             for (int arity = 2; arity <= 3; arity++) {
                 add(table, negated ? "NOT SIMILAR TO" : "SIMILAR TO", BOOLEAN, arity,
-                        (cache, tick, v) -> Patterns.isFound(cache, tick, v[0],
-                                Patterns.ofSimilar(v[1], v.length > 2 ? v[2] : "\\", table.dialect()), "") != negated);
+                        (cache, context, v) -> Patterns.isFound(cache, context, v[0],
+                                Patterns.ofSimilar(v[1], v.length > 2 ? v[2] : "\\",
+                                        context.usesRe2() ? Dialect.NOKV : table.dialect()), "") != negated);
             }
         }
         for (int flags = 0; flags <= 1; flags++) {
             add(table, "REGEXP_LIKE", BOOLEAN, 2 + flags,
-                    (cache, tick, v) -> Patterns.isFound(cache, tick, v[0], v[1], v.length > 2 ? v[2] : ""));
+                    (cache, context, v) -> Patterns.isFound(cache, context, v[0], v[1], v.length > 2 ? v[2] : ""));
             add(table, "REGEXP_REPLACE", VARCHAR, 3 + flags,
-                    (cache, tick, v) -> Patterns.replace(cache, tick, v[0], v[1], v[2], v.length > 3 ? v[3] : ""));
+                    (cache, context, v) -> Patterns.replace(cache, context, v[0], v[1], v[2], v.length > 3 ? v[3] : ""));
         }
-        add(table, "REGEXP_SUBSTR", VARCHAR, 2, (cache, tick, v) -> Patterns.first(cache, tick, v[0], v[1], false));
-        add(table, "SUBSTRING", VARCHAR, 2, (cache, tick, v) -> Patterns.first(cache, tick, v[0], v[1], true));
-        add(table, "REGEXP_INSTR", INTEGER, 2, (cache, tick, v) -> Patterns.position(cache, tick, v[0], v[1]));
-        add(table, "REGEXP_COUNT", INTEGER, 2, (cache, tick, v) -> Patterns.count(cache, tick, v[0], v[1]));
+        add(table, "REGEXP_SUBSTR", VARCHAR, 2, (cache, context, v) -> Patterns.first(cache, context, v[0], v[1], false));
+        add(table, "SUBSTRING", VARCHAR, 2, (cache, context, v) -> Patterns.first(cache, context, v[0], v[1], true));
+        add(table, "REGEXP_INSTR", INTEGER, 2, (cache, context, v) -> Patterns.position(cache, context, v[0], v[1]));
+        add(table, "REGEXP_COUNT", INTEGER, 2, (cache, context, v) -> Patterns.count(cache, context, v[0], v[1]));
     }
 
     /** Adds a function of texts. Each of its calls caches the pattern that it compiled last. */
@@ -54,7 +57,7 @@ final class PatternFunctions {
                 Resolution.Builder.of(new Computed(name, false, (_, operands) -> {
                     Patterns.Cache cache = new Patterns.Cache(table.dialect());
                     return Computed.strict(operands,
-                            (values, frame) -> body.apply(cache, frame::tick,
+                            (values, frame) -> body.apply(cache, frame,
                                     Arrays.copyOf(values, arity, String[].class)));
                 })));
         table.add(name, result == VARCHAR ? signature : signature.asTotal());

@@ -24,7 +24,7 @@ final class Accessors {
     /** Applies a step to each item of a path. */
     static Path then(Path path, Path step) {
         return (context, current, out) -> path.emit(context, current, item -> {
-            context.tick().run();
+            context.statement().tick();
             step.emit(context, item, out);
         });
     }
@@ -47,7 +47,7 @@ final class Accessors {
 
     /** Implements {@code .**}, which returns an item and all its descendants. */
     static void descendants(Path.Context context, Jsonb item, Consumer<Jsonb> out) {
-        context.tick().run();
+        context.statement().tick();
         out.accept(item);
         item.elements().forEach(element -> descendants(context, element, out));
         item.members().forEach(member -> descendants(context, member.getValue(), out));
@@ -71,7 +71,7 @@ final class Accessors {
             List<Jsonb> elements = elements(context, item, lenient);
             Path.Context inner = context.withLast(elements.size() - 1);
             for (Range range : ranges) {
-                context.tick().run();
+                context.statement().tick();
                 int from = subscript(range.from, inner, current);
                 int to = subscript(range.to, inner, current);
                 if (!lenient && (from < 0 || from > to || to >= elements.size())) {
@@ -94,7 +94,7 @@ final class Accessors {
 
     static Path filter(Predicates.Condition condition) {
         return (context, current, out) -> context.unwrapped(current).forEach(item -> {
-            context.tick().run();
+            context.statement().tick();
             if (Boolean.TRUE.equals(condition.test(context, item))) {
                 out.accept(item);
             }

@@ -7,6 +7,7 @@ import static io.nokv.sql.api.Column.Type.VARCHAR;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.MatchContext;
 import io.nokv.sql.json.JsonValue.Kind;
 import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.typing.Computed;
@@ -89,19 +90,19 @@ public final class JsonPathFunctions {
                             last.set(path);
                         }
                         return result.of(evaluate(path, (Jsonb) v[0], arity > 2 ? (Jsonb) v[2] : NO_VARIABLES,
-                                FunctionTable.isSymbol(name) || (arity > 3 && (Boolean) v[3]), frame::tick));
+                                FunctionTable.isSymbol(name) || (arity > 3 && (Boolean) v[3]), frame));
                     });
                 }))));
     }
 
     private static Outcome evaluate(PathParser.Parsed path, Jsonb document, Jsonb variables, boolean silent,
-            Runnable tick) {
+            MatchContext statement) {
         if (variables.kind() != Kind.OBJECT) {
             throw SqlState.INVALID_PARAMETER.failure("the variables of a JSON path must be a JSON object");
         }
         List<Jsonb> items = new ArrayList<>();
         try {
-            path.path().collect(new Path.Context(document, variables, path.lax(), 0, tick), document, items);
+            path.path().collect(new Path.Context(document, variables, path.lax(), 0, statement), document, items);
             return new Outcome(items, null, path.lax(), silent);
         } catch (SqlFailure e) {
             Path.suppress(e);

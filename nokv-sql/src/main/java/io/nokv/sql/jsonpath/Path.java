@@ -2,6 +2,7 @@ package io.nokv.sql.jsonpath;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.array.CompositeLimit;
+import io.nokv.sql.expr.MatchContext;
 import io.nokv.sql.json.JsonValue.Kind;
 import io.nokv.sql.json.Jsonb;
 import java.util.ArrayList;
@@ -16,11 +17,10 @@ interface Path {
      *
      * @param lax whether arrays are unwrapped and wrapped as needed, and missing members are ignored
      * @param last the highest subscript of the innermost array that is being subscripted
-     * @param tick fails if the statement is cancelled
      */
-    record Context(Jsonb root, Jsonb variables, boolean lax, int last, Runnable tick) {
+    record Context(Jsonb root, Jsonb variables, boolean lax, int last, MatchContext statement) {
         Context withLast(int subscript) {
-            return new Context(root, variables, lax, subscript, tick);
+            return new Context(root, variables, lax, subscript, statement);
         }
 
         /** Returns the elements of an array in lax mode, and otherwise the item itself. */

@@ -1,6 +1,7 @@
 package io.nokv.sql.jsonpath;
 
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.expr.MatchContext;
 import io.nokv.sql.expr.Patterns;
 import io.nokv.sql.json.JsonValue.Kind;
 import io.nokv.sql.json.Jsonb;
@@ -83,10 +84,10 @@ final class Predicates {
     static Condition likeRegex(Path text, String pattern, String flags) {
         Patterns.Cache cache = new Patterns.Cache(Dialect.POSTGRESQL);
         // An invalid pattern must fail now, because a condition would suppress the error.
-        cache.matches(() -> {}, "", pattern, flags);
+        cache.matches(MatchContext.of(() -> {}), "", pattern, flags);
         return (context,
                 current) -> anyPair(text, (_, _, out) -> out.accept(Jsonb.NULL), (a, _) -> a.kind() == Kind.STRING
-                        ? Patterns.isFound(cache, context.tick(), (String) a.as(Kind.STRING), pattern, flags)
+                        ? Patterns.isFound(cache, context.statement(), (String) a.as(Kind.STRING), pattern, flags)
                         : null).test(context, current);
     }
 
@@ -106,7 +107,7 @@ final class Predicates {
             boolean unknown = false;
             for (Jsonb a : lefts) {
                 for (Jsonb b : rights) {
-                    context.tick().run();
+                    context.statement().tick();
                     Boolean result = test.apply(a, b);
                     unknown |= result == null;
                     found |= result != null && result;

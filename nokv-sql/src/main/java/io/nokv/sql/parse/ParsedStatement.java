@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement as the parser returns it. */
 public sealed interface ParsedStatement
-        permits ParsedStatement.EnablePostgresMode, ParsedStatement.Planned, SessionCommand, UserStatement,
+        permits ParsedStatement.SetRegexRules, ParsedStatement.EnablePostgresMode, ParsedStatement.Planned, SessionCommand, UserStatement,
         IndexStatement, RelationStatement {
     /**
      * A query or a change, which needs a plan. Validation modifies the trees, so they can be planned only once.
@@ -32,4 +32,7 @@ public sealed interface ParsedStatement
 
     /** {@code ALTER SYSTEM SET nokv.postgres_mode = on}. */
     record EnablePostgresMode(boolean isPreview) implements ParsedStatement {}
+
+    /** {@code ALTER SYSTEM SET nokv.regex_rules}. */
+    record SetRegexRules(boolean usesRe2) implements ParsedStatement {}
 }

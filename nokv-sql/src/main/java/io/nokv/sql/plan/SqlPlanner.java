@@ -237,7 +237,7 @@ public final class SqlPlanner {
                             ? explain(parsed, parsed.explain())
                             : plan(parsed);
                 }
-                case SessionCommand _,UserStatement _,ParsedStatement.EnablePostgresMode _,IndexStatement _,RelationStatement _ ->
+                case SessionCommand _,UserStatement _,ParsedStatement.EnablePostgresMode _,ParsedStatement.SetRegexRules _,IndexStatement _,RelationStatement _ ->
                     throw SqlState.SYNTAX_ERROR.failure(
                             "a statement that manages the session, users, indexes, tables or views is not allowed here");
             };

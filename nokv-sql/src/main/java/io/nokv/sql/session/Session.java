@@ -64,6 +64,9 @@ public final class Session implements SqlSession {
 
     private static Settings initialSettings(SqlExecutor executor, SqlEngine.SessionOptions options) {
         Settings defaults = Settings.defaults(options.user(), options.zone());
+        if (executor.usesRe2()) {
+            defaults = defaults.withRe2();
+        }
         Settings settings = (executor.isPostgresMode() ? defaults.inPostgresMode() : defaults)
                 .withServerDefaults(options.defaults())
                 .withAll(executor.userSettings()).withAll(options.settings()).withDefaultIsolation();

@@ -28,6 +28,7 @@ public final class SettingRegistry {
 
     /** The read-only setting that shows whether the database was in PostgreSQL mode when the session began. */
     public static final String POSTGRES_MODE = "nokv.postgres_mode";
+    public static final String REGEX_RULES = "nokv.regex_rules";
 
     /** The setting that decides whether statements that differ in their constants share a plan. */
     public static final String PLAN_CACHE_MODE = "plan_cache_mode";
@@ -51,6 +52,7 @@ public final class SettingRegistry {
             fixed("lc_ctype", "C"),
             fixed("block_size", "8192"),
             fixed(POSTGRES_MODE, "off"),
+            fixed(REGEX_RULES, "dialect"),
 
             // The session
             of(Dialect.SETTING, "nokv", (_, text, _) -> Dialect.parse(text).label()),

@@ -67,6 +67,11 @@ public final class Settings {
                 .put(SettingRegistry.READ_COMMITTED, "on").put("search_path", "public, nokv");
     }
 
+    /** Returns the settings of a database whose regular expressions have the rules of release 0.6.0. */
+    public Settings withRe2() {
+        return put(SettingRegistry.REGEX_RULES, "re2");
+    }
+
     public boolean isPostgresMode() {
         return get(SettingRegistry.POSTGRES_MODE).equals("on");
     }

@@ -91,9 +91,23 @@ final class BoundViewsTest extends DefinitionFixture {
     @Test
     void aTableThatTakesTheOldNameIsReadIfItHasTheColumns() {
         execute("CREATE VIEW v AS SELECT a FROM t", "ALTER TABLE t RENAME TO former", "CREATE TABLE t (other int)");
+        noticed("view v still reads \"former\"");
         check("10 20", "TABLE v");
         execute("DROP TABLE t CASCADE", "CREATE TABLE t AS SELECT 5 AS a", "DROP TABLE former CASCADE");
         noticed("view v now reads");
+        check("5", "TABLE v");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"VIEW, float8", "VIEW, text", "TEMP VIEW, numeric"})
+    void aReplacementWithAnotherTypeNeverShowsTheOldRows(String kind, String type) {
+        execute("CREATE " + kind + " v AS SELECT a FROM t", "CREATE TABLE fresh AS SELECT 5::" + type + " AS a",
+                "ALTER TABLE t RENAME TO former", "ALTER TABLE fresh RENAME TO t");
+        fails("42703", "TABLE v");
+        noticed("view v depends");
+        execute("ALTER TABLE t RENAME TO fresh");
+        check("10 20", "TABLE v");
+        execute("ALTER TABLE fresh RENAME TO t", "ALTER TABLE t ALTER a TYPE int USING a::int");
         check("5", "TABLE v");
     }
 
@@ -137,6 +151,23 @@ final class BoundViewsTest extends DefinitionFixture {
         noticed("another user's view");
         login("root");
         check("10 20", "TABLE secret");
+    }
+
+    @Test
+    void onlyASuperuserChoosesTheRulesOfRegularExpressionsForNewSessions() {
+        String choose = "ALTER SYSTEM SET nokv.regex_rules = ";
+        execute("CREATE USER root SUPERUSER", "CREATE USER ada", "GRANT SELECT ON MOUNT m TO ada",
+                "CREATE VIEW v AS SELECT 'é' ~ '\\w' AS found");
+        login("ada");
+        fails("42501", choose + "re2");
+        login("root");
+        List.of("perl", "DEFAULT", "re2, dialect").forEach(value -> fails("22023", choose + value));
+        fails("55P02", "SET nokv.regex_rules = re2");
+        execute(choose + "re2");
+        check("true", "TABLE v");
+        login("root");
+        execute("RESET ALL");
+        check("false", "TABLE v");
     }
 
     @Test

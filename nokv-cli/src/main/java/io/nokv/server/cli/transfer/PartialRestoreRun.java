@@ -113,8 +113,11 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
         try (OpenNamespace open = where.openOrCreate();
                 MountContents contents = MountContents.open(source.namespace(), mount(),
                         ContentOptions.DEFAULT.withS3(s3.settings()))) {
-            if (isNew && source.namespace().isPostgresMode() && open.namespace() instanceof LocalNamespace created) {
-                created.enablePostgresMode();
+            if (isNew && open.namespace() instanceof LocalNamespace created) {
+                if (source.namespace().isPostgresMode()) {
+                    created.enablePostgresMode();
+                }
+                created.setUsesRe2(source.namespace().usesRe2());
             }
             PartialRestore restore = new PartialRestore(source, new RestoreTarget(open.namespace(), into, this::warn),
                     mount() + " " + moment, part.dialect == null ? null : Dialect.parse(part.dialect));

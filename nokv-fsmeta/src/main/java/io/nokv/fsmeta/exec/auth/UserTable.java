@@ -70,6 +70,7 @@ public final class UserTable implements Users {
     private final TxnRunner runner;
     private final Ports ports;
     private final Attempts attempts;
+    private volatile Runnable beforeChange = () -> {};
     private final Mounts mountTable;
     /** One change at a time: what a change may do depends on the other users. */
     private final ReentrantLock changing = new ReentrantLock();
@@ -477,6 +478,11 @@ public final class UserTable implements Users {
         txn.put(key, change.apply(NamespaceReads.decoded(key, txn.get(key), UserRecord::decode)).encode());
     }
 
+    /** Sets a step that precedes each change. */
+    public void beforeChange(Runnable step) {
+        beforeChange = step;
+    }
+
     /** Runs {@code body} with the users at its transaction's version, and returns the users after it. Within a batch, it commits nothing. */
     private Map<String, User> change(BiConsumer<Txn, Map<String, User>> body) {
         if (changing.isHeldByCurrentThread() && batch != null) {
@@ -487,6 +493,7 @@ public final class UserTable implements Users {
         Attempts.Done<Map<String, User>> done;
         changing.lock();
         try {
+            beforeChange.run();
             long now = ports.clock().monotonicNanos();
             done = attempts.run(txn -> {
                 Known cached = known;

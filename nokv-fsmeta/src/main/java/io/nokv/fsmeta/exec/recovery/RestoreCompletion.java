@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.exec.recovery;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.exec.content.BlobOwners;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Separates a restored database from the clients of its original, before the namespace accepts a change. It ends the sessions and the eras of
@@ -40,6 +43,7 @@ public final class RestoreCompletion {
     public static final long TOKEN_MARGIN = 86_400_000L << TxnRunner.LOGICAL_BITS;
 
     private static final int BATCH_ROWS = 2_000;
+    private static final ScopedValue<Boolean> HOUSEKEEPING = ScopedValue.newInstance();
 
     private final TxnRunner runner;
     private final Ports ports;
@@ -47,6 +51,7 @@ public final class RestoreCompletion {
     private final Attempts attempts;
     private final Numbering numbering;
     private volatile long tokenOffset;
+    private volatile boolean isUnchangedCopy;
 
     public RestoreCompletion(TxnRunner runner, Ports ports, ExpiryClock expiry, Attempts attempts,
             Numbering numbering) {
@@ -64,6 +69,7 @@ public final class RestoreCompletion {
             attempts.runContended(this::step);
         }
         RestoreRecord last = Restores.last(view);
+        isUnchangedCopy = last.sharedId() != 0;
         tokenOffset = last.count() * TOKEN_MARGIN;
         if (last.count() > 0) {
             expiry.startGrace(last.atMillis());
@@ -72,7 +78,7 @@ public final class RestoreCompletion {
 
     /** Stores a new {@link RestoreRecord#copyId}, unless a pending restore gives the database a new id anyway. */
     public RestoreRecord markCopy() {
-        return attempts.run(txn -> {
+        RestoreRecord marked = attempts.run(txn -> {
             RestoreRecord record = Restores.last(txn);
             if (!Restores.isPending(txn)) {
                 record = record.ofCopy(newId());
@@ -80,6 +86,36 @@ public final class RestoreCompletion {
             }
             return record;
         }).value();
+        isUnchangedCopy = marked.sharedId() != 0;
+        return marked;
+    }
+
+    /** Gives a copy its own series of backups. Call it before each write of a client; only the first call commits. */
+    public void diverge() {
+        if (!isUnchangedCopy || HOUSEKEEPING.isBound()) {
+            return;
+        }
+        try {
+            attempts.runContended(txn -> {
+                RestoreRecord record = Restores.last(txn);
+                if (record.sharedId() != 0) {
+                    txn.put(Keys.restore(), record.diverged().encode());
+                }
+                return record;
+            });
+            isUnchangedCopy = false;
+        } catch (NokvException e) {
+            // A deletion must work on a full disk. The next write repeats this step.
+            if (e.code() != FailureCode.NO_SPACE) {
+                throw e;
+            }
+        }
+    }
+
+    /** Runs writes after which a copy still counts as unchanged, such as the holds of its backups. */
+    public static <T extends @Nullable Object, X extends Throwable> T asHousekeeping(
+            ScopedValue.CallableOp<T, X> writes) throws X {
+        return ScopedValue.where(HOUSEKEEPING, true).call(writes);
     }
 
     private long newId() {

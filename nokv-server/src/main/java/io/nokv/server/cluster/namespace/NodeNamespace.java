@@ -34,6 +34,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.BlobDirectories;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.MigrationFile;
 import io.nokv.server.database.SharedLayers;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,9 @@ public final class NodeNamespace implements AutoCloseable {
             opened.copyWith(copies);
             opened.createBlobStoresWith((place, owner) -> BlobDirectories.create(null, place, owner));
             opened.keepUsersWhile(cutOff);
+            if (MigrationFile.isMigrated(ports.vfs())) {
+                opened.recordMigration();
+            }
         };
         if (config.engine().columnFileBytes() == 0 && !config.cluster().isGateway()) {
             ColumnCache.deleteAllFiles(ports.vfs());

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * part itself, and so meets an error at the same row as a single server would, or not at all. Thread-safe.
  *
  * <pre>
- * request = text varint:number u64:digest mount user zone u8:postgres u64:now u64:statementTime u8:postgresMode parameters extent varint:pageBytes
+ * request = text varint:number u64:digest mount user zone u8:postgres u64:now u64:statementTime u8:postgresMode u8:re2 parameters extent varint:pageBytes
  * result  = (varint:rows varint:nanos)* row*
  * </pre>
  */
@@ -80,7 +80,7 @@ public final class FragmentRunner implements RegionScans.Program {
         fragment.statement().text().write(out);
         out.varint(fragment.number()).u64(fragment.digest());
         ValueCodec.writeRow(out, new Object[]{x.mount(), x.user(), x.zone().getId(), x.isOfPostgres(), x.nowMillis(),
-                x.statementMillis(), x.isPostgresMode()});
+                x.statementMillis(), x.isPostgresMode(), x.usesRe2()});
         try {
             ValueCodec.writeRow(out, x.parameters());
         } catch (ValueCodec.UnsupportedValueException _) {
@@ -133,10 +133,11 @@ public final class FragmentRunner implements RegionScans.Program {
     private byte @Nullable [] run(Fragment fragment, NamespaceView view, ByteReader in,
             Consumer<BooleanSupplier> stopWhen) {
         Object[] session = ValueCodec.readRow(in);
-        // Releases before 0.6.0 omit the last two values.
+        // Releases before 0.6.0 omit the last three values. Those before 0.8.0 omit the last one, and evaluate regular expressions themselves.
         boolean hasMode = session.length > 5;
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
                 ZoneId.of((String) session[2]), (Boolean) session[3], hasMode && (Boolean) session[6],
+                session.length > 7 ? () -> (Boolean) session[7] : FragmentRunner::needsSession,
                 TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,
                 FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),

@@ -145,6 +145,9 @@ public final class StatementParser {
         if (in.is("ALTER") && in.is(1, "SYSTEM") && in.is(2, "SET") && in.is(3, "NOKV") && in.is(5, "POSTGRES_MODE")) {
             return postgresMode(in);
         }
+        if (in.is("ALTER") && in.is(1, "SYSTEM") && in.is(2, "SET") && in.is(3, "NOKV") && in.is(5, "REGEX_RULES")) {
+            return regexRules(in);
+        }
         RelationStatementParser relations = new RelationStatementParser(in);
         if (relations.applies()) {
             return relations.statement();
@@ -178,6 +181,20 @@ public final class StatementParser {
             case "SELECT", "WITH" -> queryOrTable(in);
             default -> planned(in, null, "a statement");
         };
+    }
+
+    private static ParsedStatement regexRules(TokenStream in) {
+        in.expect("ALTER");
+        in.expect("SYSTEM");
+        SessionCommand set = Objects.requireNonNull(SessionCommandParser.RULES.get("SET")).apply(in);
+        String value = set instanceof SessionCommand.Assign assign
+                ? String.join(", ", assign.assignments().getFirst().values())
+                : "";
+        if (!value.equalsIgnoreCase("re2") && !value.equalsIgnoreCase("dialect")) {
+            throw SqlState.INVALID_PARAMETER.failure("invalid value for parameter \"nokv.regex_rules\": \"" + value + "\"")
+                    .withHint("use dialect or re2");
+        }
+        return new ParsedStatement.SetRegexRules(value.equalsIgnoreCase("re2"));
     }
 
     private static ParsedStatement postgresMode(TokenStream in) {

@@ -44,6 +44,12 @@ record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame 
         throw SqlState.NOT_SUPPORTED.failure("the precision of times is not known while a statement is planned");
     }
 
+    /** Fails, because sessions with different rules can share a plan. */
+    @Override
+    public boolean usesRe2() {
+        throw SqlState.NOT_SUPPORTED.failure("the rules of regular expressions are not known while a statement is planned");
+    }
+
     @Override
     public String mount() {
         throw noConstant();

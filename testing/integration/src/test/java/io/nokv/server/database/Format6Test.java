@@ -28,6 +28,7 @@ class Format6Test extends ReleasedStores {
         assertEquals("a", value(url, "ada", "SELECT name FROM SUBTREE('/pub', snapshot => 'v1') WHERE type = 'FILE'"));
         assertEquals("/gone", value(url, "root", "SELECT path FROM DETACHED()"));
         assertEquals("1", value(url, "root", "SELECT id FROM fresh"));
+        assertEquals("120", value(url, "ada", "SELECT substring('frame_120' FROM '.*?_(\\d+)')"));
         assertEquals("new",
                 value(url, "root", "SELECT state FROM sessions WHERE began = '2026-01-02 03:04:05.123456+00'"));
         assertEquals("100", value(url, "ada", "SELECT ticket FROM boxes"));

@@ -3,14 +3,10 @@ package io.nokv.server.releases;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.cluster.member.Releases;
-import io.nokv.fsmeta.runtime.InstalledPostgres;
-import io.nokv.server.backup.BackupDirectory;
+import io.nokv.base.format.StorageFormat;
+import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.config.ConfigLayers;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
-import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -23,9 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command of each release, built from its commit, works with the current server. CI runs those since 0.5.0. */
+/** The command of each release, built from its commit, works with a current server of the newest format. CI runs those since 0.5.0. */
 @Tag(Tier.SYSTEM)
 class ReleasedCommandsTest {
     @TempDir
@@ -56,13 +51,11 @@ class ReleasedCommandsTest {
     @MethodSource("recent")
     void theCommandsWork(Release release) throws Exception {
         try (StandaloneServer server = Endpoints.start(directory)) {
-            List<String> lines = session(release, server);
-            assertEquals(lines, Release.output(
-                    release.java(ReleasedCommands.class, lines.toArray(String[]::new)).directory(directory.toFile())));
+            assertEquals("nokv " + StorageFormat.NEWEST, layoutOf(server));
+            run(release, directory, session(release, server));
         }
     }
 
-    /** These releases have other classes, so each command runs through the launcher. */
     @ParameterizedTest
     @MethodSource("early")
     @Tag(Tier.SLOW)
@@ -72,34 +65,28 @@ class ReleasedCommandsTest {
             if (List.of("0.2.0", "0.3.0").contains(release.version())) {
                 lines.add("0.2.0 | backup own --addr " + server.grpcAddress() + " | .");
             }
-            for (String line : lines) {
-                String[] fields = line.split(" \\| ", -1);
-                String output = ChildProcess.run(release.command(ReleasedCommands.words(fields[1]))
-                        .directory(directory.toFile()).redirectErrorStream(true));
-                assertTrue(Pattern.compile(fields[2]).matcher(output).find(), () -> line + "\n" + output);
-            }
+            run(release, directory, lines);
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0"})
-    void aBackupOfRowsNeverGetsTheFormatOfTheCommand(String version) throws Exception {
-        NokvConfig config = new ConfigLayers().flag("--store", "store.url", InstalledPostgres.shared().database())
-                .config().withPorts(null, 0, 0, 0).withPostgresPort(0);
-        Path backups = directory.resolve("rows");
-        try (LocalServer server = LocalServer.start(directory.resolve("data"), config);
-                ChildProcess old = new ChildProcess(
-                        Release.of(version)
-                                .command(List.of("backup", backups.toString(), "--addr", server.grpcAddress())),
-                        directory.resolve("log"))) {
-            assertEquals(1, old.await());
-            assertTrue(old.errors().contains("use the nokv command of the cluster's release"), old.errors());
-            assertEquals(List.of(), server.database().namespace().contents().holds());
-            CapturedRun.of("backup", backups.toString(), "--addr", server.grpcAddress()).expect(0);
+    private static String layoutOf(StandaloneServer server) {
+        try (DatabaseCopy copy = server.database().namespace().copyDatabase()) {
+            return copy.layout();
         }
-        try (BackupDirectory stored = BackupDirectory.open(backups)) {
-            assertEquals(List.of("nokv " + Releases.PROTOCOL + " rows"),
-                    stored.names().stream().map(name -> stored.read(name).layout()).toList());
+    }
+
+    /** Runs lines of a session. The early releases have other classes, so each of their commands runs through the launcher. */
+    static void run(Release release, Path directory, List<String> lines) throws IOException, InterruptedException {
+        if (recent().contains(release)) {
+            assertEquals(lines, Release.output(
+                    release.java(ReleasedCommands.class, lines.toArray(String[]::new)).directory(directory.toFile())));
+            return;
+        }
+        for (String line : lines) {
+            String[] fields = line.split(" \\| ", -1);
+            String output = ChildProcess.run(release.command(ReleasedCommands.words(fields[1]))
+                    .directory(directory.toFile()).redirectErrorStream(true));
+            assertTrue(Pattern.compile(fields[2]).matcher(output).find(), () -> line + "\n" + output);
         }
     }
 }

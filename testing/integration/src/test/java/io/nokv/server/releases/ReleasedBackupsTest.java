@@ -1,0 +1,155 @@
+package io.nokv.server.releases;
+
+import static io.nokv.server.cli.UserShell.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.nokv.base.format.StorageFormat;
+import io.nokv.fsmeta.runtime.InstalledPostgres;
+import io.nokv.server.backup.Backup;
+import io.nokv.server.backup.BackupDirectory;
+import io.nokv.server.cli.UserShell;
+import io.nokv.server.cluster.TestCluster;
+import io.nokv.server.config.ConfigLayers;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The backup command of a release copies a later format. The current release restores that backup, and the earlier one never serves it. */
+@Tag(Tier.SYSTEM)
+final class ReleasedBackupsTest {
+    private static final String BYTES = "x".repeat(10_000);
+
+    private final UserShell shell;
+
+    ReleasedBackupsTest(@TempDir Path directory) {
+        shell = UserShell.at(directory);
+    }
+
+    static List<Release> releases() {
+        return Release.all().stream().skip(Release.of(Tier.size(0, 1) == 0 ? "0.6.0" : "0.4.0").predecessors().size())
+                .toList();
+    }
+
+    /** The record of a copy has fields that releases before 0.7.0 do not know. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aCopiedServer(Release release) throws Exception {
+        LocalServer.start(shell.file("original")).close();
+        shell.copy("original", "data");
+        try (LocalServer server = LocalServer.start(shell.file("data"))) {
+            check(release, server.grpcAddress(), StorageFormat.NEWEST);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aPostgresStore(Release release) throws Exception {
+        NokvConfig config = new ConfigLayers().flag("--store", "store.url", InstalledPostgres.shared().database())
+                .config().withPorts(null, 0, 0, 0).withPostgresPort(0);
+        try (LocalServer server = LocalServer.start(shell.file("data"), config)) {
+            check(release, server.grpcAddress(), StorageFormat.NEWEST);
+        }
+    }
+
+    @Test
+    @Tag(Tier.CLUSTER)
+    void aCluster() throws Exception {
+        try (TestCluster cluster = new TestCluster(shell.cd("cluster").directory())) {
+            check(Release.of("0.6.0"), cluster.follower().grpcAddress(), StorageFormat.NEWEST);
+        }
+    }
+
+    @Test
+    void aServerThatWasUpgradedFromFormat6() throws Exception {
+        try (LocalServer server = startOn("nokv-6")) {
+            check(Release.of("0.6.0"), server.grpcAddress(), 7);
+        }
+    }
+
+    @Test
+    void release7RestoresItsBackupUntilTheUpgradeIsFinalized() throws Exception {
+        Release release = Release.of("0.7.0");
+        try (LocalServer server = startOn("nokv-7")) {
+            succeed(release, "backup backups --addr " + server.grpcAddress() + " | .",
+                    "restore backups --data old | .", "mount list --data old | second");
+        }
+    }
+
+    private LocalServer startOn(String fixture) throws IOException {
+        DataDirectoryRecipe.unpack(fixture, shell.cd("data").directory());
+        return LocalServer.startEarlier(shell.file("data"));
+    }
+
+    private void check(Release release, String address, int format) throws Exception {
+        String at = " --addr " + address;
+        shell.ok("mount set-storage default --blob-store " + shell.file("blobs") + at);
+        shell.ok("blobs claim" + at);
+        Files.writeString(shell.cd("folder").file("f"), BYTES);
+        shell.ok("push ./folder /ds --label v1" + at);
+        shell.ok("backup ./own" + at);
+        Backup own = newest("own");
+        shell.ok("mount register later" + at);
+        succeed(release, "backup backups" + at + " | held until", "backup backups --keep 1" + at + " | removed: 1",
+                "backup backups --list | Z");
+        // The check of the blobs parses every key, and earlier releases do not know those of a push.
+        if (!Release.of("0.7.0").predecessors().contains(release)) {
+            succeed(release, "backup backups --verify | none");
+        }
+        assertEquals(own.layout(), newest("backups").layout());
+
+        assertRejected(release, "restore backups --data old");
+        assertRejected(release, "mount list --data old");
+        // The partial restores of earlier releases copy only entries, as any client can.
+        if (!Release.of("0.6.0").predecessors().contains(release)) {
+            assertRejected(release, "restore backups --path /ds --to /ds --data partial");
+        }
+
+        shell.ok("backup ./backups --verify");
+        shell.ok("restore ./backups --data new");
+        assertEquals("nokv " + format + "\n", Files.readString(shell.file("new/nokv.format")));
+        assertContains("later", shell.ok("mount list --data new").out());
+        shell.ok("fsck --data new");
+        shell.ok("pull /ds@v1 ./pulled --data new");
+        assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
+        shell.ok("restore ./backups --as-of " + own.version() + " --data before");
+        assertFalse(shell.ok("mount list --data before").out().contains("later"));
+        shell.ok("backup ./backups --keep 1" + at);
+        assertEquals(2, shell.ok("backup ./backups --list").out().lines().count());
+        shell.ok("backup ./backups --verify");
+    }
+
+    private Backup newest(String location) {
+        try (BackupDirectory backups = BackupDirectory.open(shell.file(location))) {
+            return backups.find(null);
+        }
+    }
+
+    /** Runs commands, each followed by a pattern of its output. */
+    private void succeed(Release release, String... commands) throws Exception {
+        ReleasedCommandsTest.run(release, shell.directory(),
+                Stream.of(commands).map(command -> release + " | " + command).toList());
+    }
+
+    private void assertRejected(Release release, String command) throws Exception {
+        try (ChildProcess old = new ChildProcess(
+                release.command(ReleasedCommands.words(command)).directory(shell.directory().toFile()),
+                Files.createTempFile(shell.directory(), "log", ""))) {
+            assertNotEquals(0, old.await(), command);
+            assertContains("versions before 900000000000000000", old.errors());
+        }
+    }
+}
