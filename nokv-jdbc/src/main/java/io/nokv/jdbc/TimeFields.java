@@ -12,6 +12,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
 import java.util.Locale;
 import java.util.TimeZone;
 import java.util.regex.Matcher;
@@ -90,7 +91,7 @@ record TimeFields(LocalDateTime local, @Nullable ZoneOffset offset) {
     Timestamp toTimestamp(ZoneId zone) {
         Timestamp timestamp = new Timestamp(millis(zone));
         if (!isInfinite()) {
-            timestamp.setNanos(local.getNano());
+            timestamp.setNanos(local.get(ChronoField.NANO_OF_SECOND));
         }
         return timestamp;
     }

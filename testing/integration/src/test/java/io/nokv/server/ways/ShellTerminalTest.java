@@ -18,6 +18,7 @@ import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ final class ShellTerminalTest {
     void start() {
         server = LocalServer.start(directory.resolve("data"));
         endpoint = AvaticaEndpoint.start(server.database().sql(), MetaOptions.defaults().withIdleNanos(200_000_000),
-                new EndpointOptions(new InetSocketAddress("127.0.0.1", 0), 1 << 20, 16 << 10, 64, 64, 1, 1, 16L << 20,
+                new EndpointOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1 << 20, 16 << 10, 64, 64, 1, 1, 16L << 20,
                         null),
                 clock, server.database().ports().scheduler());
         url = "jdbc:nokv://127.0.0.1:" + endpoint.address().getPort() + "/default";
