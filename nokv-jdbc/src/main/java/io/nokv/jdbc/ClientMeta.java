@@ -430,7 +430,7 @@ final class ClientMeta extends MetaImpl {
         long[] counts = call(options(statement(h)),
                 s -> s.apply(new Service.ExecuteBatchRequest(h.connectionId, h.id, rows))).updateCounts;
         GeneratedKeys keys = keys(statement(h));
-        if (keys != null && !h.signature.columns.isEmpty() && reportsStatus()) {
+        if (keys != null && keys.areOfBatches() && !h.signature.columns.isEmpty()) {
             try {
                 keys.keep(h.signature, allRows(h, fetch(h, 0, 0)));
             } catch (LinkFailure e) {

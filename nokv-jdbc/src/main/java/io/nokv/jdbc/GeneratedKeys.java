@@ -17,12 +17,22 @@ final class GeneratedKeys {
     }
 
     private boolean wanted;
+    private boolean ofBatches;
     private Meta.Signature signature = NONE;
     private List<Object> rows = List.of();
 
     /** Whether rows that a change returns are keys and no result. */
     boolean areWanted() {
         return wanted;
+    }
+
+    /** Returns whether the server keeps the keys of a batch for the driver to fetch. */
+    boolean areOfBatches() {
+        return ofBatches;
+    }
+
+    void setOfBatches(boolean kept) {
+        ofBatches = kept;
     }
 
     /** Forgets those of the last execution. */

@@ -240,7 +240,10 @@ final class NokvConnection extends RefusingConnection {
     private PreparedStatement withKeys(String sql, String[] columns) throws SQLException {
         GeneratedKeys keys = new GeneratedKeys();
         String text = keys.wanted(sql, columns, isLikePostgres);
-        boolean ofBatches = keys.areWanted() && Errors.call(client::reportsStatus);
+        // A batch that leaves the choice of columns to the server has always run without keys, which is faster.
+        boolean ofBatches = keys.areWanted() && !text.endsWith(SqlLexer.GENERATED_KEYS)
+                && Errors.call(client::reportsStatus);
+        keys.setOfBatches(ofBatches);
         NokvPreparedStatement prepared = (NokvPreparedStatement) prepareStatement(
                 ofBatches ? SqlLexer.BATCH_KEYS + text : text);
         prepared.setKeys(keys);

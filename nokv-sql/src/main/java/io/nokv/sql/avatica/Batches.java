@@ -60,7 +60,7 @@ final class Batches {
         return count;
     }
 
-    /** Returns the plans for a batch without the generated keys that the server has added, which drivers before 0.8.0 do not fetch. */
+    /** Returns the plans for a batch without the generated keys that the server has added, which the client does not fetch. */
     private static TypedStatement plans(ClientConnection c, OpenStatement s) {
         int keys = s.prepared.returnsRows()
                 ? s.prepared.sql().lastIndexOf(SqlLexer.GENERATED_KEYS + " RETURNING \"")

@@ -134,7 +134,14 @@ class GeneratedKeysTest {
                 assertEquals("[1, 1]", Arrays.toString(p.executeBatch()));
                 assertFalse(p.getGeneratedKeys().next(), "a batch returns no keys");
             }
-            s.execute("DROP TABLE keyed");
+            try (PreparedStatement p = c.prepareStatement("INSERT INTO keyed VALUES ('d') RETURNING 7",
+                    Statement.RETURN_GENERATED_KEYS)) {
+                p.addBatch();
+                p.addBatch();
+                assertEquals("[1, 1]", Arrays.toString(p.executeBatch()));
+                assertEquals("[7, 7]", column(p.getGeneratedKeys()).toString());
+            }
+            assertEquals(7, s.executeUpdate("DELETE FROM keyed; DROP TABLE keyed"));
         }
     }
 }
