@@ -218,6 +218,7 @@ class ConversionTest {
                 }).findings());
                 Quota quota = database.namespace().quota("second", Namespace.ROOT_INODE);
                 assertEquals(900, quota.usedBytes());
+                assertTrue(database.namespace().usesRe2());
                 assertEquals(database.namespace().readDir("second", Namespace.ROOT_INODE, null, 10, 0).items().size(),
                         quota.usedInodes());
             }
