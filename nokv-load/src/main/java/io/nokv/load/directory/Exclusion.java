@@ -2,11 +2,10 @@ package io.nokv.load.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.glob.Glob;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A rule that leaves entries of a source out, with everything below them. Paths are {@link BytePaths}, relative to the source. */
@@ -47,50 +46,18 @@ public interface Exclusion {
 
     private static Exclusion ofAlternative(String glob) {
         String relative = glob.replaceAll("/(\\.?/)*(\\.\\z)?", "/").replaceAll("^\\.?/|/\\z", "");
-        StringBuilder regex = new StringBuilder();
-        Matcher token = Pattern
-                .compile("(?s)(?<![^/])\\*{2,}/|\\*+|\\[([!^]?)(]?+(?:\\[:\\w+:]|\\\\.|[^]])*+)]|\\\\?(.)")
-                .matcher(relative);
-        while (token.find()) {
-            regex.append(switch (token.group()) {
-                case "[" -> throw new IllegalArgumentException("a bracket is not closed; write \\[ for the character");
-                case "?" -> "[^/]";
-                case "*" -> "[^/]*";
-                case String text when text.startsWith("**") -> text.endsWith("/") ? "(?:.*/)?" : ".*";
-                case String _ when token.group(2) != null ->
-                    (token.group(1).isEmpty() ? "(?!/)[" : "(?!/)[^") + members(token.group(2)) + "]";
-                default -> Pattern.quote(token.group(3));
-            });
-        }
+        Glob pattern = new Glob(relative, Glob.Syntax.IMPORT);
         if (relative.isEmpty()) {
             throw new IllegalArgumentException("it has no name");
         } else if (("/" + relative + "/").contains("/../")) {
             throw new IllegalArgumentException("no path contains \"..\"; write the path below the source");
         }
-        Pattern pattern = Pattern.compile(regex.toString(),
-                Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
         boolean isAnchored = glob.replaceFirst("/+$", "").contains("/");
         boolean needsDirectory = glob.endsWith("/") || glob.endsWith("/.");
         Exclusion rule = (path, directory) -> (directory != null || !needsDirectory)
                 && pattern
-                        .matcher(new String(
-                                BytePaths.bytes(isAnchored ? path : path.substring(path.lastIndexOf('/') + 1)), UTF_8))
-                        .matches();
+                        .matches(new String(
+                                BytePaths.bytes(isAnchored ? path : path.substring(path.lastIndexOf('/') + 1)), UTF_8));
         return isAnchored ? (Anchored) rule::matches : rule;
-    }
-
-    /** Returns the members of a bracket expression as those of a regular expression's class. */
-    private static String members(String text) {
-        return Pattern.compile("(?s)\\[:(\\w+):]|\\\\?(.)").matcher(text).replaceAll(member -> {
-            String name = member.group(1);
-            if (name == null) {
-                return Matcher.quoteReplacement(member.group().equals("-")
-                        ? "-"
-                        : "\\x{" + Integer.toHexString(member.group(2).codePointAt(0)) + "}");
-            } else if (!name.matches("alnum|alpha|blank|cntrl|digit|graph|lower|print|punct|space|upper|xdigit")) {
-                throw new IllegalArgumentException("the character class " + name + " is unknown");
-            }
-            return Matcher.quoteReplacement("\\p{" + name + "}");
-        });
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.sql.expr;
 
+import io.nokv.base.glob.Glob;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ public final class PathGlob {
 
     private final String pattern;
     /** The alternatives of each segment. The list is empty for {@code **}. */
-    private final List<List<String>> segments = new ArrayList<>();
+    private final List<List<Glob>> segments = new ArrayList<>();
 
     /** Compiles a pattern, or fails with 22023. */
     public PathGlob(String pattern) {
@@ -30,11 +31,11 @@ public final class PathGlob {
             throw invalid("is invalid: a path pattern must start with / or **/");
         }
         for (String segment : pattern.substring(pattern.startsWith("/") ? 1 : 0).split("/", -1)) {
-            segments.add(segment.equals("**") ? List.of() : alternatives(segment));
+            segments.add(segment.equals("**") ? List.of() : compile(segment));
         }
         if (segments.getLast().isEmpty()) {
             // A directory is not below itself.
-            segments.add(List.of("*"));
+            segments.add(compile("*"));
         }
         if (segments.size() > MAX_SEGMENTS) {
             throw invalid("is too complex: it has more than " + MAX_SEGMENTS + " path components");
@@ -45,12 +46,20 @@ public final class PathGlob {
         return SqlState.INVALID_PARAMETER.failure("the pattern '" + Casts.shorten(pattern) + "' " + problem);
     }
 
+    private List<Glob> compile(String segment) {
+        try {
+            return alternatives(segment).stream().map(each -> new Glob(each, Glob.Syntax.SQL)).toList();
+        } catch (IllegalArgumentException e) {
+            throw invalid("is invalid: " + e.getMessage());
+        }
+    }
+
     /** Expands the braces of a segment. */
     private List<String> alternatives(String segment) {
         List<String> all = List.of("");
         for (int at = 0, end; at < segment.length(); at = end + 1) {
             char c = segment.charAt(at);
-            end = c == '[' ? classEnd(segment, at) : c == '{' ? segment.indexOf('}', at) : at;
+            end = c == '[' ? Glob.closingBracket(segment, at, Glob.Syntax.SQL) : c == '{' ? segment.indexOf('}', at) : at;
             if (end < 0) {
                 throw invalid("has a " + c + " that is not closed within its path component");
             }
@@ -67,15 +76,6 @@ public final class PathGlob {
             all = all.stream().flatMap(start -> choices.stream().map(choice -> start + choice)).toList();
         }
         return all;
-    }
-
-    /** Returns the index of the bracket that closes a class, or -1. The first member may be a bracket. */
-    private static int classEnd(String glob, int open) {
-        return glob.indexOf(']', open + (isNegated(glob, open) ? 3 : 2));
-    }
-
-    private static boolean isNegated(String glob, int open) {
-        return glob.startsWith("!", open + 1) || glob.startsWith("^", open + 1);
     }
 
     public String pattern() {
@@ -129,72 +129,15 @@ public final class PathGlob {
         if (Long.bitCount(state) != 1 || at >= segments.size() || segments.get(at).size() != 1) {
             return "";
         }
-        String glob = segments.get(at).getFirst();
-        int end = 0;
-        while (end < glob.length() && "*?[\\".indexOf(glob.charAt(end)) < 0) {
-            end++;
-        }
-        return glob.substring(0, end);
+        return segments.get(at).getFirst().prefix();
     }
 
-    private static boolean matchesAny(List<String> globs, String name) {
-        for (String glob : globs) {
-            if (matchesName(glob, name)) {
+    private static boolean matchesAny(List<Glob> globs, String name) {
+        for (Glob glob : globs) {
+            if (glob.matches(name)) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** Backtracks only to the last star, so it takes at most the product of both lengths. */
-    private static boolean matchesName(String glob, String name) {
-        int g = 0;
-        int afterStar = -1;
-        int resume = 0;
-        for (int n = 0; n < name.length();) {
-            if (glob.startsWith("*", g)) {
-                afterStar = ++g;
-                resume = n;
-                continue;
-            }
-            int c = name.codePointAt(n);
-            int next = g < glob.length() ? consume(glob, g, c) : -1;
-            if (next >= 0) {
-                g = next;
-                n += Character.charCount(c);
-            } else if (afterStar >= 0) {
-                g = afterStar;
-                resume += Character.charCount(name.codePointAt(resume));
-                n = resume;
-            } else {
-                return false;
-            }
-        }
-        while (glob.startsWith("*", g)) {
-            g++;
-        }
-        return g == glob.length();
-    }
-
-    /** Returns the index after the pattern element that matches a character, or -1. */
-    private static int consume(String glob, int at, int c) {
-        int element = glob.codePointAt(at);
-        if (element != '[') {
-            return element == '?' || element == c ? at + Character.charCount(element) : -1;
-        }
-        int end = classEnd(glob, at);
-        boolean negated = isNegated(glob, at);
-        boolean member = false;
-        for (int i = at + (negated ? 2 : 1); i < end;) {
-            int low = glob.codePointAt(i);
-            int high = low;
-            i += Character.charCount(low);
-            if (glob.charAt(i) == '-' && i + 1 < end) {
-                high = glob.codePointAt(i + 1);
-                i += 1 + Character.charCount(high);
-            }
-            member |= low <= c && c <= high;
-        }
-        return member == negated ? -1 : end + 1;
     }
 }
