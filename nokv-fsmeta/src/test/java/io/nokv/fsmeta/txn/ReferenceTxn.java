@@ -36,7 +36,7 @@ final class ReferenceTxn implements Txn {
     private record Undo(byte[] key, Write before) {}
 
     private final ReferenceTxnRunner store;
-    private final long version;
+    private long version;
     private final boolean readOnlyView;
     private final NavigableMap<byte[], Write> writes = new TreeMap<>(Bytes.ORDER);
     private final List<Undo> undo = new ArrayList<>();
@@ -55,6 +55,20 @@ final class ReferenceTxn implements Txn {
     @Override
     public long version() {
         return version;
+    }
+
+    @Override
+    public byte[] advanceTo(Txn newer) {
+        open();
+        for (Map.Entry<byte[], Write> write : writes.entrySet()) {
+            boolean onlyAdds = !write.getValue().deltas.isEmpty() && !write.getValue().checked;
+            if (store.cells(write.getKey(), version, newer.version()).stream()
+                    .anyMatch(cell -> !(onlyAdds && cell.byAdd()))) {
+                return write.getKey();
+            }
+        }
+        version = newer.version();
+        return null;
     }
 
     @Override

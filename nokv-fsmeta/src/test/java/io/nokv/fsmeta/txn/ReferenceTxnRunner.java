@@ -243,6 +243,12 @@ public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
         return locked(() -> visibleLocked(key, version));
     }
 
+    /** Returns the cells of a key that were committed after one version, up to another. */
+    List<Cell> cells(byte[] key, long after, long last) {
+        return locked(
+                () -> List.copyOf(rows.getOrDefault(key, new TreeMap<>()).subMap(after, false, last, true).values()));
+    }
+
     private Map.Entry<Long, Cell> visibleLocked(byte[] key, long version) {
         NavigableMap<Long, Cell> versions = rows.get(key);
         Map.Entry<Long, Cell> newest = versions == null ? null : versions.floorEntry(version);

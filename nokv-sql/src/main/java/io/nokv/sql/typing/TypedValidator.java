@@ -1,6 +1,7 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.NamedType;
@@ -21,8 +22,10 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlOperatorTable;
+import org.apache.calcite.sql.SqlPivot;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlTableFunction;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorCatalogReader;
@@ -183,6 +186,23 @@ public abstract class TypedValidator extends SqlValidatorImpl {
             }
         }
         super.validateValues(values, target, scope);
+    }
+
+    /** Rejects a text for a column of another type, and the reverse. Calcite accepts both, but converts neither. */
+    @Override
+    public void validatePivot(SqlPivot pivot) {
+        super.validatePivot(pivot);
+        SqlValidatorScope scope = getJoinScope(pivot);
+        pivot.forEachNameValues((_, values) -> {
+            for (int i = 0; i < values.size(); i++) {
+                SqlNode column = pivot.axisList.get(i);
+                if (!SqlUtil.isNullLiteral(values.get(i), false) && SqlTypeUtil.inCharFamily(deriveType(scope, column))
+                        != SqlTypeUtil.inCharFamily(deriveType(scope, values.get(i)))) {
+                    throw SqlState.DATATYPE_MISMATCH
+                            .failure("a value of PIVOT does not have the type of column " + column, values.get(i));
+                }
+            }
+        });
     }
 
     /** Types an operand as far as that is possible without its call. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of transactions that request no isolation level, and so move to the latest version when they take a lock. */
 final class AdvancingTransactionsTest {
-    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+    private final SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.KV);
     private final SqlSession a = sql.openSession();
     private final SqlSession b = sql.openSession();
 

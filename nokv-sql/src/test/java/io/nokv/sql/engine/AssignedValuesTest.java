@@ -50,6 +50,7 @@ final class AssignedValuesTest {
 
     @Test
     void anAverageIsRoundedOnceAndDoesNotOverflow() {
+        sql.update("SET nokv.dialect = nokv");
         assertEquals(0.9, sql.value("SELECT avg(x) FROM unnest('{0,1,1,1,1,1,1,1,1,1}'::numeric[]) x"));
         assertEquals(0.2, sql.value("SELECT avg(x) FROM (VALUES (0.1), (0.2), (0.3)) v(x)"));
         assertEquals(List.of("1.0E308|0.0"),

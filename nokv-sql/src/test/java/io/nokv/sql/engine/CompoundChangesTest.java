@@ -48,7 +48,7 @@ final class CompoundChangesTest {
 
     @Test
     void aQuotaThatRejectsOnePartUndoesAllParts() {
-        sql.update("INSERT INTO quotas (scope, limit_bytes) VALUES (INODE_OF('/b'), 5)");
+        sql.update("INSERT INTO nokv.quotas (scope, limit_bytes) VALUES (INODE_OF('/b'), 5)");
         for (String begin : List.of("SELECT 1", "BEGIN")) {
             sql.update(begin);
             assertEquals("NSDQT", sql.state(MOVE));
@@ -79,7 +79,7 @@ final class CompoundChangesTest {
             assertEquals("NSENT", sql.failure(ann, MOVE).sqlState());
             assertUnchanged();
             assertEquals(List.of(List.of(1L, 3L)), sql.rows(ann, "WITH gone AS (DELETE FROM files WHERE size IN (1, 3)"
-                    + " RETURNING size) SELECT size, (SELECT sum(size) FROM files) FROM gone"));
+                    + " RETURNING size) SELECT size, (SELECT sum(size)::bigint FROM files) FROM gone"));
             assertEquals(1, sql.update(ann, "MERGE INTO files USING log ON false"
                     + " WHEN NOT MATCHED BY SOURCE AND type = 'FILE' THEN DELETE"));
         }
@@ -114,7 +114,7 @@ final class CompoundChangesTest {
         assertEquals(List.of("m|0", "other|7"),
                 sql.lines("SELECT mount, size FROM all_mounts.files WHERE type = 'FILE' ORDER BY 1"));
         assertEquals("0A000", sql.state("WITH added AS (INSERT INTO mounts (mount) VALUES ('third')) SELECT 1"));
-        assertEquals("0A000", sql.state("MERGE INTO quotas USING log ON true WHEN MATCHED THEN DELETE"));
+        assertEquals("0A000", sql.state("MERGE INTO nokv.quotas USING log ON true WHEN MATCHED THEN DELETE"));
     }
 
     @Test
@@ -155,7 +155,7 @@ final class CompoundChangesTest {
                         + " RETURNING name) SELECT count(*), (SELECT count(*) FROM files WHERE size = 10),"
                         + " (SELECT sum(size) FROM files WHERE path LIKE '/a/%') FROM gone JOIN back USING (name)"));
         sql.update("COMMIT");
-        assertEquals(40_006L, sql.value("SELECT sum(size) FROM files"));
+        assertEquals(40_006L, sql.value("SELECT sum(size)::bigint FROM files"));
     }
 
     @Test

@@ -41,7 +41,7 @@ final class ConflictPathsTest {
 
     /** Returns the message with which a transaction fails if other statements commit before it. */
     private String conflict(SqlSession loser, String change, String... concurrent) {
-        sql.update(loser, "BEGIN");
+        sql.update(loser, "BEGIN ISOLATION LEVEL REPEATABLE READ");
         sql.update(loser, change);
         List.of(concurrent).forEach(sql::update);
         SqlFailure failure = sql.failure(loser, "COMMIT");

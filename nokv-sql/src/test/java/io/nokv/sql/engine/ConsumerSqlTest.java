@@ -22,7 +22,7 @@ class ConsumerSqlTest {
     @BeforeEach
     void startJournal() {
         sql.update("INSERT INTO files (path, type) VALUES ('/in', 'DIRECTORY')");
-        sql.update("INSERT INTO journals (retention_ms) VALUES (1000000000)");
+        sql.update("INSERT INTO nokv.journals (retention_ms) VALUES (1000000000)");
     }
 
     @AfterEach
@@ -32,7 +32,7 @@ class ConsumerSqlTest {
 
     @Test
     void oneFailingChangeDoesNotStopAWorker() {
-        sql.update("INSERT INTO consumers (name, follow_path, max_attempts) VALUES ('c', '/in', 3)");
+        sql.update("INSERT INTO nokv.consumers (name, follow_path, max_attempts) VALUES ('c', '/in', 3)");
         sql.update("INSERT INTO files (path, size) SELECT '/in/' || i, abs(i - 50) FROM generate_series(1, 300) g(i)");
         int failures = 0;
         for (int i = 0; i < 105; i++) {
@@ -51,17 +51,17 @@ class ConsumerSqlTest {
                 sql.lines("SELECT consumer, state, attempts, operation, path, size_delta FROM set_aside_changes"));
         assertTrue(sql.value("SELECT last_error FROM set_aside_changes").toString().startsWith("22012: division"));
 
-        assertEquals("22023", sql.state("UPDATE set_aside_changes SET state = 'DONE'"));
-        assertEquals(1, sql.update("UPDATE set_aside_changes SET state = 'REQUEUED' WHERE consumer = 'c'"));
+        assertEquals("22023", sql.state("UPDATE nokv.set_aside_changes SET state = 'DONE'"));
+        assertEquals(1, sql.update("UPDATE nokv.set_aside_changes SET state = 'REQUEUED' WHERE consumer = 'c'"));
         assertEquals(List.of("/in/50|0|true"), sql.lines("SELECT path, attempts, requeued FROM CLAIM_CHANGES('c')"));
         assertEquals(0L, sql.value("SELECT count(*) FROM set_aside_changes"));
     }
 
     @Test
     void aRollbackCountsAndAConflictDoesNot() {
-        sql.update("INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/in'))");
-        sql.update("UPDATE consumers SET max_attempts = 2 WHERE name = 'c'");
-        sql.update("UPDATE consumers SET quiet_ms = DEFAULT");
+        sql.update("INSERT INTO nokv.consumers (name, directory) VALUES ('c', INODE_OF('/in'))");
+        sql.update("UPDATE nokv.consumers SET max_attempts = 2 WHERE name = 'c'");
+        sql.update("UPDATE nokv.consumers SET quiet_ms = DEFAULT");
         sql.update("INSERT INTO files (path) VALUES ('/in/a')");
         try (SqlSession worker = sql.openSession()) {
             worker.setAutoCommit(false);
@@ -78,13 +78,13 @@ class ConsumerSqlTest {
                     sql.lines("SELECT attempts, last_error FROM consumers"));
             sql.rows(worker, "SELECT id FROM CLAIM_CHANGES('c')");
         }
-        assertEquals(1, sql.update("DELETE FROM set_aside_changes"));
+        assertEquals(1, sql.update("DELETE FROM nokv.set_aside_changes"));
         assertEquals(0L, sql.value("SELECT set_aside FROM consumers"));
     }
 
     @Test
     void aWorkerThatLocksItsFileCommitsWhileTheFileGrows() {
-        sql.update("INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/in'))");
+        sql.update("INSERT INTO nokv.consumers (name, directory) VALUES ('c', INODE_OF('/in'))");
         sql.update("INSERT INTO files (path) VALUES ('/in/a')");
         try (SqlSession worker = sql.openSession()) {
             worker.setAutoCommit(false);
@@ -100,7 +100,7 @@ class ConsumerSqlTest {
 
     @Test
     void aConsumerSaysThatItsDirectoryIsGone() {
-        sql.update("INSERT INTO consumers (name, directory) VALUES ('c', INODE_OF('/in'))");
+        sql.update("INSERT INTO nokv.consumers (name, directory) VALUES ('c', INODE_OF('/in'))");
         sql.update("DELETE FROM files WHERE path = '/in'");
         sql.update("INSERT INTO files (path) VALUES ('/in/new')");
         assertEquals("DIRECTORY_GONE", sql.value("SELECT state FROM consumers"));
@@ -108,14 +108,14 @@ class ConsumerSqlTest {
 
     @Test
     void aNullSelectsNoDefault() {
-        assertEquals("23502", sql.state("UPDATE journals SET retention_ms = NULL"));
-        assertEquals("23502", sql.state("UPDATE journals SET max_bytes = (SELECT max(size) FROM files WHERE false)"));
+        assertEquals("23502", sql.state("UPDATE nokv.journals SET retention_ms = NULL"));
+        assertEquals("23502", sql.state("UPDATE nokv.journals SET max_bytes = (SELECT max(size) FROM files WHERE false)"));
         assertEquals(1_000_000_000L, sql.value("SELECT retention_ms FROM journals"));
-        sql.update("UPDATE journals SET retention_ms = DEFAULT");
+        sql.update("UPDATE nokv.journals SET retention_ms = DEFAULT");
         assertEquals(604_800_000L, sql.value("SELECT retention_ms FROM journals"));
-        assertEquals("23502", sql.state("INSERT INTO consumers (name, follow_path) VALUES ('c', NULL)"));
-        assertEquals("23502", sql.state("INSERT INTO consumers (name, max_attempts) VALUES ('c', NULL)"));
-        assertEquals("22023", sql.state("INSERT INTO consumers (name, quiet_ms) VALUES ('c', -1)"));
-        assertEquals("42501", sql.state("UPDATE consumers SET follow_path = '/x'"));
+        assertEquals("23502", sql.state("INSERT INTO nokv.consumers (name, follow_path) VALUES ('c', NULL)"));
+        assertEquals("23502", sql.state("INSERT INTO nokv.consumers (name, max_attempts) VALUES ('c', NULL)"));
+        assertEquals("22023", sql.state("INSERT INTO nokv.consumers (name, quiet_ms) VALUES ('c', -1)"));
+        assertEquals("42501", sql.state("UPDATE nokv.consumers SET follow_path = '/x'"));
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 abstract class DefinitionFixture {
     /** The newest format that all nodes can read. */
     int activeFormat = Integer.MAX_VALUE;
-    final SqlUnderTest sql = new SqlUnderTest(
+    final SqlUnderTest sql = SqlUnderTest.earlier(
             NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
                 @Override
                 public @Nullable String pendingUpgrade(int format) {

@@ -24,7 +24,7 @@ final class DialectTest {
 
     @BeforeAll
     static void open() {
-        sql = SqlUnderTest.open(TestStore.REFERENCE);
+        sql = SqlUnderTest.openEarlier(TestStore.REFERENCE);
         postgres = sql.openSession();
         sql.update(postgres, "SET nokv.dialect = postgresql");
         sql.update(

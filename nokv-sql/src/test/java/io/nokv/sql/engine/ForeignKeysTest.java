@@ -37,7 +37,7 @@ final class ForeignKeysTest {
     private static final String REPEATABLE_READ = "BEGIN ISOLATION LEVEL REPEATABLE READ";
 
     /** The changes of all parents are large enough to be staged. */
-    private final SqlUnderTest sql = new SqlUnderTest(
+    private final SqlUnderTest sql = SqlUnderTest.earlier(
             NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 150)));
     private final List<SqlSession> sessions = new ArrayList<>();
     private final SqlSession a = open(sql.engine, "tester");

@@ -99,17 +99,19 @@ final class KeywordNamesTest {
 
     @Test
     void aBuiltInTableIsNotTakenForTheUsersOwn() {
-        sql.update("CREATE TABLE t (k int)");
-        for (String name : sql.lines("SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace"
-                + " AND relkind IN ('r', 'v') AND relname <> 't' UNION VALUES ('public.files'), ('\"Files\"')")) {
-            assertEquals("42P07", sql.state("CREATE TABLE IF NOT EXISTS " + name + " (path text)"), name);
-            assertEquals("42P07", sql.state("CREATE TABLE IF NOT EXISTS " + name + " AS SELECT 1 AS k"), name);
+        try (SqlUnderTest earlier = SqlUnderTest.openEarlier(TestStore.KV)) {
+            earlier.update("CREATE TABLE t (k int)");
+            for (String name : earlier.lines("SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace"
+                    + " AND relkind IN ('r', 'v') AND relname <> 't' UNION VALUES ('public.files'), ('\"Files\"')")) {
+                assertEquals("42P07", earlier.state("CREATE TABLE IF NOT EXISTS " + name + " (path text)"), name);
+                assertEquals("42P07", earlier.state("CREATE TABLE IF NOT EXISTS " + name + " AS SELECT 1 AS k"), name);
+            }
+            assertEquals("42P07", earlier.state("CREATE UNIQUE INDEX IF NOT EXISTS files ON t (k)"));
+            assertEquals("42P07", earlier.state("CREATE OR REPLACE VIEW files AS SELECT 1 AS k"));
+            assertEquals("42P07", earlier.state("ALTER TABLE IF EXISTS t RENAME TO files"));
+            assertEquals("0A000", earlier.state("ALTER TABLE IF EXISTS files ADD IF NOT EXISTS path text"));
+            assertEquals("0A000", earlier.state("DROP TABLE IF EXISTS files"));
+            assertEquals(0, earlier.update("CREATE TABLE IF NOT EXISTS t (other text)"));
         }
-        assertEquals("42P07", sql.state("CREATE UNIQUE INDEX IF NOT EXISTS files ON t (k)"));
-        assertEquals("42P07", sql.state("CREATE OR REPLACE VIEW files AS SELECT 1 AS k"));
-        assertEquals("42P07", sql.state("ALTER TABLE IF EXISTS t RENAME TO files"));
-        assertEquals("0A000", sql.state("ALTER TABLE IF EXISTS files ADD IF NOT EXISTS path text"));
-        assertEquals("0A000", sql.state("DROP TABLE IF EXISTS files"));
-        assertEquals(0, sql.update("CREATE TABLE IF NOT EXISTS t (other text)"));
     }
 }

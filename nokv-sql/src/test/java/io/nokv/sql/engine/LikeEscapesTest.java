@@ -24,7 +24,7 @@ final class LikeEscapesTest {
 
     @BeforeAll
     static void start() {
-        sql = SqlUnderTest.open(TestStore.KV);
+        sql = SqlUnderTest.openEarlier(TestStore.KV);
         postgres = sql.engine
                 .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", null, ZoneOffset.UTC, true));
         NAMES.forEach(name -> sql.update("INSERT INTO files (path, type, size) VALUES (?, 'FILE', 1)",

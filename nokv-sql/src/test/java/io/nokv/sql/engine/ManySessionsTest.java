@@ -75,7 +75,7 @@ final class ManySessionsTest {
                                 + " i.mount = d.mount AND i.inode = d.inode WHERE d.mount = 'm' AND d.parent = ?"
                                 + " AND d.name <= ? ORDER BY i.size DESC", directory, name).size());
                         assertEquals(List.of(List.of(100L, 4950L)),
-                                rows(session, i, "SELECT count(*), sum(size) FROM SUBTREE('/d')"));
+                                rows(session, i, "SELECT count(*), sum(size)::bigint FROM SUBTREE('/d')"));
                     }
                 }
                 return null;

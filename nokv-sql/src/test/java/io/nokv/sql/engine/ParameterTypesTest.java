@@ -92,7 +92,7 @@ final class ParameterTypesTest {
         assertEquals(List.of("50.0"), run("SELECT sum(size * ?)" + files, List.of(DECIMAL), new BigDecimal("0.5")));
         assertEquals(List.of("3"),
                 run("SELECT sum(CASE WHEN size > 10 THEN ? ELSE ? END)" + files, List.of(INTEGER, INTEGER), 1, 0));
-        assertEquals(List.of("1.5|1"), run("SELECT $1 / 2e0, $1 / 2", List.of(INTEGER), "3"));
+        assertEquals(List.of("1.5|1"), run("SELECT $1 / 2::float8, $1 / 2", List.of(INTEGER), "3"));
         assertEquals(List.of("1.5|2.0"), run("SELECT $1::float8 - 0.5, 4 / $1", List.of(), "2"));
         assertEquals(List.of("7"), run("SELECT $2", List.of(VARCHAR, BIGINT), "unused", "7"));
     }

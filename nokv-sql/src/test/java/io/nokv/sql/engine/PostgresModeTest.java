@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class PostgresModeTest {
     static final String ENABLE = "ALTER SYSTEM SET nokv.postgres_mode = on";
 
-    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+    private final SqlUnderTest sql = SqlUnderTest.openEarlier(TestStore.KV);
     private SqlSession session = sql.session;
 
     @AfterEach
@@ -66,7 +66,7 @@ final class PostgresModeTest {
 
     @Test
     void itWaitsForTheUpgradeOfAllNodes() {
-        try (SqlUnderTest mixed = new SqlUnderTest(
+        try (SqlUnderTest mixed = SqlUnderTest.earlier(
                 NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
                     @Override
                     public @Nullable String pendingUpgrade(int format) {
@@ -330,7 +330,7 @@ final class PostgresModeTest {
 
     @Test
     void charStaysVarcharUntilAllNodesAreUpgraded() {
-        try (SqlUnderTest mixed = new SqlUnderTest(
+        try (SqlUnderTest mixed = SqlUnderTest.earlier(
                 NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
                     @Override
                     public @Nullable String pendingUpgrade(int format) {

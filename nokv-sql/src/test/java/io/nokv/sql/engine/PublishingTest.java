@@ -69,7 +69,7 @@ final class PublishingTest {
 
     @Test
     void filesRowsAndLabelAppearInOneCommit() {
-        run("INSERT INTO journals (mount) VALUES ('m')", "BEGIN", "INSERT INTO boxes VALUES ('f1')", MERGE, LABEL,
+        run("INSERT INTO nokv.journals (mount) VALUES ('m')", "BEGIN", "INSERT INTO boxes VALUES ('f1')", MERGE, LABEL,
                 "DELETE FROM files WHERE path = '/ds/f2'");
         assertEquals(List.of("49|1|0"), sql.lines(STATE));
         assertCommitted("2|0|0");

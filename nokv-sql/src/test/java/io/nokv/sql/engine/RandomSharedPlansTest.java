@@ -66,7 +66,6 @@ final class RandomSharedPlansTest {
         List<String> differences = new ArrayList<>();
         try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
             if (isPostgresMode) {
-                sql.fs.namespace().enablePostgresMode();
             }
             try (PlanModes modes = new PlanModes(sql, sql::openSession)) {
                 modes.inBoth("SET TIME ZONE 'Asia/Tokyo'");

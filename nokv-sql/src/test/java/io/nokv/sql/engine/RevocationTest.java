@@ -195,7 +195,7 @@ final class RevocationTest {
     }
 
     private void setQuota() {
-        admin("INSERT INTO quotas (scope, limit_bytes) VALUES (INODE_OF('/ds'), 1000)");
+        admin("INSERT INTO nokv.quotas (scope, limit_bytes) VALUES (INODE_OF('/ds'), 1000)");
     }
 
     @ParameterizedTest
@@ -213,7 +213,7 @@ final class RevocationTest {
 
     @Test
     void aQuotaThatIsSetAgainEveryDayLeavesNothingBehind() {
-        admin("INSERT INTO journals (retention_ms) VALUES (86400000)");
+        admin("INSERT INTO nokv.journals (retention_ms) VALUES (86400000)");
         for (int day = 0; day < 3; day++) {
             setQuota();
             replace("rmdir");
@@ -221,7 +221,7 @@ final class RevocationTest {
         assertEquals("3", run(root, "SELECT count(*) FROM changes WHERE operation = 'DROP_QUOTA' AND path = '/ds'"));
         assertEquals("1", run(root, "SELECT count(*) FROM DETACHED()"));
         setQuota();
-        admin("DELETE FROM quotas");
+        admin("DELETE FROM nokv.quotas");
         replace("rmdir");
         assertEquals("", run(root, DETACHED));
     }

@@ -127,6 +127,7 @@ final class SchemaChangesTest {
 
     @Test
     void eachCheckKeepsTheDialectOfItsDefinition() {
+        assertEquals(DONE, run(b, "SET nokv.dialect = nokv"));
         assertEquals(DONE, run(a, "SET nokv.dialect = postgresql"));
         assertEquals(DONE, run(a, "CREATE TABLE t (s text CHECK (s LIKE 'a\\_'), u text)"));
         assertEquals(DONE, run(b, "ALTER TABLE t ADD CHECK (u LIKE 'a\\_')"));
@@ -151,6 +152,7 @@ final class SchemaChangesTest {
 
     @Test
     void eachDefaultKeepsTheDialectOfItsDefinition() {
+        assertEquals(DONE, run(b, "SET nokv.dialect = nokv"));
         assertEquals(DONE, run(a, "SET nokv.dialect = postgresql"));
         assertEquals(DONE, run(a, "CREATE TABLE t (k int, p text DEFAULT upper('ß'),"
                 + " r text DEFAULT concat(true, gen_random_uuid()))"));

@@ -26,9 +26,9 @@ class SessionTablesTest {
             assertEquals(7L, sql.value("SELECT size FROM open_files WHERE link_count = 0 AND inode = " + file));
             assertEquals(9L, sql.value("SELECT last_byte FROM locks WHERE kind = 'POSIX' AND first_byte = 5"));
             assertEquals(1L, sql.value("SELECT count(*) FROM locks WHERE kind = 'FLOCK' AND last_byte IS NULL"));
-            assertEquals("42501", sql.state("DELETE FROM locks"));
-            assertEquals("42501", sql.state("INSERT INTO sessions (session) VALUES (5)"));
-            sql.update("DELETE FROM sessions WHERE client = 'gateway'");
+            assertEquals("42501", sql.state("DELETE FROM nokv.locks"));
+            assertEquals("42501", sql.state("INSERT INTO nokv.sessions (session) VALUES (5)"));
+            sql.update("DELETE FROM nokv.sessions WHERE client = 'gateway'");
             assertEquals(other, sql.value("SELECT session FROM sessions"));
         }
     }

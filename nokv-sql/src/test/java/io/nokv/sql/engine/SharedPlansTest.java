@@ -31,7 +31,6 @@ final class SharedPlansTest {
 
     @BeforeEach
     void open() {
-        sql.fs.namespace().enablePostgresMode();
         SqlScriptTest.plantTree(sql.fs);
         session = sql.openSession();
         run("CREATE TABLE jobs (id bigserial PRIMARY KEY, name varchar(20), tries smallint DEFAULT 0, due timestamptz, data jsonb, done boolean)");

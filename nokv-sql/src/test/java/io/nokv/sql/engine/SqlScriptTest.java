@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Scripts in {@code src/test/resources/sql}: a statement that ends with ';', then what it answers: rows behind "> ", the
  * count of a change behind "= ", a failure behind "! ". EXPLAIN makes plans part of the scripts. Every script begins with
  * the tree of {@link #plantTree}. {@code -Drewrite=true} writes the present answers into the scripts; read the diff.
+ * <p>
+ * The answers are those of a project's configuration. Each script also runs in the earlier configuration, whose answer follows in comments if it differs.
  */
 @Tag(Tier.SYSTEM_CASES)
 @ParameterizedClass
@@ -41,6 +43,8 @@ final class SqlScriptTest {
     private TestStore store;
 
     private static final Path SCRIPTS = SourceTree.resolve("nokv-sql/src/test/resources/sql");
+    private static final String EARLIER = "# earlier: ";
+
     /** Versions count the milliseconds of the tests' clock, which stands, in their upper bits; the rest is the store's own. */
     private static final Pattern VERSION = Pattern
             .compile("\\b" + (ManualClock.START_MILLIS << 18) / 100_000_000 + "\\d{8}\\b");
@@ -57,11 +61,15 @@ final class SqlScriptTest {
     void answersAsWritten(String script) throws IOException {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();
-        try (SqlUnderTest sql = SqlUnderTest.open(store); SqlSession plain = sql.openPlainSession()) {
+        try (SqlUnderTest sql = SqlUnderTest.open(store); SqlSession plain = sql.openPlainSession();
+                SqlUnderTest earlier = SqlUnderTest.openEarlier(store);
+                SqlSession earlierPlain = earlier.openPlainSession()) {
+            plantTree(earlier.fs);
             plantTree(sql.fs);
             StringBuilder statement = new StringBuilder();
             for (String line : wanted.lines().toList()) {
-                if (line.startsWith("> ") || line.equals(">") || line.startsWith("! ") || line.startsWith("= ")) {
+                if (line.startsWith("> ") || line.equals(">") || line.startsWith("! ") || line.startsWith("= ")
+                        || line.startsWith(EARLIER)) {
                     continue;
                 }
                 actual.append(line).append('\n');
@@ -72,19 +80,29 @@ final class SqlScriptTest {
                 if (line.stripTrailing().endsWith(";")) {
                     List<String> answered = answer(sql, sql.session, statement.toString());
                     answered.forEach(each -> actual.append(each).append('\n'));
+                    List<String> before = answer(earlier, earlier.session, statement.toString());
+                    if (!withoutVersions(before.toString()).equals(withoutVersions(answered.toString()))) {
+                        (before.isEmpty() ? List.of("no rows") : before)
+                                .forEach(each -> actual.append(EARLIER).append(each).append('\n'));
+                    }
                     // The other session does not have the temporary tables.
                     if (!script.equals("temporary.iq")) {
                         sameWithoutRewriting(sql, plain, statement.toString(), answered);
+                        sameWithoutRewriting(earlier, earlierPlain, statement.toString(), before);
                     }
                     statement.setLength(0);
                 }
             }
         }
-        String answered = VERSION.matcher(actual).replaceAll("VERSION");
+        String answered = withoutVersions(actual);
         if (Boolean.getBoolean("rewrite")) {
             Files.writeString(SCRIPTS.resolve(script), answered);
         }
         assertEquals(wanted, answered, script + "; -Drewrite=true writes what it answers now");
+    }
+
+    private static String withoutVersions(CharSequence text) {
+        return VERSION.matcher(text).replaceAll("VERSION");
     }
 
     private static List<String> answer(SqlUnderTest sql, SqlSession in, String statement) {

@@ -1,6 +1,8 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.lsm.vfs.MemVfs;
@@ -15,7 +17,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/** An engine over a namespace with one mount "m", and one session; short words for what tests do with them. */
+/**
+ * An engine over a namespace with one mount "m", and one session; short words for what tests do with them. The database has a project's configuration,
+ * unless a test requests the earlier one.
+ */
 public final class SqlUnderTest implements AutoCloseable {
     public final NamespaceUnderTest fs;
     /** The ports of the namespace, with a file system for temporary files. */
@@ -25,6 +30,16 @@ public final class SqlUnderTest implements AutoCloseable {
     private long statements;
 
     SqlUnderTest(NamespaceUnderTest fs) {
+        this(fs, true);
+    }
+
+    SqlUnderTest(NamespaceUnderTest fs, boolean asProject) {
+        if (asProject) {
+            MountStorage storage = MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES);
+            fs.namespace().enablePostgresMode();
+            fs.namespace().setMountDefaults(storage);
+            fs.namespace().contents().setStorage(NamespaceUnderTest.MOUNT, storage);
+        }
         this.fs = fs;
         this.ports = new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs());
         this.engine = NokvSqlEngine.open(fs.namespace(), ports);
@@ -33,6 +48,15 @@ public final class SqlUnderTest implements AutoCloseable {
 
     public static SqlUnderTest open(TestStore store) {
         return new SqlUnderTest(store.namespace());
+    }
+
+    /** Opens a database without PostgreSQL mode and inline files, for the tests of its released behavior. */
+    public static SqlUnderTest openEarlier(TestStore store) {
+        return earlier(store.namespace());
+    }
+
+    static SqlUnderTest earlier(NamespaceUnderTest fs) {
+        return new SqlUnderTest(fs, false);
     }
 
     public SqlSession openSession() {

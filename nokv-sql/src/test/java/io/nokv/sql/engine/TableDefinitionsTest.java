@@ -240,6 +240,7 @@ final class TableDefinitionsTest {
     /** The encoding is a stored format. A change of these bytes needs a new version of it. */
     @Test
     void theEncodingOfADefinitionIsFixedAndDamageIsReported() {
+        sql.update("SET nokv.dialect = nokv");
         sql.update(
                 "CREATE TABLE \"E\" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, x int, \"P\" numeric(5, 2) CHECK (p > 0))");
         sql.update("ALTER TABLE e DROP x, ADD s varchar(3) NOT NULL DEFAULT 'é'");

@@ -61,7 +61,7 @@ final class TableRowsTest {
         List<String> columns = List.of("timestamp(0) DEFAULT timestamp '2020-01-01 00:00:01.2'",
                 "timestamptz(0) DEFAULT '2020-01-01 00:00:01.2+00'", "time(0) DEFAULT time '00:00:01.2'",
                 "numeric(5,2)[] DEFAULT array[1.231]", "numeric(5,2) DEFAULT 1.231", "numeric(5,-1) DEFAULT 123",
-                "varchar(2)[] DEFAULT array['abc']", "interval(0) DEFAULT interval '1.2 seconds'", "int[] DEFAULT '{}'",
+                "varchar(2)[] DEFAULT array['ab ']", "interval(0) DEFAULT interval '1.2 seconds'", "int[] DEFAULT '{}'",
                 "numeric DEFAULT 1.50");
         for (int i = 0; i < columns.size(); i++) {
             SQL.update(a, "ALTER TABLE jobs ADD c" + i + " " + columns.get(i));

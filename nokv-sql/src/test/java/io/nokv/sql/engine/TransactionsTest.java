@@ -32,7 +32,7 @@ final class TransactionsTest {
     private SqlSession other;
 
     TransactionsTest(TestStore store) {
-        sql = SqlUnderTest.open(store);
+        sql = SqlUnderTest.openEarlier(store);
     }
 
     @BeforeEach
@@ -224,7 +224,7 @@ final class TransactionsTest {
     void theRegistryIsNoPartOfTransactions() {
         sql.session.setAutoCommit(false);
         assertEquals("25001", sql.state("INSERT INTO mounts (mount) VALUES ('x')"));
-        assertEquals("25001", sql.state("INSERT INTO quotas (limit_bytes) VALUES (5)"));
+        assertEquals("25001", sql.state("INSERT INTO nokv.quotas (limit_bytes) VALUES (5)"));
         assertEquals("25001", sql.state("SELECT * FROM SNAPSHOT_SUBTREE('/')"));
     }
 

@@ -340,6 +340,7 @@ class PostgresSessionTest {
 
     @Test
     void aWeakerIsolationLevelGetsRepeatableRead() throws IOException {
+        query("SET nokv.read_committed = off");
         assertEquals("repeatable read", rows("BEGIN ISOLATION LEVEL READ COMMITTED; SHOW transaction_isolation"));
     }
 

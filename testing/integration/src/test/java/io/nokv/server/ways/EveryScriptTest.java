@@ -105,7 +105,7 @@ class EveryScriptTest {
     /** Runs a script in the empty mount of a cluster and at a new server in {@code data}, and returns the results that differ. */
     static String differences(String script, Path data, Namespace together, String jdbcAddress) throws Exception {
         Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
-        try (LocalServer server = LocalServer.startEarlier(data);
+        try (LocalServer server = LocalServer.start(data);
                 NamespaceClient alone = server.connect()) {
             alone.registerMount(MOUNT);
             plantTree(alone);
@@ -173,7 +173,7 @@ class EveryScriptTest {
         namespace.indexes(MOUNT).forEach(index -> namespace.dropIndex(MOUNT, index.name()));
         try (Connection connection = connect(address); Statement statement = connection.createStatement()) {
             for (String table : List.of("xattrs", "owner_quotas", "quotas")) {
-                statement.execute("DELETE FROM " + table);
+                statement.execute("DELETE FROM nokv." + table);
             }
             statement.execute("DROP VIEW IF EXISTS big, large, total");
         }

@@ -36,7 +36,7 @@ final class GatewaySuitesTest extends ClientCases {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = TestCluster.withGateway(TestCluster.earlier(directory), 3);
+        cluster = TestCluster.withGateway(directory, 3);
         gateway = NamespaceClient.connect(cluster.gateway().grpcAddress(), 1);
     }
 

@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.engine.NokvSqlEngine;
+import io.nokv.system.clients.Clients;
+import io.nokv.system.clients.Login;
+import io.nokv.system.clients.Port;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -19,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TimeZone;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -31,9 +38,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random statements give the rows that PostgreSQL gives. {@code -Dnokv.statements=1000000} compares that many, in as
+ * Random statements give the rows that PostgreSQL gives, for any user on either port. {@code -Dnokv.statements=1000000} compares that many, in as
  * many threads as there are processors.
  */
 @Tag(Tier.SYSTEM)
@@ -93,9 +103,10 @@ final class AgainstPostgresTest {
         }
     }
 
-    @Test
-    void sameRows() {
-        LongStream.rangeClosed(FIRST / BLOCK, (FIRST + STATEMENTS - 1) / BLOCK).parallel().forEach(this::block);
+    @ParameterizedTest(name = "a project's configuration: {0}")
+    @ValueSource(booleans = {true, false})
+    void sameRows(boolean asProject, @TempDir Path directory) {
+        LongStream.rangeClosed(FIRST / BLOCK, (FIRST + STATEMENTS - 1) / BLOCK).parallel().forEach(block -> block(block, asProject, directory));
         System.out.println(summary());
         assertTrue(differences.isEmpty(), () -> differences.size() + " differences" + String.join("\n", differences));
         assertTrue(failed.sum() * 10 <= compared.sum(), () -> failed + " of " + compared + " statements fail on both");
@@ -146,28 +157,43 @@ final class AgainstPostgresTest {
                 + ", differences " + differences.size();
     }
 
-    private void block(long block) {
+    private void block(long block, boolean asProject, Path directory) {
         String name = "answers_" + Long.toUnsignedString(SEED) + "_" + block;
-        try (Connection nokv = DriverManager.getConnection("jdbc:nokv:mem:" + name);
-                OtherEngine plainEngine = new OtherEngine(name, NokvSqlEngine::openPlain);
-                OtherEngine dividingEngine = new OtherEngine(name, NokvSqlEngine::openDividing);
-                Statement settings = nokv.createStatement();
+        try (LocalServer nokv = LocalServer.start(directory.resolve(name),
+                asProject ? LocalServer.config() : LocalServer.earlierConfig());
+                Clients clients = new Clients(nokv);
+                OtherEngine plainEngine = new OtherEngine(nokv.database(), NokvSqlEngine::openPlain);
+                OtherEngine dividingEngine = new OtherEngine(nokv.database(), NokvSqlEngine::openDividing);
+                Connection owner = Login.ADMINISTRATOR.connect(nokv, Port.JDBC);
+                Statement grants = owner.createStatement();
                 Connection postgres = server.connect(Map.of());
                 Statement schema = postgres.createStatement()) {
             schema.execute("CREATE SCHEMA " + name);
             schema.execute("SET search_path TO " + name);
-            Rows.plant(nokv, new Dice(SEED + block));
-            Rows.copy(nokv, postgres);
+            Rows.plant(owner, new Dice(SEED + block));
+            Rows.copy(owner, postgres);
+            grants.execute("GRANT ALL ON saved TO PUBLIC");
             plainEngine.createTemporaryTables();
             dividingEngine.createTemporaryTables();
-            Comparison comparison = Comparison.of(nokv, postgres);
-            Comparison plain = new Comparison("NoKV without rewriting", plainEngine::answer, comparison.postgres());
-            Comparison divided = new Comparison("NoKV with divided scans", dividingEngine::answer,
-                    comparison.postgres());
+            Function<Tree, Answer> reference = statement -> Answer.of(postgres, statement.forPostgres());
+            Comparison plain = new Comparison("NoKV without rewriting", plainEngine::answer, reference);
+            Comparison divided = new Comparison("NoKV with divided scans", dividingEngine::answer, reference);
             long end = Math.min((block + 1) * BLOCK, FIRST + STATEMENTS);
             for (long i = Math.max(block * BLOCK, FIRST); i < end && differences.size() < MOST_DIFFERENCES; i++) {
-                settings.execute("SET plan_cache_mode = " + (i % 2 == 0 ? "force_generic_plan" : "force_custom_plan"));
-                compare(i % OTHERS == 0 ? plain : i % OTHERS == 1 ? divided : comparison, i);
+                Tree tree = new Queries(new Dice(SEED * 0x9E3779B97F4A7C15L + i)).statement();
+                SplittableRandom random = new SplittableRandom(SEED + i);
+                Login login = Login.draw(random);
+                // A uid sees all files, but owns none.
+                boolean writes = tree.kind().equals(Changes.CHANGE) || tree.sql().contains(" FOR ");
+                Clients.Client client = clients.of(writes && login == Login.WITH_UID ? Login.GRANTEE : login,
+                        Port.draw(random), Rows.TEMPORARY);
+                try (Statement settings = client.connection().createStatement()) {
+                    settings.execute(
+                            "SET plan_cache_mode = " + (i % 2 == 0 ? "force_generic_plan" : "force_custom_plan"));
+                }
+                Comparison comparison = new Comparison("NoKV " + client.name(),
+                        statement -> Answer.of(client.connection(), statement), reference);
+                compare(i % OTHERS == 0 ? plain : i % OTHERS == 1 ? divided : comparison, tree, i);
             }
             schema.execute("DROP SCHEMA " + name + " CASCADE");
             if (block % PROGRESS == PROGRESS - 1) {
@@ -178,8 +204,7 @@ final class AgainstPostgresTest {
         }
     }
 
-    private void compare(Comparison comparison, long index) {
-        Tree statement = new Queries(new Dice(SEED * 0x9E3779B97F4A7C15L + index)).statement();
+    private void compare(Comparison comparison, Tree statement, long index) {
         Comparison.Difference answers = comparison.ask(statement);
         compared.increment();
         if (answers.late()) {

@@ -1,6 +1,5 @@
 package io.nokv.system.answers;
 
-import java.sql.Connection;
 import java.util.function.Function;
 
 /**
@@ -15,11 +14,6 @@ record Comparison(String name, Function<Tree, Answer> nokv, Function<Tree, Answe
         boolean late() {
             return nokv.late() || postgres.late();
         }
-    }
-
-    static Comparison of(Connection nokv, Connection postgres) {
-        return new Comparison("NoKV", statement -> Answer.of(nokv, statement),
-                statement -> Answer.of(postgres, statement.forPostgres()));
     }
 
     /** The answers to a statement, whether they differ or not. */

@@ -2,8 +2,8 @@ package io.nokv.system.answers;
 
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.database.SharedDatabases;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlEngine;
@@ -17,11 +17,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** An engine of our own over the namespace of a database in memory that others have open, too. */
+/** An engine of our own over the namespace of a database that others have open, too. */
 final class OtherEngine implements AutoCloseable {
     private static final long LIMIT_MILLIS = 3_000;
 
-    private final SharedDatabases.Lease lease;
     private final SqlEngine engine;
     private final SqlSession session;
     private long statements;
@@ -31,10 +30,9 @@ final class OtherEngine implements AutoCloseable {
         SqlEngine open(LocalNamespace namespace, Ports ports);
     }
 
-    OtherEngine(String database, Opening opening) {
+    OtherEngine(Database database, Opening opening) {
         DatabaseOptions options = DatabaseOptions.defaults();
-        lease = SharedDatabases.inMemory(database, options);
-        engine = opening.open(lease.database().namespace(), lease.database().ports());
+        engine = opening.open(database.namespace(), database.ports());
         session = engine.open(new SqlEngine.SessionOptions(options.mount(), "tester"));
 
     }
@@ -100,7 +98,7 @@ final class OtherEngine implements AutoCloseable {
 
     private static Object value(Object value, Column.Type type) {
         return value == null ? null : switch (type) {
-            case TIMESTAMP -> new Timestamp((Long) value);
+            case TIMESTAMP, LOCAL_TIMESTAMP -> new Timestamp((Long) value);
             case DATE -> Date.valueOf(LocalDate.ofEpochDay((Integer) value));
             default -> value;
         };
@@ -110,6 +108,5 @@ final class OtherEngine implements AutoCloseable {
     public void close() {
         session.close();
         engine.close();
-        lease.close();
     }
 }

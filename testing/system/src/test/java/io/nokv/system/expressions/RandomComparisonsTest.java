@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.testing.LocalServer;
+import io.nokv.system.clients.Login;
+import io.nokv.system.clients.Port;
+import io.nokv.testing.RunSeed;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -27,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -92,8 +96,10 @@ final class RandomComparisonsTest {
         }
         postgres = DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + reference.port() + "/comparisons?user=postgres&sslmode=disable");
-        nokv = DriverManager
-                .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default?user=test&sslmode=disable");
+        Login.createAll(server);
+        Login login = Login.draw(new SplittableRandom(RunSeed.get()));
+        System.out.println("as " + login);
+        nokv = login.connect(server, Port.POSTGRES);
         inBoth("SET TIME ZONE 'Europe/Berlin'");
         inBoth(SampleType.CREATE_ENUM);
     }

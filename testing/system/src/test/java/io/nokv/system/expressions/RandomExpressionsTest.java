@@ -8,6 +8,7 @@ import io.nokv.server.testing.LocalServer;
 import io.nokv.sql.function.Aggregates;
 import io.nokv.sql.function.Builtins;
 import io.nokv.sql.type.Dialect;
+import io.nokv.system.clients.Login;
 import io.nokv.testing.RunSeed;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -94,7 +95,7 @@ final class RandomExpressionsTest {
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer nokv = LocalServer.startEarlier(directory);
+        try (LocalServer nokv = postgresMode ? LocalServer.start(directory) : LocalServer.startEarlier(directory);
                 PostgresServer postgres = PostgresServer.start(
                         SourceTree
                                 .resolve("testing/system/target/postgres-expressions-" + ProcessHandle.current().pid()),
@@ -102,10 +103,8 @@ final class RandomExpressionsTest {
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()),
                     postgres.port());
-            if (postgresMode) {
-                nokv.database().namespace().enablePostgresMode();
-            }
             insertRows(ports);
+            Login.createAll(nokv);
             Map<Dialect, ExpressionGrammar> grammars = grammars(postgresMode);
             for (Future<Void> thread : threads
                     .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports, grammars)))) {
@@ -154,9 +153,10 @@ final class RandomExpressionsTest {
                 SplittableRandom random = new SplittableRandom(SEED * 1_000_000_007L + index);
                 Dialect dialect = random.nextBoolean() ? Dialect.NOKV : Dialect.POSTGRESQL;
                 String zone = ZONES.get(random.nextInt(ZONES.size()));
-                String key = dialect.label() + ", " + zone;
+                Login login = Login.draw(new SplittableRandom(SEED + index));
+                String key = dialect.label() + ", " + zone + ", " + login;
                 if (!sessions.containsKey(key)) {
-                    sessions.put(key, new Sessions(ports, dialect, zone));
+                    sessions.put(key, new Sessions(ports, dialect, zone, login));
                 }
                 compare(sessions.get(key), grammars.get(dialect), random, key, index);
             }

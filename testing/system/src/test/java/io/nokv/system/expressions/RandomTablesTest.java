@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.server.testing.LocalServer;
+import io.nokv.system.clients.Login;
 import io.nokv.system.expressions.TableStatements.Generated;
+import io.nokv.testing.RunSeed;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -12,6 +14,7 @@ import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
@@ -73,26 +77,26 @@ final class RandomTablesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void historiesMeanWhatTheyMeanInPostgres(boolean inPostgresMode, @TempDir Path directory) throws IOException {
+    void historiesMeanWhatTheyMeanInPostgres(boolean inPostgresMode, @TempDir Path directory) throws IOException, SQLException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         RandomExpressionsTest.QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
-        try (LocalServer server = LocalServer.startEarlier(directory);
+        try (LocalServer server = inPostgresMode ? LocalServer.start(directory) : LocalServer.startEarlier(directory);
                 PostgresServer reference = PostgresServer.start(
                         SourceTree.resolve("testing/system/target/postgres-tables-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"))) {
             schema = inPostgresMode ? "public" : "nokv";
-            if (inPostgresMode) {
-                server.database().namespace().enablePostgresMode();
-            }
+            Login.createAll(server);
+            Login login = Login.draw(new SplittableRandom(RunSeed.get() + schema.hashCode()));
+            System.out.println("as " + login);
             try (WireClient first = new WireClient(reference.port(), Map.of("user", "postgres"))) {
                 first.run("CREATE DATABASE tables TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'", false);
             }
             try (WireClient theirs = new WireClient(reference.port(),
                     Map.of("user", "postgres", "database", "tables", "TimeZone", "UTC", "search_path", schema));
                     WireClient ours = new WireClient(RandomExpressionsTest.port(server.postgresAddress()),
-                            Map.of("user", "test", "nokv.dialect", "postgresql", "TimeZone", "UTC"))) {
+                            Map.of("user", login.user(), "nokv.dialect", "postgresql", "TimeZone", "UTC"))) {
                 postgres = theirs;
                 nokv = ours;
                 postgres.run("CREATE SCHEMA nokv", false);

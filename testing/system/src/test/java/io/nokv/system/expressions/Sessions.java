@@ -1,6 +1,7 @@
 package io.nokv.system.expressions;
 
 import io.nokv.sql.type.Dialect;
+import io.nokv.system.clients.Login;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One thread's sessions with both servers, for one dialect and time zone. */
+/** One thread's sessions with both servers, for one dialect, time zone and user. */
 final class Sessions implements AutoCloseable {
     enum Verdict {
         SAME,
@@ -50,13 +51,13 @@ final class Sessions implements AutoCloseable {
     private final JdbcClient jdbc;
     private final Map<String, ByteBuffer> binaryForms = new HashMap<>();
 
-    Sessions(Ports ports, Dialect dialect, String zone) throws IOException, SQLException {
+    Sessions(Ports ports, Dialect dialect, String zone, Login login) throws IOException, SQLException {
         this.dialect = dialect;
         this.zone = ZoneId.of(zone);
         postgres = new WireClient(ports.postgres(),
                 Map.of("user", "postgres", "database", "expressions", "timezone", zone));
-        wire = new WireClient(ports.wire(), Map.of("user", "test", "timezone", zone, Dialect.SETTING, dialect.label()));
-        jdbc = new JdbcClient(ports.jdbc(), dialect, zone);
+        wire = new WireClient(ports.wire(), Map.of("user", login.user(), "timezone", zone, Dialect.SETTING, dialect.label()));
+        jdbc = new JdbcClient(ports.jdbc(), dialect, zone, login);
     }
 
     Outcome compare(Node.Call statement, boolean overJdbc, boolean binary) throws IOException {

@@ -1,5 +1,8 @@
 package io.nokv.system.expressions;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.nokv.system.clients.Login;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -8,17 +11,28 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /** A minimal client of PostgreSQL's extended query protocol, which shows the types and bytes that a driver would hide. */
 final class WireClient implements AutoCloseable {
     /** A parameter's declared type, which is 0 to have it inferred, and its value, which is null for NULL. */
     record Bound(int oid, boolean binary, ByteBuffer value) {}
+
+    private static final int SASL = 10;
+    private static final int SASL_CONTINUE = 11;
+    private static final String SCRAM_FIRST = "n=,r=abcdefghijklmnopqrstuvwx";
 
     private final Socket socket;
     private final DataInputStream in;
@@ -99,6 +113,7 @@ final class WireClient implements AutoCloseable {
                 break;
             }
             switch (type) {
+                case 'R' -> authenticate(body.getInt(), StandardCharsets.UTF_8.decode(body).toString());
                 case 't' -> IntStream.range(0, body.getShort()).forEach(_ -> parameters.add(body.getInt()));
                 case 'T' -> IntStream.range(0, body.getShort()).forEach(_ -> {
                     readText(body);
@@ -120,6 +135,37 @@ final class WireClient implements AutoCloseable {
         return error.isEmpty()
                 ? new Result(types, parameters, rows, null, null)
                 : Result.failure(error.get('C'), error.get('M'));
+    }
+
+    /** Responds to a step of SCRAM-SHA-256 with the password of a {@link Login}. */
+    private void authenticate(int step, String challenge) throws IOException {
+        if (step == SASL) {
+            byte[] first = ("n,," + SCRAM_FIRST).getBytes(StandardCharsets.UTF_8);
+            message('p', () -> text("SCRAM-SHA-256").putInt(first.length).put(first));
+        } else if (step == SASL_CONTINUE) {
+            message('p', () -> out.put(assertDoesNotThrow(() -> proof(challenge)).getBytes(StandardCharsets.UTF_8)));
+        }
+        flush();
+    }
+
+    private static String proof(String challenge) throws GeneralSecurityException {
+        String[] fields = challenge.split(",.=", -1);
+        byte[] salted = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(new PBEKeySpec(
+                Login.PASSWORD.toCharArray(), Base64.getDecoder().decode(fields[1]), Integer.parseInt(fields[2]), 256))
+                .getEncoded();
+        byte[] key = hmac(salted, "Client Key");
+        String response = "c=biws," + fields[0];
+        byte[] proof = hmac(MessageDigest.getInstance("SHA-256").digest(key), String.join(",", SCRAM_FIRST, challenge, response));
+        for (int i = 0; i < proof.length; i++) {
+            proof[i] ^= key[i];
+        }
+        return response + ",p=" + Base64.getEncoder().encodeToString(proof);
+    }
+
+    private static byte[] hmac(byte[] key, String text) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(key, "HmacSHA256"));
+        return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the command tag of the last statement that succeeded. */
