@@ -100,12 +100,14 @@ record ObjectCopy(BackupMount source, RestoreTarget target, long top, boolean is
         StoredView latest = source.namespace().storedViews().find(source.name(), view.name());
         List<Long> readers = view.readers().stream()
                 .filter(id -> latest == null ? withGrants : latest.readers().contains(id)).toList();
-        if (latest == null && readers.size() < view.readers().size()) {
-            target.leftBehind("the grants of view " + view.name(), MAY_BE_REVOKED);
+        // An owner can read a view and grant it, so an old snapshot must not give it back either.
+        long owner = latest != null ? latest.owner() : withGrants ? view.owner() : Principals.NO_ID;
+        if (latest == null && (readers.size() < view.readers().size() || owner != view.owner())) {
+            target.leftBehind("the owner and the grants of view " + view.name(), MAY_BE_REVOKED);
         }
         attempt("view " + view.name(),
                 () -> target.send(new MountRestore.AddView(view.name(), view.query(), view.columns(),
-                        source.ownerName(view.owner()),
+                        source.ownerName(owner),
                         readers.stream().flatMap(source::granteeName).toList())));
     }
 

@@ -119,7 +119,8 @@ public final class LabelResolver {
         return above(candidates, path, true).or(() -> above(candidates, path, false))
                 .orElseThrow(() -> new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
                         notCovered(mount, name, path).getMessage()
-                                + candidates.stream().map(SnapshotInfo::fixed).filter(Objects::nonNull).findFirst()
+                                + visible.snapshots(mount).stream().filter(one -> one.label().equals(name))
+                                        .map(SnapshotInfo::fixed).filter(Objects::nonNull).findFirst()
                                         .map(fixed -> "; a fixed snapshot with this label has the path " + fixed.path())
                                         .orElse("")));
     }

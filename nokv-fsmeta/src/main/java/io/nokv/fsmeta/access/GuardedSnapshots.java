@@ -64,7 +64,7 @@ interface GuardedSnapshots extends GuardedCalls {
     @Override
     default SnapshotInfo ensureSnapshot(String mount, long rootInode, String label, long ttlMillis) {
         guard().requireWrite(mount, rootInode);
-        return guard().change(List.of(mount), () -> all().ensureSnapshot(mount, rootInode, label, ttlMillis));
+        return visible(guard().change(List.of(mount), () -> all().ensureSnapshot(mount, rootInode, label, ttlMillis)));
     }
 
     @Override
@@ -91,21 +91,31 @@ interface GuardedSnapshots extends GuardedCalls {
     default SnapshotInfo createFixedSnapshot(String mount, long rootInode, String label, String message, String author,
             boolean keepExisting) {
         guard().requireWrite(mount, rootInode);
-        return guard().change(List.of(mount),
-                () -> all().createFixedSnapshot(mount, rootInode, label, message, author, keepExisting));
+        return visible(guard().change(List.of(mount),
+                () -> all().createFixedSnapshot(mount, rootInode, label, message, author, keepExisting)));
     }
 
     /** Also uses the snapshots of the directories above the user's grants, because they contain those directories. */
     @Override
     default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
         return guard().read(mount, 0, () -> all().resolveVersion(mount, name, path),
-                part -> new LabelResolver(this, all(), mount).resolve(usable(part, mount, name, path), name, path));
+                part -> {
+                    ResolvedVersion found = new LabelResolver(this, all(), mount).resolve(usable(part, mount, name, path), name, path);
+                    return found.snapshot() == null ? found : new ResolvedVersion(found.version(), part.withVisiblePath(found.snapshot()));
+                });
     }
 
     @Override
     default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
         return guard().read(mount, 0, () -> all().resolvePath(mount, name, path),
-                part -> new LabelResolver(this, all(), mount).resolvePath(usable(part, mount, name, path), name, path));
+                part -> {
+                    ResolvedPath found = new LabelResolver(this, all(), mount).resolvePath(usable(part, mount, name, path), name, path);
+                    return found.snapshot() == null ? found : new ResolvedPath(found.version(), part.withVisiblePath(found.snapshot()), found.path(), found.children());
+                });
+    }
+
+    private SnapshotInfo visible(SnapshotInfo snapshot) {
+        return snapshot.isFixed() ? guard().read(snapshot.mount(), 0, () -> snapshot, part -> part.withVisiblePath(snapshot)) : snapshot;
     }
 
     private List<SnapshotInfo> usable(SubtreeView part, String mount, String name, @Nullable EntryPath path) {
@@ -148,7 +158,7 @@ interface GuardedSnapshots extends GuardedCalls {
                 }
             }
         }
-        return guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion, force));
+        return visible(guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion, force)));
     }
 
     @Override

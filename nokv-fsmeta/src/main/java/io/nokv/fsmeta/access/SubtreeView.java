@@ -597,7 +597,12 @@ final class SubtreeView {
     }
 
     List<SnapshotInfo> snapshots() {
-        return all.snapshots(mount).stream().filter(this::shows).toList();
+        return all.snapshots(mount).stream().filter(this::shows).map(this::withVisiblePath).toList();
+    }
+
+    /** The user who created a snapshot knows its path. */
+    SnapshotInfo withVisiblePath(SnapshotInfo snapshot) {
+        return isUser.test(snapshot.owner()) ? snapshot : SnapshotPlace.withVisiblePath(all, this, snapshot);
     }
 
     /** Returns whether a snapshot is listed. A fixed one also is if the user sees the directory that has replaced its own. */

@@ -23,6 +23,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
@@ -405,6 +406,25 @@ final class PartialRestoreTest {
             assertEquals(List.of(namespace.users().find("ada").id()),
                     List.copyOf(namespace.storedViews().find(mount, "v").readers()));
         }
+    }
+
+    @Test
+    void aSnapshotDoesNotGiveAViewBackToItsFormerOwner() {
+        namespace.registerMount("owned");
+        sql("owned", "CREATE VIEW moved AS SELECT 1 AS k", "CREATE VIEW dropped AS SELECT 2 AS k",
+                "ALTER VIEW moved OWNER TO bob", "ALTER VIEW dropped OWNER TO bob");
+        namespace.createFixedSnapshot("owned", ROOT, "early", "", "", false);
+        sql("owned", "ALTER VIEW moved OWNER TO ada", "DROP VIEW dropped");
+        nokv("root", "backup " + path("with-owners")).expect(0);
+        String command = "restore " + path("with-owners") + " --mount owned --as-of early --to-mount ";
+        String warnings = nokv("root", command + "owned1").expect(0).err();
+        assertTrue(warnings.contains("the owner and the grants of view dropped"), warnings);
+        nokv("root", command + "owned2 --with-grants").expect(0);
+        for (String mount : List.of("owned1", "owned2")) {
+            assertEquals(namespace.users().find("ada").id(), namespace.storedViews().find(mount, "moved").owner());
+        }
+        assertEquals(Principals.NO_ID, namespace.storedViews().find("owned1", "dropped").owner());
+        assertEquals(namespace.users().find("bob").id(), namespace.storedViews().find("owned2", "dropped").owner());
     }
 
     @Test
