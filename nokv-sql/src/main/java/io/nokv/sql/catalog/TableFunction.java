@@ -469,6 +469,17 @@ public enum TableFunction {
         return effect;
     }
 
+    /** Returns whether it has an effect, and each call that succeeds returns exactly one row. */
+    public boolean reportsEffectInOneRow() {
+        return switch (this) {
+            case SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT, SCHEDULE_SNAPSHOTS, SET_MOUNT_STORAGE, SET_TABLE_LIMIT,
+                    ACQUIRE_LEASE, RENEW_LEASE, END_LEASE, RESTORE_SUBTREE, CLONE_SUBTREE, ROLLBACK_PATH, CREATE_DRAFT,
+                    MERGE_DRAFT, LABEL_COMMIT, DROP_DRAFT ->
+                true;
+            default -> false;
+        };
+    }
+
     public List<Parameter> parameters() {
         return parameters;
     }

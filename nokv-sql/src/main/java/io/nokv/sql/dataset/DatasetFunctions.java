@@ -47,7 +47,7 @@ public final class DatasetFunctions {
                         return type == BIGINT ? (Object) value : (Object) (int) value;
                     })).asTotal());
         }
-        table.declaring(Effect.VOLATILE, Effect.CHANGE).add("SETSEED",
+        table.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.POSTGRES_PLACEMENT).add("SETSEED",
                 Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
                     double seed = ((Number) v[0]).doubleValue();
                     if (Double.isNaN(seed) || Math.abs(seed) > 1) {

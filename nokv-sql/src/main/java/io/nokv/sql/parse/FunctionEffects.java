@@ -22,7 +22,7 @@ public final class FunctionEffects {
             }
             case PRIVILEGED_READ -> OperatorTable.named(function.toLowerCase(Locale.ROOT)).stream()
                     .anyMatch(FunctionOperator.Scalar.class::isInstance);
-            case VOLATILE, SEQUENCE_ASSIGNMENT -> false;
+            case VOLATILE, POSTGRES_PLACEMENT, SEQUENCE_ASSIGNMENT -> false;
         };
     }
 

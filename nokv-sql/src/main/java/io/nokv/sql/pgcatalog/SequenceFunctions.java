@@ -71,14 +71,14 @@ public final class SequenceFunctions {
     }
 
     static void register(CatalogFunctions into) {
-        into.declaring(Effect.VOLATILE, Effect.CHANGE).add("nextval", BIGINT, List.of(TEXT),
+        into.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.POSTGRES_PLACEMENT).add("nextval", BIGINT, List.of(TEXT),
                 (catalog, a) -> sequence(catalog, a.text(0)).next());
         into.add("pg_sequence_position", BIGINT, List.of(TEXT), (catalog, a) -> position(catalog, a.text(0)).value());
         into.add("pg_sequence_last_value", BIGINT, List.of(TEXT), (catalog, a) -> lastValue(catalog, a.text(0)));
         into.declaring(Effect.VOLATILE, Effect.PRIVILEGED_READ).add("currval", BIGINT, List.of(TEXT),
                 (catalog, a) -> sequence(catalog, a.text(0)).current());
         for (List<Column.Type> parameters : List.of(List.of(TEXT, BIGINT), List.of(TEXT, BIGINT, BOOLEAN))) {
-            into.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.SEQUENCE_ASSIGNMENT).add("setval", BIGINT, parameters,
+            into.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.POSTGRES_PLACEMENT, Effect.SEQUENCE_ASSIGNMENT).add("setval", BIGINT, parameters,
                     (catalog, a) -> {
                         sequence(catalog, a.text(0)).set(a.number(1), a.count() < 3 || a.isTrue(2));
                         return a.number(1);

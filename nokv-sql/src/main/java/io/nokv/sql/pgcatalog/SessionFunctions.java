@@ -27,7 +27,7 @@ final class SessionFunctions {
 
     static void register(CatalogFunctions into) {
         CatalogFunctions unprivileged = into.declaring();
-        CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE);
+        CatalogFunctions changing = into.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.POSTGRES_PLACEMENT);
         String product = "NoKV " + SettingRegistry.PRODUCT_VERSION;
         String postgres = "PostgreSQL " + SettingRegistry.POSTGRES_VERSION + " (" + product + ")";
         // Clients of PostgreSQL parse this text.
@@ -55,8 +55,9 @@ final class SessionFunctions {
                 SessionFunctions::sleep);
         AdvisoryLockFunctions.register(changing);
         connection(into);
-        signal(changing, "pg_cancel_backend", Backend::cancel);
-        signal(changing, "pg_terminate_backend", Backend::terminate);
+        CatalogFunctions signals = into.declaring(Effect.VOLATILE, Effect.CHANGE);
+        signal(signals, "pg_cancel_backend", Backend::cancel);
+        signal(signals, "pg_terminate_backend", Backend::terminate);
     }
 
     private static void connection(CatalogFunctions into) {

@@ -40,6 +40,7 @@ import io.nokv.sql.plan.convert.ColumnLabels;
 import io.nokv.sql.plan.convert.ConversionBuilder;
 import io.nokv.sql.plan.convert.TimedConverter;
 import io.nokv.sql.plan.convert.WithQueries;
+import io.nokv.sql.plan.effect.EffectPlanner;
 import io.nokv.sql.plan.physical.Lowering;
 import io.nokv.sql.plan.physical.PlanNode;
 import io.nokv.sql.plan.physical.ShownPlan;
@@ -516,7 +517,7 @@ public final class SqlPlanner {
             lowering.startAfter(slots);
             RelNode lifted = new SubPlans(lowering, cluster.getRexBuilder()).lift(root.rel);
             RelNode optimised = optimiser.optimise(
-                    root.withRel(lifted).project().accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
+                    EffectPlanner.plan(root.withRel(lifted).project(), lowering::newSlot).accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
             PlanNode plan = lowering.lower(decisive.inspect(optimised))
                     .guardedBy(ExprCompiler.plain().compileAll(scoped.guards()));
             deadline.check();

@@ -51,7 +51,7 @@ public final class SortedRows {
     }
 
     /** Appends the position of each row in the input. */
-    static Operator numbered(Operator input) {
+    public static Operator numbered(Operator input) {
         return mapped(input, _ -> {
             long[] count = {0};
             return row -> appended(row, count[0]++);

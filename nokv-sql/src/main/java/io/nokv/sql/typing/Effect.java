@@ -8,6 +8,11 @@ public enum Effect {
     PRIVILEGED_READ,
     /** It changes the database or a session, so a view, a default or a check cannot call it. */
     CHANGE,
+    /**
+     * Its change concerns a sequence, an advisory lock or a setting. Programs rely on the rows for which PostgreSQL makes such a call, as when they lock
+     * keys that a later join does not find. Every other change is made only for the rows that pass all conditions.
+     */
+    POSTGRES_PLACEMENT,
     /** It sets a sequence, which the session stores when the query has ended. */
     SEQUENCE_ASSIGNMENT
 }

@@ -21,8 +21,9 @@ class FunctionEffectsTest {
             [PRIVILEGED_READ]; path_of inode_of nokv_content_of version_of snapshot_expiry pg_get_keywords
             [VOLATILE, PRIVILEGED_READ]; currval pg_sleep
             [CHANGE]; compare_source drop_source wait_for_source snapshot_subtree
-            [VOLATILE, CHANGE]; nextval setseed set_config pg_cancel_backend pg_terminate_backend pg_try_advisory_lock
-            [VOLATILE, CHANGE, SEQUENCE_ASSIGNMENT]; setval
+            [VOLATILE, CHANGE]; pg_cancel_backend pg_terminate_backend
+            [VOLATILE, CHANGE, POSTGRES_PLACEMENT]; nextval setseed set_config pg_try_advisory_lock
+            [VOLATILE, CHANGE, POSTGRES_PLACEMENT, SEQUENCE_ASSIGNMENT]; setval
             """)
     void functionsHaveTheirEffects(String effects, String names) {
         for (String name : names.split(" ", -1)) {

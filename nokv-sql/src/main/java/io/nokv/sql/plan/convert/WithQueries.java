@@ -1,5 +1,6 @@
 package io.nokv.sql.plan.convert;
 
+import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -66,12 +67,13 @@ public final class WithQueries {
 
     /** Returns the node for one use of a WITH query, which is the converted query itself if every use may run it. */
     RelNode use(SqlWithItem written, RelNode query) {
-        boolean isVolatile = Volatility.differsBetweenUses(query);
+        boolean isVolatile = Volatility.differsBetweenUses(query) || Effects.firstIn(query) != null;
         if (!isVolatile && !(written.name instanceof MaterializedName)) {
             return query;
         }
         return new WithQuery(query, items.computeIfAbsent(written.name.getParserPosition(),
-                _ -> new WithQuery.Item(written.name.getSimple(), numbers++, isCorrelated(query), isVolatile)));
+                _ -> new WithQuery.Item(written.name.getSimple(), numbers++, isCorrelated(query), isVolatile,
+                        written.name instanceof MaterializedName)));
     }
 
     private static boolean isCorrelated(RelNode query) {
@@ -129,7 +131,7 @@ public final class WithQueries {
             }
             // A run of its own returns the same rows as a shared one would.
             return new WithQuery(use.getInput(),
-                    new WithQuery.Item(item.name(), numbers++, item.isCorrelated(), false));
+                    new WithQuery.Item(item.name(), numbers++, item.isCorrelated(), false, true));
         }
         if (repeated || first != null || hasSeveralQueries) {
             item.markReread();

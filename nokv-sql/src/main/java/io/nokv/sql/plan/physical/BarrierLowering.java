@@ -5,14 +5,17 @@ import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.StreamingOperator;
+import io.nokv.sql.exec.join.CallJoin;
 import io.nokv.sql.exec.subquery.SharedRows;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.lock.LockRows;
 import io.nokv.sql.lock.LockRows.Target;
 import io.nokv.sql.plan.rel.ComputedCount;
+import io.nokv.sql.plan.rel.EffectCall;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LockingRel;
+import io.nokv.sql.plan.rel.NumberedRows;
 import io.nokv.sql.plan.rel.VolatileColumns;
 import io.nokv.sql.plan.rel.WithQuery;
 import io.nokv.sql.plan.rel.WithScope;
@@ -25,7 +28,7 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
-/** The operators of the nodes that no rule moves past: volatile expressions, WITH queries that run once, and row locks. */
+/** The operators of the nodes that no rule moves past: volatile expressions, calls with effects, WITH queries that run once, and row locks. */
 final class BarrierLowering {
     /** The estimate of a limited result. Changes then look up the claimed rows instead of scanning for them. */
     private static final double CLAIMED_ROWS = 2;
@@ -46,6 +49,20 @@ final class BarrierLowering {
         return new PlanNode("Volatile", ExprText.of(rows.type().getFieldNames()).all(expressions, ", "), List.of(rows),
                 node.getRowType(), rows.rows(), rows.ordering(),
                 RowOperators.project(copies, ExprCompiler.plain().compileAll(fields)));
+    }
+
+    static PlanNode lower(Lowering lowering, EffectCall node) {
+        PlanNode rows = lowering.lower(node.getLeft());
+        PlanNode call = lowering.lower(node.getRight());
+        return new PlanNode("Call", node.options().isOuter() ? "left" : "inner", List.of(rows, call), node.getRowType(),
+                rows.rows() * call.rows(), call.ordering().mustBeKept() ? rows.ordering().asRequested() : rows.ordering(),
+                new CallJoin(rows.operator(), call.operator(), call.fields(), node.options()));
+    }
+
+    static PlanNode lower(Lowering lowering, NumberedRows node) {
+        PlanNode rows = lowering.lower(node.getInput());
+        return new PlanNode("Number", "", List.of(rows), node.getRowType(), rows.rows(), rows.ordering(),
+                SortedRows.numbered(rows.operator()));
     }
 
     static PlanNode lower(Lowering lowering, WithQuery node, @Nullable ImmutableBitSet needed) {

@@ -3,6 +3,7 @@ package io.nokv.sql.plan.physical;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.plan.rel.EffectCall;
 import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.LockingRel;
 import io.nokv.sql.plan.rel.Volatility;
@@ -104,7 +105,7 @@ final class JoinGraph {
     }
 
     static boolean locksOrWaits(RelNode rel) {
-        return rel instanceof LockingRel
+        return rel instanceof LockingRel || rel instanceof EffectCall
                 || (rel instanceof TableFunctionScan scan && scan.getCall() instanceof RexCall call
                         && call.getOperator() instanceof FunctionOperator function
                         && (function.function().readsJournal() || function.function() == TableFunction.WATCH_SUBTREE

@@ -19,10 +19,12 @@ import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.pgcatalog.SystemRows;
 import io.nokv.sql.plan.condition.Portability;
 import io.nokv.sql.plan.rel.ComputedCount;
+import io.nokv.sql.plan.rel.EffectCall;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.LockingRel;
+import io.nokv.sql.plan.rel.NumberedRows;
 import io.nokv.sql.plan.rel.SortedChoice;
 import io.nokv.sql.plan.rel.SubPlan;
 import io.nokv.sql.plan.rel.VolatileColumns;
@@ -249,6 +251,8 @@ public final class Lowering implements SubPlan.Planner {
                         unnest.scan(compiler().compileAll(call.getOperands())));
             case LockingRel locking -> BarrierLowering.lower(this, locking);
             case VolatileColumns columns -> BarrierLowering.lower(this, columns, needed);
+            case EffectCall call -> BarrierLowering.lower(this, call);
+            case NumberedRows rows -> BarrierLowering.lower(this, rows);
             case WithQuery with -> BarrierLowering.lower(this, with, needed);
             case WithScope scope -> BarrierLowering.lower(this, scope, needed);
 

@@ -64,12 +64,15 @@ public final class SubPlan extends SqlFunction implements SelfCompiled {
     private final int slot;
     private final int compared;
     private final Runs runs;
+    private final @Nullable String effect;
 
     /**
      * @param form EXISTS, IN, SOME with a comparison, UNIQUE or the scalar subquery
      * @param compared how many operands are compared with the rows
+     * @param effect the result of {@link Effects#firstIn(RelNode)} for the subquery
      */
-    public SubPlan(Planner planner, int number, SqlOperator form, RelNode rel, int slot, int compared, Runs runs) {
+    public SubPlan(Planner planner, int number, SqlOperator form, RelNode rel, int slot, int compared, Runs runs,
+            @Nullable String effect) {
         super("SUBPLAN " + number, SqlKind.OTHER_FUNCTION, ReturnTypes.BOOLEAN_NULLABLE, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM);
         this.planner = planner;
@@ -79,6 +82,12 @@ public final class SubPlan extends SqlFunction implements SelfCompiled {
         this.slot = slot;
         this.compared = compared;
         this.runs = runs;
+        this.effect = effect;
+    }
+
+    @Nullable
+    String effect() {
+        return effect;
     }
 
     public int number() {

@@ -19,14 +19,17 @@ public final class WithQuery extends SingleRel implements SameRows {
         private final int number;
         private final boolean isCorrelated;
         private final boolean isVolatile;
+        private final boolean isMaterialized;
         private final SharedRows rows = new SharedRows();
         private boolean isReread;
 
         /**
          * @param number unique within the statement
          * @param isCorrelated whether the query reads a row from outside its WITH clause
+         * @param isMaterialized whether the statement says MATERIALIZED
          */
-        public Item(String name, int number, boolean isCorrelated, boolean isVolatile) {
+        public Item(String name, int number, boolean isCorrelated, boolean isVolatile, boolean isMaterialized) {
+            this.isMaterialized = isMaterialized;
             this.name = name;
             this.number = number;
             this.isCorrelated = isCorrelated;
@@ -47,6 +50,10 @@ public final class WithQuery extends SingleRel implements SameRows {
 
         public boolean isVolatile() {
             return isVolatile;
+        }
+
+        public boolean isMaterialized() {
+            return isMaterialized;
         }
 
         public SharedRows rows() {

@@ -1,8 +1,10 @@
 package io.nokv.sql.plan.rewrite;
 
+import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.mount.OuterRow;
+import io.nokv.sql.plan.effect.EffectPlanner;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.LockingFetch;
 import io.nokv.sql.plan.rel.LockingRel;
@@ -115,14 +117,15 @@ public final class SubPlans {
             // It looks at no field.
             bound = LogicalProject.create(bound, List.of(), List.of(rex.makeLiteral(true)), List.of("found"), Set.of());
         }
-        SubPlan.Runs runs = !Volatility.differsBetweenRuns(subQuery.rel)
+        String effect = Effects.firstIn(bound);
+        SubPlan.Runs runs = effect == null && !Volatility.differsBetweenRuns(subQuery.rel)
                 ? SubPlan.Runs.ANY
                 : operands.size() > compared
                         ? SubPlan.Runs.EVERY_ROW
                         : outer.isEmpty() ? SubPlan.Runs.ONCE : SubPlan.Runs.ONCE_IN_LOOP;
-        bound = bound.accept(new VolatileExtraction(planner, rex));
+        bound = EffectPlanner.plan(bound, planner::newSlot).accept(new VolatileExtraction(planner, rex));
         SubPlan plan = new SubPlan(planner, ++made, subQuery.getOperator(),
-                planner.isPlain() ? bound : InnerOrders.place(bound, false), slot, compared, runs);
+                planner.isPlain() ? bound : InnerOrders.place(bound, false), slot, compared, runs, effect);
         return rex.makeCall(subQuery.getType(), plan, operands);
     }
 

@@ -1,6 +1,8 @@
 package io.nokv.sql.plan.rewrite;
 
+import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.plan.effect.ConditionPushdown;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.SubPlan;
 import io.nokv.sql.plan.rel.VolatileColumns;
@@ -55,6 +57,7 @@ public final class VolatileExtraction extends RelHomogeneousShuttle {
                     && isVolatile(project.getProjects()) ->
                 afterSort(sort, aboveWindows(project));
             case LogicalProject project when isVolatile(project.getProjects()) -> aboveWindows(project);
+            case LogicalFilter filter when Effects.hasPostgresPlacement(filter.getInput()) -> beforeCalls(filter);
             default -> rel;
         };
         return switch (super.visit(arranged)) {
@@ -65,6 +68,26 @@ public final class VolatileExtraction extends RelHomogeneousShuttle {
             case TableFunctionScan scan when isVolatile(scan.getCall()) -> function(scan);
             case RelNode other -> other;
         };
+    }
+
+    /** As in PostgreSQL, a condition on a subquery's other columns applies before its calls, unless the condition has a subquery itself. */
+    private RelNode beforeCalls(LogicalFilter filter) {
+        RelNode input = filter.getInput();
+        List<RexNode> rest = new ArrayList<>();
+        for (RexNode term : RelOptUtil.conjunctions(filter.getCondition())) {
+            RelNode narrowed = hasSubquery(term) ? null : ConditionPushdown.below(input, term);
+            if (narrowed == null) {
+                rest.add(term);
+            } else {
+                input = narrowed;
+            }
+        }
+        return LogicalFilter.create(input, RexUtil.composeConjunction(rex, rest));
+    }
+
+    private static boolean hasSubquery(RexNode node) {
+        return node instanceof RexCall call && (call.getOperator() instanceof SubPlan
+                || call.getOperands().stream().anyMatch(VolatileExtraction::hasSubquery));
     }
 
     /** Expressions that become the fields after those of an input. */
