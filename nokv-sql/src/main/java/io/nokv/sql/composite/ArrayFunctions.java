@@ -37,9 +37,9 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.jspecify.annotations.Nullable;
 
 /** The constructors, operators and functions of arrays. */
-final class ArrayFunctions {
+public final class ArrayFunctions {
     /** {@code ARRAY[...]}. */
-    static final String CONSTRUCTOR = "array";
+    public static final String CONSTRUCTOR = "array";
     /** {@code ARRAY[...]::type[]}. The first operand is a NULL of the array type. */
     static final String TYPED_CONSTRUCTOR = "nokv_typed_array";
     static final String SUBSCRIPT = "nokv_subscript";

@@ -76,6 +76,11 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
         this.dialect = dialect;
     }
 
+    /** Returns whether the elements are compared by {@code =} or {@code <>}. */
+    public boolean testsEquality() {
+        return comparison.equals("=") || comparison.equals("<>");
+    }
+
     static String name(String comparison, boolean all) {
         return comparison + (all ? " ALL" : " ANY");
     }

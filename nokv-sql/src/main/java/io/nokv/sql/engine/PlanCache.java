@@ -12,6 +12,7 @@ import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.parse.Change;
+import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.jspecify.annotations.Nullable;
 
 /** Plans by text, declared parameter types, dialect and temporary relations, 64 MiB at most. The stored views and permanent tables of a plan are checked at each use. Thread-safe. */
@@ -116,6 +118,7 @@ final class PlanCache {
             plan = new Prepared(planned, declared, dialect, stored.searchPath(), temporary, relations.usedViews(),
                     relations.absentViews(), relations.acceptedNames(), relations.setsSequence(),
                     tables, relations.versionParameters(), relations.parameterUses(),
+                    relations.comparedValues(), relations.passedOver(),
                     new SharedReservation(memory.sessions(),
                             planning.planBytes() + weight(shared, relations.usedViews()) + tables.bytes()),
                     new AtomicBoolean());
@@ -133,6 +136,20 @@ final class PlanCache {
             planner(dialect).plan(query, List.of(), relations, cancelled, planning);
             return relations.constantsOf(StoredText.ofQuery(query));
         }
+    }
+
+    /** Returns a query whose GROUP BY clauses also name the columns that they imply by a primary key. */
+    String withImpliedKeys(String query, Dialect dialect, StatementRelations relations, BooleanSupplier cancelled) {
+        StoredText text = StoredText.ofQuery(query);
+        if (!text.hasGroupBy()) {
+            return query;
+        }
+        List<SqlIdentifier> keys = new ArrayList<>();
+        relations.reportQueriesTo((validator, _) -> keys.addAll(SqlGrammar.impliedKeys(validator)));
+        try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+            planner(dialect).plan(query, List.of(), relations, cancelled, planning);
+        }
+        return text.withGroupKeys(keys);
     }
 
     /** Plans a query again without the cache, and returns its {@link DeclaredTypes}. */

@@ -8,7 +8,9 @@ import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.parameter.ParameterUses;
+import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.relation.ComparedValues;
 import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.type.Dialect;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A planned statement, with all that its plan depends on.
@@ -30,6 +33,7 @@ import java.util.stream.IntStream;
  * @param setsSequence whether it calls setval
  * @param tables the permanent tables that it uses
  * @param versions the indexes of the parameters that are versions
+ * @param passedOver an ambiguous name, for which the plan reads the outer column; only the view of a dump may have one
  * @param memory the size of the plan, which is reserved while the cache or a session keeps it
  * @param wasLong whether an execution has exceeded the limits of a {@link LoopAttempt}
  */
@@ -37,6 +41,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
         TempDefinitions temporary,
         Map<String, ViewDefinition> views, Set<String> absentViews, Map<String, Boolean> acceptedNames,
         boolean setsSequence, TableUses tables, BitSet versions, ParameterUses uses,
+        ComparedValues comparedValues, ColumnResolver.@Nullable PassedOver passedOver,
         SharedReservation memory, AtomicBoolean wasLong) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {

@@ -291,7 +291,8 @@ final class SessionContext {
                 rules().isPostgresMode(), rules()::usesRe2,
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
                 state().values(), administers, state(), advisoryLocks, backend,
-                new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations),
+                new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations,
+                        (query, view) -> new SessionPlans(this).withImpliedKeys(query, view)),
                 temporary.workspace());
     }
 

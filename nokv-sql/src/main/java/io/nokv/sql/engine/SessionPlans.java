@@ -37,9 +37,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The planner as one session sees it, with its dialect, its temporary relations, and the views and tables that its user may see. */
@@ -149,6 +151,18 @@ final class SessionPlans {
         TempSequence.State state = Objects.requireNonNull(temporary.current().sequences()
                 .get(Objects.requireNonNull(table.fields().get(column).sequence()).name())).state();
         return new SequenceDefinition.Position(state.value(), state.isCalled());
+    }
+
+    /** Returns the permanent table or sequence that has a sequence with a lower-case name, or null. */
+    @Nullable
+    TableDefinition holderOfSequence(String name) {
+        return context.read(view -> Optional.ofNullable(StoredTables.ofSequence(view, unbound.mount(), name))).orElse(null);
+    }
+
+    /** Returns whether the user may insert into a permanent table. */
+    boolean mayInsert(TableDefinition table) {
+        TableDefinition.Stored stored = Objects.requireNonNull(table.stored());
+        return context.read(view -> (view.tables(stored.mount()).privileges(stored.table()) & StoredTable.INSERT) != 0);
     }
 
     /** Returns the dialect to record with a new check or default, or null while the stored format has no place for it. */
@@ -270,6 +284,18 @@ final class SessionPlans {
 
     private Prepared plan(String sql, List<Column.Type> declared, Dialect in, TempDefinitions definitions,
             StoredRelations stored) {
+        return unambiguous(planLeniently(sql, declared, in, definitions, stored));
+    }
+
+    private static Prepared unambiguous(Prepared plan) {
+        if (plan.passedOver() != null) {
+            throw plan.passedOver().failure();
+        }
+        return plan;
+    }
+
+    private Prepared planLeniently(String sql, List<Column.Type> declared, Dialect in, TempDefinitions definitions,
+            StoredRelations stored) {
         try {
             return context.engine.plan(sql, normalized(declared), in,
                     definitions, stored, context.active::isEnding);
@@ -289,6 +315,11 @@ final class SessionPlans {
             Prepared plan = current(prepared, bind, plans > 1);
             if (plans == 1) {
                 new SessionViews(context).warnOfChanged(plan.views().values());
+                for (String warning : plan.comparedValues().warnings(() -> bind.apply(plan))) {
+                    // An attempt that must not wait can be repeated, and would warn twice.
+                    WaitFree.refuse();
+                    context.state().warn(warning);
+                }
             }
             if (plan.tables().isEmpty()) {
                 return attempt.apply(plan);
@@ -342,10 +373,11 @@ final class SessionPlans {
         return columns.stream().map(column -> column.label() + " " + column.type()).toList();
     }
 
-    /** Plans the query of a new view. */
+    /** Plans the query of a new view. A dump turns {@code check_function_bodies} off, and its views keep the meaning that they were stored with. */
     Prepared prepareView(String query, boolean isTemporary, @Nullable Dialect dialect) {
-        return plan(query, List.of(), dialect == null ? context.rules().dialect() : dialect,
+        Prepared plan = planLeniently(query, List.of(), dialect == null ? context.rules().dialect() : dialect,
                 isTemporary ? temporary.current().definitions() : TempDefinitions.NONE, unbound);
+        return "off".equals(context.state().values().get("check_function_bodies")) ? plan : unambiguous(plan);
     }
 
     /** Returns the relations that a temporary or a stored view of this session can read. */
@@ -361,6 +393,20 @@ final class SessionPlans {
         }
         return context.engine.plans().declaredTypes(query,
                 new StatementRelations(query.temporary(), bound(query, values)), context.active::isEnding);
+    }
+
+    /** Completes the printed query of a view. It stays unchanged if the user cannot plan it, as in a dump of only that view. */
+    String withImpliedKeys(String query, ViewDefinition view) {
+        try {
+            return context.engine.plans().withImpliedKeys(query,
+                    Objects.requireNonNullElse(view.dialect(), context.rules().dialect()), relations(true),
+                    context.active::isEnding);
+        } catch (SqlFailure e) {
+            if (Stream.of("42", "22", "0A", "NS").noneMatch(e.sqlState()::startsWith)) {
+                throw e;
+            }
+            return query;
+        }
     }
 
     Constants constantsOfView(ViewDefinition view, StatementRelations relations) {

@@ -217,18 +217,22 @@ final class TableDraft {
                     || model.columns().get(i).isChar()) {
                 field.column = model.columns().get(i);
             }
-            SequenceDefinition sequence = original.sequence();
-            // Only temporary tables can share a sequence.
-            boolean sharesDefault = like.withDefaults() && (sequence == null || (temporary && model.isTemporary()));
+            String shared = temporary || original.sequence() != null ? null : StoredText.sequenceOf(original.initial());
+            TableDefinition lender = shared == null ? null : plans.holderOfSequence(shared);
+            TableDefinition holder = lender == null ? model : lender;
+            int column = shared == null || lender == null ? i : lender.columnOfSequence(shared);
+            SequenceDefinition sequence = holder.fields().get(column).sequence();
+            // Only a temporary table can share a sequence, and drawing from it needs the right to insert.
+            boolean sharesDefault = like.withDefaults() && (sequence == null || (temporary && (model.isTemporary()
+                    || (original.identity() == Identity.NONE && plans.mayInsert(model)))));
             if (sequence != null && (original.identity() == Identity.NONE
                     ? like.withDefaults() && !sharesDefault
                     : like.withIdentity())) {
                 field.identity = original.identity();
-                int column = i;
                 addSequence(field,
                         field.identity == Identity.NONE
                                 ? plans.columnRules().copyOfSerial(field.label, sequence,
-                                        () -> plans.position(model, column))
+                                        () -> plans.position(holder, column))
                                 : sequence.restartedAt(sequence.start()));
             } else if (sharesDefault) {
                 setDefault(field, original.initial());

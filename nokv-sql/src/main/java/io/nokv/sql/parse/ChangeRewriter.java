@@ -59,7 +59,7 @@ public final class ChangeRewriter {
         target.allow(parsed.clauses().overriding());
         SqlNode from = parsed.clauses().from();
         List<SqlNode> returned = ReturningClause.joinedColumns(parsed, target).stream()
-                .map(ContentColumns::ofJoinedTable).toList();
+                .map(SystemColumnRewriter::ofJoinedTable).toList();
         if (body instanceof SqlInsert insert) {
             return new InsertRewriter(target, rewriter).rewrite(insert, parsed.clauses().onConflict());
         }

@@ -2,6 +2,7 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableDefinition;
+import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
@@ -44,8 +46,8 @@ final class GroupedKeys {
         this.keys = keys;
     }
 
-    /** Adds such columns to a plain GROUP BY. Requires that FROM is validated. */
-    static void addDependents(SqlSelect select, SqlValidatorImpl validator) {
+    /** Adds such columns to a plain GROUP BY, and reports the {@link SqlGrammar#impliedKeys}. Requires that FROM is validated. */
+    static void addDependents(SqlSelect select, SqlValidatorImpl validator, Consumer<SqlIdentifier> implied) {
         SqlNodeList group = select.getGroup();
         if (group == null || !(validator.getWhereScope(select) instanceof SelectScope scope)
                 || group.stream().anyMatch(key -> key.isA(GROUPING_SETS))) {
@@ -54,8 +56,12 @@ final class GroupedKeys {
         List<SqlNode> keys = group.stream().map(key -> resolved(key, select)).toList();
         for (SqlValidatorNamespace child : scope.getChildren()) {
             GroupedKeys table = new GroupedKeys(child, keys);
-            table.dependents(select).forEach(
-                    column -> group.add(new SqlIdentifier(List.of(table.alias, column), group.getParserPosition())));
+            for (String column : table.dependents(select)) {
+                group.add(new SqlIdentifier(List.of(table.alias, column), group.getParserPosition()));
+                if (Dialect.ofView() == null && !table.isBuiltIn()) {
+                    implied.accept(new SqlIdentifier(List.of(table.alias, column), group.get(0).getParserPosition()));
+                }
+            }
         }
     }
 
@@ -95,8 +101,11 @@ final class GroupedKeys {
         Set<String> all = new HashSet<>(used);
         addColumns(select.getWhere(), null, all);
         addColumns(select.getFrom(), null, all);
-        boolean isBuiltIn = table.getTable() != null && table.getTable().unwrap(Catalog.CatalogTable.class) != null;
-        return isBuiltIn && all.contains("mount") && !grouped.contains("mount") ? Set.of() : used;
+        return isBuiltIn() && all.contains("mount") && !grouped.contains("mount") ? Set.of() : used;
+    }
+
+    private boolean isBuiltIn() {
+        return table.getTable() != null && table.getTable().unwrap(Catalog.CatalogTable.class) != null;
     }
 
     /** Returns the key of a subquery that only selects and renames the columns of a user's table. A view reads an altered table that way. */

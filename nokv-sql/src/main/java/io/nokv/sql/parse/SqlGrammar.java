@@ -1,6 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TypeSystem;
@@ -10,6 +11,7 @@ import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.pgcatalog.CatalogFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +24,7 @@ import org.apache.calcite.jdbc.CalciteSchema;
 import org.apache.calcite.prepare.CalciteCatalogReader;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.runtime.CalciteContextException;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -34,6 +37,7 @@ import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.AggregatingScope;
+import org.apache.calcite.sql.validate.ListScope;
 import org.apache.calcite.sql.validate.SelectScope;
 import org.apache.calcite.sql.validate.SqlConformanceEnum;
 import org.apache.calcite.sql.validate.SqlValidator;
@@ -92,20 +96,42 @@ public final class SqlGrammar {
      * @param declared the types that the client declared for the first parameters
      * @param deadline throws when the statement has had its time
      */
-    public ParameterValidator validator(List<Column.Type> declared, Runnable deadline) {
-        return new TimedValidator(catalog, types, declared, deadline);
+    public ParameterValidator validator(List<Column.Type> declared, ColumnResolver columns, Runnable deadline) {
+        return new TimedValidator(catalog, types, declared, columns, deadline);
+    }
+
+    /**
+     * Returns the columns of users' tables that a validator has added to GROUP BY clauses outside views, because these have the primary key. Each has the
+     * position of its clause's first key.
+     */
+    public static List<SqlIdentifier> impliedKeys(SqlValidator validator) {
+        return ((TimedValidator) validator).impliedKeys;
     }
 
     private static final class TimedValidator extends ParameterValidator {
+        private final List<SqlIdentifier> impliedKeys = new ArrayList<>();
+        private final ColumnResolver columns;
         private final Runnable deadline;
 
         TimedValidator(CalciteCatalogReader catalog, RelDataTypeFactory types, List<Column.Type> declared,
-                Runnable deadline) {
+                ColumnResolver columns, Runnable deadline) {
             super(OperatorTable.INSTANCE, catalog, types,
                     SqlValidator.Config.DEFAULT.withConformance(SqlConformanceEnum.LENIENT)
                             .withIdentifierExpansion(true).withDefaultNullCollation(NullCollation.HIGH),
                     CatalogFunctions::withBuiltins, declared);
+            this.columns = columns;
             this.deadline = deadline;
+        }
+
+        @Override
+        public SqlNode validate(SqlNode statement) {
+            try {
+                return super.validate(statement);
+            } catch (SqlFailure | CalciteContextException e) {
+                // The outer column often has another type, or is not grouped.
+                ColumnResolver.PassedOver name = columns.passedOver();
+                throw name == null || (e instanceof SqlFailure own && !own.sqlState().startsWith("42")) ? e : name.failure();
+            }
         }
 
         @Override
@@ -124,8 +150,8 @@ public final class SqlGrammar {
             MergeColumns.qualify(select, this);
             CommonColumns.qualify(select, this);
             WholeRows.convert(select, this);
-            ContentColumns.resolve(select, this);
-            GroupedKeys.addDependents(select, this);
+            SystemColumnRewriter.resolve(select, this, columns);
+            GroupedKeys.addDependents(select, this, impliedKeys::add);
             validateCount(select.getOffset());
             validateCount(select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
                     ? choice.operand(2)
@@ -136,6 +162,7 @@ public final class SqlGrammar {
         @Override
         protected void validateValues(SqlCall values, RelDataType target, SqlValidatorScope scope) {
             WholeRows.convertValues(values, scope);
+            SystemColumnRewriter.resolveValues(values, scope, columns);
             super.validateValues(values, target, scope);
         }
 
@@ -154,7 +181,7 @@ public final class SqlGrammar {
         protected void validateJoin(SqlJoin join, SqlValidatorScope scope) {
             BareNames.markColumns(join.getCondition(), getJoinScope(join));
             CommonColumns.qualifyCondition(join, this);
-            ContentColumns.resolve(join, this);
+            SystemColumnRewriter.resolve(join, this, columns);
             super.validateJoin(join, scope);
         }
 
@@ -231,9 +258,13 @@ public final class SqlGrammar {
         @Override
         public RelDataType deriveType(SqlValidatorScope scope, SqlNode expression) {
             deadline.run();
-            if (expression instanceof SqlIdentifier) {
+            if (expression instanceof SqlIdentifier name) {
                 // The arguments of functions in FROM and the rows of VALUES belong to no clause.
                 BareNames.markColumns(expression, scope);
+                if (name.isSimple() && scope instanceof ListScope) {
+                    // An argument cannot be a system column, but it must not pass over one either.
+                    columns.systemColumn(name, scope);
+                }
             }
             return super.deriveType(scope, expression);
         }

@@ -3,6 +3,7 @@ package io.nokv.sql.pgcatalog;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
@@ -10,6 +11,7 @@ import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -24,10 +26,12 @@ public final class CatalogNames implements ObjectNames {
     private final Function<String, ParsedText> expressions;
     private final Function<String, ParsedText> queries;
     private final Predicate<NamespaceView> hidesRelations;
+    private final BiFunction<String, ViewDefinition, String> impliedKeys;
 
     /** Takes the parsers for stored texts, whose package depends on this one. */
     public CatalogNames(Function<String, ParsedText> expressions, Function<String, ParsedText> queries,
-            Predicate<NamespaceView> hidesRelations) {
+            Predicate<NamespaceView> hidesRelations, BiFunction<String, ViewDefinition, String> impliedKeys) {
+        this.impliedKeys = impliedKeys;
         this.hidesRelations = hidesRelations;
         this.expressions = expressions;
         this.queries = queries;
@@ -36,6 +40,11 @@ public final class CatalogNames implements ObjectNames {
     /** Returns whether the mount has a relation that the user cannot see. */
     boolean hidesRelations(NamespaceView view) {
         return hidesRelations.test(view);
+    }
+
+    /** Returns the printed query of a view in a form that needs no primary key for its GROUP BY. */
+    String withImpliedKeys(String query, ViewDefinition view) {
+        return impliedKeys.apply(query, view);
     }
 
     ParsedText parseExpression(String text) {

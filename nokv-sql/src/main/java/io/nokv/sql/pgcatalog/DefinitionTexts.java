@@ -97,6 +97,8 @@ record DefinitionTexts(CatalogSnapshot catalog) {
         ParsedText text = catalog.names().parseQuery(definition.query());
         if (catalog.isDump()) {
             requireValid(definition, text);
+            // A dump adds the primary keys after its views.
+            qualified = catalog.names().withImpliedKeys(qualified, definition);
         }
         List<String> labels = view.columns().stream().map(Relation.Attribute::name).toList();
         String columns = labels.stream().map(label -> '"' + label.replace("\"", "\"\"") + '"')

@@ -23,6 +23,7 @@ import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.CheckClauses;
+import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ForeignDefault;
 import io.nokv.sql.parse.FunctionEffects;
@@ -465,7 +466,8 @@ public final class SqlPlanner {
         private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given, SqlGrammar base) {
             deadline.check();
             grammar = base.with(relations.tables(), returned);
-            ParameterValidator validator = grammar.validator(given, deadline::check);
+            ColumnResolver columns = new ColumnResolver();
+            ParameterValidator validator = grammar.validator(given, columns, deadline::check);
             validator.parameters().fix(parameters);
             validator.resolveEnumsWith(relations::enumType);
             validator.reportConstantsTo(relations::addConstant);
@@ -475,7 +477,7 @@ public final class SqlPlanner {
                 throw SqlState.NOT_SUPPORTED.failure(validated.getKind().sql + " is not supported");
             }
             parameters = validator.parameters().list();
-            relations.validated(validator, validated);
+            relations.validated(validator, validated, columns);
             RelDataType type = validator.getValidatedNodeType(validated);
             List<List<String>> origins = validator.getFieldOrigins(validated);
             deadline.check();
@@ -499,6 +501,7 @@ public final class SqlPlanner {
             if (converter.locksRows() || (rewritten.change() != null && rewritten.change().table() != null)) {
                 usesPaths |= PathUse.in(validated, rewritten.change());
             }
+            new ValueComparisons(relations.comparedValues()).search(converted.rel);
             cheap &= CheapExpressions.in(converted.rel);
             readsOnlyTables &= Briefness.readsOnlyTables(converted.rel, true);
             MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().definition() != null

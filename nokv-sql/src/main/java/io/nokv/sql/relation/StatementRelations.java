@@ -14,6 +14,7 @@ import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parameter.ParameterUses;
 import io.nokv.sql.parse.ChangeInWith;
+import io.nokv.sql.parse.ColumnResolver;
 import io.nokv.sql.parse.FunctionEffects;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.LockingClauses;
@@ -87,6 +88,8 @@ public final class StatementRelations implements RelationResolver {
     private boolean setsSequence;
     private final BitSet versionParameters = new BitSet();
     private final ParameterUses parameterUses = new ParameterUses();
+    private final ComparedValues comparedValues = new ComparedValues();
+    private ColumnResolver.@Nullable PassedOver passedOver;
 
     /**
      * The names in force at one point of a query.
@@ -207,6 +210,15 @@ public final class StatementRelations implements RelationResolver {
         return parameterUses;
     }
 
+    public ComparedValues comparedValues() {
+        return comparedValues;
+    }
+
+    /** Returns the first name of the statement that has passed over a system column, or null. */
+    public ColumnResolver.@Nullable PassedOver passedOver() {
+        return passedOver;
+    }
+
     /** Records the version parameters and the calls of setval in a query that is ready for validation. */
     public void inspect(SqlNode query) {
         query.accept(new SqlBasicVisitor<@Nullable Void>() {
@@ -292,7 +304,8 @@ public final class StatementRelations implements RelationResolver {
         queryListener = listener;
     }
 
-    public void validated(SqlValidator validator, SqlNode query) {
+    public void validated(SqlValidator validator, SqlNode query, ColumnResolver columns) {
+        passedOver = passedOver == null ? columns.passedOver() : passedOver;
         queryListener.accept(validator, query);
     }
 
@@ -436,6 +449,7 @@ public final class StatementRelations implements RelationResolver {
                 join.setLeft(item(join.getLeft(), scope));
                 join.setRight(item(join.getRight(), scope));
                 visit(join.getCondition(), scope);
+                new SystemJoinKeys(this, scope.common.keySet()).expose(join);
             }
             case SqlSnapshot snapshot -> {
                 visit(snapshot.getPeriod(), scope);

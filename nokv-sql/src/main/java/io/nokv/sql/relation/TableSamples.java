@@ -57,6 +57,8 @@ final class TableSamples {
                     .filter(each -> each.tableName().equalsIgnoreCase(names.getLast())).findFirst()
                     .orElseThrow(() -> SqlState.NOT_SUPPORTED.failure(
                             "TABLESAMPLE applies only to built-in tables such as files, and to your own tables"));
+            items = Stream.concat(items.stream(), found.columns().stream().filter(TableColumn::isSystem)
+                    .map(column -> new SqlIdentifier(column.fieldName(), position))).toList();
             // Without the mount, copies of a dataset in two mounts have the same sample of files.
             key = found.columns().subList(Math.min(1, found.keyColumns() - 1), found.keyColumns()).stream()
                     .map(TableColumn::name).toList();

@@ -138,7 +138,7 @@ class ContentColumnsTest {
         assertFalse(sql.columns("SELECT * FROM files").toString().contains("location"));
         assertAll(returns("s3://b/k", "SELECT location FROM files JOIN contents USING (inode) WHERE name = 'remote'"),
                 returns("mine|text", "SELECT location, content FROM files JOIN t ON path = p"),
-                returns("mine", "SELECT (SELECT location FROM files WHERE path = p) FROM t"),
+                () -> assertEquals("42702", sql.state("SELECT (SELECT location FROM files WHERE path = p) FROM t")),
                 returns("blob", "SELECT name AS location FROM files ORDER BY location LIMIT 1"),
                 returns("mine", "UPDATE files SET mode = 256 FROM t WHERE path = p RETURNING location"));
     }
@@ -167,7 +167,7 @@ class ContentColumnsTest {
     @Test
     void aRejectedStatementChangesNothing() {
         sql.update("INSERT INTO mounts (mount) VALUES ('other')");
-        sql.update("INSERT INTO quotas (limit_bytes) VALUES (30)");
+        sql.update("INSERT INTO nokv.quotas (limit_bytes) VALUES (30)");
         String state = "SELECT mount, path, content FROM all_mounts.files ORDER BY 1, 2";
         List<String> before = sql.lines(state);
         String insert = "INSERT INTO files (path, content) VALUES ('/x', ";

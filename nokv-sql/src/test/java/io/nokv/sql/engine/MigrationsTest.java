@@ -88,6 +88,29 @@ final class MigrationsTest extends DefinitionFixture {
     }
 
     @Test
+    void aTemporaryCopySharesTheSequenceIfItsCreatorMayInsert() {
+        execute("CREATE TABLE runs (id serial PRIMARY KEY, name text)", "CREATE USER root SUPERUSER", "CREATE USER ann",
+                "CREATE USER bob", "GRANT SELECT ON MOUNT m TO ann", "GRANT SELECT ON MOUNT m TO bob",
+                "GRANT SELECT, INSERT ON runs TO ann", "GRANT SELECT ON runs TO bob");
+        String copy = "CREATE TEMP TABLE s (LIKE runs INCLUDING ALL)";
+        for (String user : List.of("ann", "root")) {
+            login(user);
+            execute(copy, "INSERT INTO s (name) VALUES ('a')", "BEGIN", "INSERT INTO s (name) VALUES ('b')",
+                    "INSERT INTO runs SELECT * FROM s ON CONFLICT DO NOTHING", "COMMIT");
+        }
+        execute("INSERT INTO runs (name) VALUES ('c')");
+        check("1|a 2|b 3|a 4|b 5|c", "TABLE runs");
+        assertEquals(List.of(), notices);
+
+        execute("CREATE TABLE kept (LIKE s INCLUDING ALL)");
+        noticed("its own sequence");
+        check("true", "INSERT INTO kept (name) VALUES ('d') RETURNING id > 5");
+        login("bob");
+        execute(copy, "INSERT INTO s (name) VALUES ('e')");
+        noticed("its own sequence");
+    }
+
+    @Test
     void aDefinitionThatChangesItsMeaningCausesAWarning() {
         execute("ALTER TABLE t ALTER n TYPE bigint, ADD a interval(6), ADD b numeric(2, 2), ADD c interval(0), ADD d numeric(5, -2)");
         assertEquals(List.of(), notices);

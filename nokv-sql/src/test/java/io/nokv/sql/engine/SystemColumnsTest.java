@@ -4,8 +4,11 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlFailure;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,8 +59,51 @@ class SystemColumnsTest {
     @Test
     void anyOtherColumnOfTheSameNameTakesPrecedence() {
         assertAll(returns("7", "SELECT changed_fields FROM changes, (VALUES (7)) v(changed_fields)"),
-                returns("7", "SELECT (SELECT changed_fields FROM changes) FROM (VALUES (7)) v(changed_fields)"),
+                returns("7", "SELECT (SELECT changed_fields FROM (VALUES (7)) v(changed_fields)) FROM changes"),
                 returns("5", "SELECT size AS changed_fields FROM changes ORDER BY changed_fields"));
+    }
+
+    private void createPending() {
+        sql.update("UPDATE files SET location = 's3://b/f', etag = 'a' WHERE path = '/f'");
+        sql.update("CREATE TABLE pending (id int, etag text, checksum text)");
+        sql.update("INSERT INTO pending VALUES (1, 'a', 'x'), (2, 'b', 'y')");
+    }
+
+    @Test
+    void anOuterColumnMakesTheNameAmbiguous() {
+        createPending();
+        SqlFailure failure = sql.failure("DELETE FROM pending WHERE checksum IN (SELECT checksum FROM files)");
+        assertEquals("42702", failure.sqlState());
+        assertTrue(failure.getMessage().contains("write files.checksum for the system column"), failure::getMessage);
+        assertEquals("42702",
+                sql.state("SELECT (SELECT changed_fields FROM changes) FROM (VALUES (7)) v(changed_fields)"));
+        assertAll(returns("1 2", "SELECT id FROM pending ORDER BY 1"),
+                returns("1", "SELECT id FROM pending WHERE etag IN (SELECT files.etag FROM files)"),
+                returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE f.etag = etag)"),
+                returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE etag = f.etag)"),
+                returns("1", "SELECT id FROM pending JOIN files f ON f.etag = etag"));
+    }
+
+    @Test
+    void aStoredViewKeepsItsRowsAndLoadsFromADump() {
+        createPending();
+        String view = "CREATE VIEW v AS SELECT id FROM pending WHERE etag IN (SELECT etag FROM files)";
+        assertEquals("42702", sql.state(view));
+        List.of("SET check_function_bodies = false", view, "RESET check_function_bodies").forEach(sql::update);
+        assertAll(returns("1 2", "SELECT id FROM v ORDER BY 1"));
+    }
+
+    @Test
+    void usingMergesASystemColumn() {
+        createPending();
+        assertAll(returns("1|/f|a|s3://b/f|false",
+                "SELECT id, path, etag, location, is_unread FROM pending JOIN files USING (etag)"),
+                returns("a|/f b|NULL", "SELECT etag, f.path FROM files f FULL JOIN pending USING (etag) ORDER BY 1"),
+                returns("a", "SELECT etag FROM files a JOIN nokv.files b USING (etag, size, is_unread)"),
+                returns("1", "SELECT id FROM mounts JOIN files ON true JOIN pending USING (etag)"),
+                returns("2", "SELECT count(*) FROM pending p CROSS JOIN files JOIN pending q USING (etag)"),
+                hasColumns(sql.columns("SELECT * FROM files").size() + 3,
+                        "SELECT * FROM pending JOIN files USING (etag)"));
     }
 
     @Test

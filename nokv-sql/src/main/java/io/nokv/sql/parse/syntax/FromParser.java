@@ -390,6 +390,9 @@ final class FromParser {
     }
 
     private static boolean isTableWithSystemColumns(SqlNode item) {
+        if (item instanceof SqlCall sample && sample.getOperator().getName().equals(DatasetFunctions.SAMPLED)) {
+            return isTableWithSystemColumns(sample.operand(0));
+        }
         return item instanceof SqlSnapshot historical
                 ? isTableWithSystemColumns(historical.getTableRef())
                 : item instanceof SqlIdentifier name && Stream.of(NamespaceTable.values())

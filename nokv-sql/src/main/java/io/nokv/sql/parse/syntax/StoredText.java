@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.RelationShape;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.catalog.ViewSource;
+import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.TypeNames;
 import io.nokv.sql.parse.ZonedTimes;
@@ -15,11 +16,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlCollectionTypeNameSpec;
@@ -219,6 +224,34 @@ public final class StoredText implements ParsedText {
     /** Returns whether the text has the same values in every dialect. It may return false for one that does. */
     public boolean isDialectNeutral() {
         return DialectNeutrality.holdsFor(tree);
+    }
+
+    public boolean hasGroupBy() {
+        return IntStream.range(1, tokens.size()).anyMatch(this::endsGroupBy);
+    }
+
+    private boolean endsGroupBy(int index) {
+        return tokens.get(index - 1).key().equals("GROUP") && tokens.get(index).key().equals("BY");
+    }
+
+    /** Returns the text with further keys, each at the start of the last GROUP BY before its position. A key is a table's alias and a column. */
+    public String withGroupKeys(List<SqlIdentifier> keys) {
+        Comparator<SqlParserPos> byStart = Comparator.comparingInt(SqlParserPos::getLineNum)
+                .thenComparingInt(SqlParserPos::getColumnNum);
+        Map<Integer, Set<String>> byOffset = new TreeMap<>(Comparator.reverseOrder());
+        for (SqlIdentifier key : keys) {
+            int by = IntStream.range(1, tokens.size())
+                    .filter(i -> endsGroupBy(i) && byStart.compare(tokens.get(i).position(), key.getParserPosition()) < 0).max()
+                    .orElseThrow();
+            // The planner keeps the case of an unquoted alias, which PostgreSQL folds.
+            String alias = key.names.getFirst();
+            String table = text.contains(CopyStatement.quoted(alias)) ? alias : alias.toLowerCase(Locale.ROOT);
+            byOffset.computeIfAbsent(tokens.get(tokens.get(by + 1).key().equals("ALL") ? by + 1 : by).end(), _ -> new LinkedHashSet<>())
+                    .add(" " + CopyStatement.quoted(table) + "." + CopyStatement.quoted(key.names.getLast()) + ",");
+        }
+        StringBuilder complete = new StringBuilder(text);
+        byOffset.forEach((offset, added) -> complete.insert(offset, String.join("", added)));
+        return complete.toString();
     }
 
     public DefinitionPrinter printer() {

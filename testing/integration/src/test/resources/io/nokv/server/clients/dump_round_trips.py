@@ -10,6 +10,8 @@ PROBE = r"""
 SELECT * FROM jobs ORDER BY state;
 SELECT * FROM snapshots ORDER BY kind;
 SELECT label, total FROM backlog;
+SELECT * FROM by_key ORDER BY id;
+SELECT * FROM nested_key ORDER BY 1;
 SELECT enum_range(NULL::state), obj_description('jobs'::regclass), nextval('tickets');
 SELECT indexname FROM pg_indexes WHERE schemaname = 'public' ORDER BY indexname::text COLLATE "C";
 SELECT relname FROM pg_class WHERE relacl IS NOT NULL AND relnamespace = 'public'::regnamespace ORDER BY 1;

@@ -15,6 +15,8 @@ CREATE INDEX jobs_next ON jobs (state, due DESC);
 CREATE SEQUENCE tickets START 100 INCREMENT -1 MINVALUE 1 MAXVALUE 100;
 CREATE VIEW waiting AS SELECT j.id, s.name, j.state FROM jobs j JOIN snapshots s ON s.id = j.snapshot WHERE j.state < 'done'::state;
 CREATE VIEW backlog (label, total) AS WITH jobs AS (SELECT * FROM waiting) SELECT name, count(*) FROM jobs GROUP BY name;
+CREATE VIEW by_key AS SELECT S.id, name, kind::text AS sort, count(*) AS n FROM snapshots S GROUP BY id;
+CREATE VIEW nested_key AS SELECT u.name FROM (SELECT "J".id, "J".path AS name, snapshot FROM jobs "J" GROUP BY 1) u WHERE snapshot IN (SELECT id FROM by_key);
 COMMENT ON TABLE jobs IS 'the queue';
 COMMENT ON COLUMN jobs.cost IS 'in euros';
 GRANT SELECT ON jobs TO PUBLIC;
