@@ -100,7 +100,8 @@ final class Batches {
     static Meta.ExecuteBatchResult run(ClientConnection c, Supplier<long[]> changes) {
         c.requireTransaction();
         SqlSession session = c.session;
-        boolean own = session.autoCommit() && !session.inTransaction();
+        // This includes a block of BEGIN: if the batch ends it, its remaining statements are one transaction.
+        boolean own = session.autoCommit();
         long[] counts;
         if (own) {
             session.setAutoCommit(false);

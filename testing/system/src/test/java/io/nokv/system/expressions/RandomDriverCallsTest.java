@@ -163,6 +163,8 @@ final class RandomDriverCallsTest {
         for (RandomSessionCalls.Step step : List.of(RandomSessionCalls.plain("CREATE TEMP TABLE t (id serial, n int)"),
                 RandomSessionCalls.plain(sql), RandomSessionCalls.withKeys(insert, new int[1_001], true, true),
                 RandomSessionCalls.batch(List.of("SET lock_timeout = 9", "DELETE FROM t WHERE n = 0", "COMMIT")),
+                RandomSessionCalls.plain("BEGIN"),
+                RandomSessionCalls.batch(List.of("COMMIT", "INSERT INTO t (n) VALUES (2)", "ROLLBACK")),
                 RandomSessionCalls.plain("SELECT * FROM t"))) {
             assertEquals(step.on(postgres), step.on(nokv), step.description);
         }

@@ -81,4 +81,18 @@ class ParquetWithDuckDbTest {
         nokv(1, "sql", "-o", twice.toString(), "-e", "SELECT 1; SELECT 2");
         assertFalse(Files.exists(twice));
     }
+
+    @Test
+    void aResultHasTheSameTypesWithPgJdbcsBehavior() throws Exception {
+        Path result = directory.resolve("result.parquet");
+        assertEquals(0, CommandLineRun.run(
+                new Terminal(InputStream.nullInputStream(), System.out, System.out, false, false), "sql",
+                "jdbc:nokv:mem:parquet;compatibility=postgresql", "-o", result.toString(), "-e",
+                "SELECT true AS a, 1 AS b, 0.5::float8 AS c, ARRAY[1::int8] AS d, now() AS e, current_date AS f"));
+        try (Connection connection = DriverManager.getConnection("jdbc:duckdb:");
+                Statement duck = connection.createStatement()) {
+            assertEquals("BOOLEAN,INTEGER,DOUBLE,BIGINT[],TIMESTAMP WITH TIME ZONE,DATE",
+                    value(duck, "SELECT string_agg(column_type) FROM (DESCRIBE FROM '" + result + "')"));
+        }
+    }
 }
