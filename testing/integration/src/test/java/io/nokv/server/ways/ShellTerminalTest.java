@@ -214,6 +214,20 @@ final class ShellTerminalTest {
         assertShows("\"2\"", script(url, "csv", "SELECT count(*) FROM hot").out);
     }
 
+    @Test
+    void theWarningOfAQueryIsShown() throws IOException {
+        String query = "SELECT count(*) FROM files WHERE type = 'file';";
+        String warning = "Warning: column \"type\" is never 'file'";
+        for (String each : List.of(url, "jdbc:nokv:mem:warnings")) {
+            Printed printed = script(each, "csv", query);
+            assertEquals("\"count\"\n\"0\"\n", printed.out);
+            assertEquals(1, printed.err.lines().filter(line -> line.startsWith(warning)).count(), printed.err);
+        }
+        try (ShellTerminal shell = new ShellTerminal(directory, url)) {
+            assertShows(warning, shell.type(query));
+        }
+    }
+
     private record Printed(String out, String err) {}
 
     private static Printed script(String url, String format, String text) {

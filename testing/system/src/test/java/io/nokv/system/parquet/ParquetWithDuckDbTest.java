@@ -38,6 +38,12 @@ class ParquetWithDuckDbTest {
         assertEquals(expectedCode, code, output.toString(UTF_8));
     }
 
+    private static Connection openDuckDb() throws SQLException {
+        Properties offline = new Properties();
+        offline.setProperty("autoinstall_known_extensions", "false");
+        return DriverManager.getConnection("jdbc:duckdb:", offline);
+    }
+
     private static String value(Statement duck, String query) throws SQLException {
         try (ResultSet rows = duck.executeQuery(query)) {
             rows.next();
@@ -50,9 +56,7 @@ class ParquetWithDuckDbTest {
         Path list = directory.resolve("list.parquet");
         Path export = directory.resolve("export.parquet");
         Path result = directory.resolve("result.parquet");
-        Properties offline = new Properties();
-        offline.setProperty("autoinstall_known_extensions", "false");
-        try (Connection connection = DriverManager.getConnection("jdbc:duckdb:", offline);
+        try (Connection connection = openDuckDb();
                 Statement duck = connection.createStatement()) {
             duck.execute("""
                     COPY (SELECT 'd' || i % 7 || '/é' || i AS path, i::UBIGINT AS size, 4294967295::UINTEGER AS uid,
@@ -89,7 +93,7 @@ class ParquetWithDuckDbTest {
                 new Terminal(InputStream.nullInputStream(), System.out, System.out, false, false), "sql",
                 "jdbc:nokv:mem:parquet;compatibility=postgresql", "-o", result.toString(), "-e",
                 "SELECT true AS a, 1 AS b, 0.5::float8 AS c, ARRAY[1::int8] AS d, now() AS e, current_date AS f"));
-        try (Connection connection = DriverManager.getConnection("jdbc:duckdb:");
+        try (Connection connection = openDuckDb();
                 Statement duck = connection.createStatement()) {
             assertEquals("BOOLEAN,INTEGER,DOUBLE,BIGINT[],TIMESTAMP WITH TIME ZONE,DATE",
                     value(duck, "SELECT string_agg(column_type) FROM (DESCRIBE FROM '" + result + "')"));
