@@ -64,6 +64,7 @@ final class ReleasedScriptsTest {
     }
 
     @Test
+    @Tag(Tier.CLUSTER)
     void theScriptOfTheDrivers(@TempDir Path directory) throws Exception {
         Differences differences = new Differences(Differences.Kind.DRIVER);
         LocalServer server = LocalServer.startEarlier(directory.resolve("data"));
