@@ -15,8 +15,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,10 +35,14 @@ class NodeFormatsTest {
     @TempDir
     private Path directory;
 
-    private static void assertFormat(TestCluster cluster, int format, int... nodes) throws IOException {
-        for (int node : nodes) {
-            assertEquals("nokv " + format + " node\n", Files.readString(cluster.data(node).resolve("nokv.format")));
+    private void assertFormat(TestCluster cluster, int format, int stores) throws IOException {
+        List<String> marks = new ArrayList<>();
+        try (Stream<Path> nodes = Files.list(directory)) {
+            for (Path mark : nodes.map(node -> node.resolve("nokv.format")).filter(Files::exists).toList()) {
+                marks.add(Files.readString(mark));
+            }
         }
+        assertEquals(Collections.nCopies(stores, "nokv " + format + " node\n"), marks);
         cluster.awaitReady();
         for (ClusterNode node : cluster.running()) {
             String status = CapturedRun.of("status", "--addr", node.grpcAddress()).expect(0).out();
@@ -47,7 +54,8 @@ class NodeFormatsTest {
     @ValueSource(ints = {1, 3})
     void aNewClusterHasTheNewestFormat(int founders) throws IOException {
         try (TestCluster cluster = TestCluster.stopped(directory, founders).startAll()) {
-            assertFormat(cluster, 8, IntStream.rangeClosed(1, cluster.join()).toArray());
+            cluster.join();
+            assertFormat(cluster, 8, founders + 1);
         }
     }
 
@@ -57,11 +65,11 @@ class NodeFormatsTest {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(sample, data);
         try (TestCluster cluster = new TestCluster(directory, data)) {
-            int joined = cluster.join();
+            cluster.join();
             ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
-            assertFormat(cluster, format, joined);
+            assertFormat(cluster, format, 2);
             CapturedRun.of("upgrade", "--addr", gateway.grpcAddress()).expect(0);
-            assertFormat(cluster, 8, joined);
+            assertFormat(cluster, 8, 2);
         }
     }
 

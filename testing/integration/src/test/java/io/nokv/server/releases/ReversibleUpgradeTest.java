@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.HeldPorts;
@@ -54,7 +55,7 @@ final class ReversibleUpgradeTest {
             servers.kill();
             unblock(obstacle);
             Files.writeString(obstacle, "nokv");
-            servers.restartAll(Jvm.nokv());
+            servers.restartAll(ClassArchive.nokv());
             assertFormat(7);
             finish();
         }
@@ -68,7 +69,7 @@ final class ReversibleUpgradeTest {
                 servers.add(previous, "\"cluster\": {" + ServerConfigs.founder(id, founders) + "}");
             }
             goBackAndUpgradeAgain();
-            servers.add(Jvm.nokv(), "\"cluster\": {\"address\": \"127.0.0.1:%d\", \"join\": [\"%s\"]}"
+            servers.add(ClassArchive.nokv(), "\"cluster\": {\"address\": \"127.0.0.1:%d\", \"join\": [\"%s\"]}"
                     .formatted(ports.get(3), founders.getFirst()));
             servers.awaitReady();
             assertMarks("nokv 7 node");
@@ -80,7 +81,7 @@ final class ReversibleUpgradeTest {
             assertContains("pending", nokv("status").expect(0).out());
             servers.kill();
             unblock(obstacle);
-            servers.restartAll(Jvm.nokv());
+            servers.restartAll(ClassArchive.nokv());
             Await.until("the cluster to complete the upgrade", () -> mark(servers.data(3)).equals("nokv 8 node"));
             finish();
             assertMarks("nokv 8 node");
@@ -104,7 +105,7 @@ final class ReversibleUpgradeTest {
                 statement.execute("BEGIN; LOCK nokv.servers IN ACCESS SHARE MODE");
                 assertContains("pg_dump", nokv("upgrade").expect(3).err());
                 try (ChildProcess _ = new ChildProcess(
-                        Jvm.nokv().command("upgrade", "--addr", servers.get(0).address("grpc")),
+                        ClassArchive.nokv().command("upgrade", "--addr", servers.get(0).address("grpc")),
                         directory.resolve("upgrade.log"))) {
                     Await.until("the upgrade to wait for the dump", () -> postgres.count(address.database(),
                             "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%DROP CONSTRAINT%'"
@@ -112,7 +113,7 @@ final class ReversibleUpgradeTest {
                     servers.kill();
                 }
             }
-            servers.restartAll(Jvm.nokv());
+            servers.restartAll(ClassArchive.nokv());
             finish();
             // An active server of 0.7.0 joins with this statement, possibly after it has checked the format.
             assertEquals("23514", assertThrows(SQLException.class, () -> postgres.execute(address.database(),
@@ -128,7 +129,7 @@ final class ReversibleUpgradeTest {
             if (server > 0) {
                 assertContains("cannot finalize the upgrade", nokv("upgrade").expect(1).err());
             }
-            servers.replace(server, Jvm.nokv());
+            servers.replace(server, ClassArchive.nokv());
             servers.awaitReady();
         }
         jobs.run(servers.get(0));
@@ -141,7 +142,7 @@ final class ReversibleUpgradeTest {
         for (int server = 0; server < servers.size(); server++) {
             servers.get(server).terminate();
         }
-        servers.restartAll(Jvm.nokv());
+        servers.restartAll(ClassArchive.nokv());
     }
 
     private void finish() throws Exception {
