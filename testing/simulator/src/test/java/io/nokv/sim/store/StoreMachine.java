@@ -1,5 +1,6 @@
 package io.nokv.sim.store;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Net;
 import io.nokv.base.port.Promise;
 import io.nokv.base.vfs.Vfs;
@@ -107,22 +108,18 @@ public final class StoreMachine {
         node = life;
         Promise<Void> up = cluster.world().driver().scheduler().promise();
         life.scheduler().execute("start", () -> {
-            LogLimits limits = new LogLimits(2 * SEGMENT_BYTES, 64 * SEGMENT_BYTES, 10_000_000_000L, 1_000_000_000L,
-                    600_000_000_000L);
-            RaftLogs logs = new RaftLogs(logOptions, life.scheduler());
             StoreUser user = cluster.user(this, life);
             if (!user.mayStart()) {
                 up.complete(null);
                 return;
             }
-            EngineOptions options = user.options(EngineOptions.tiny().withMemtableBytes(256 << 10)
-                    .withLog(new EngineOptions.Log(SEGMENT_BYTES, 8 << 20, limits, List.of(logs))));
             Vfs vfs = life.ports().vfs();
-            Engine opened = Engine.open(user.directory(), options, life.ports());
+            Storage storage = open(user, life);
+            Engine opened = storage.engine;
             engine = opened;
             user.run(opened, observer -> {
                 Net net = user.net(cluster.world().net().of(life));
-                store = cluster.open(new RaftStoreSetup(id, opened, logs, net, life.ports(), cluster.options(),
+                store = cluster.open(new RaftStoreSetup(id, opened, storage.logs, net, life.ports(), cluster.options(),
                         user.applier(), cluster.watch(user.clusterId(), id, observer), transfer(life, net, vfs),
                         cluster.ids(life)));
                 return store;
@@ -130,6 +127,26 @@ public final class StoreMachine {
             up.complete(null);
         });
         return up;
+    }
+
+    private record Storage(Engine engine, RaftLogs logs) {}
+
+    /** Opens the engine. A writeback error that {@link SimDisk#boot} has injected can fail one attempt, so this retries like a service manager. */
+    private Storage open(StoreUser user, SimNode life) {
+        LogLimits limits = new LogLimits(2 * SEGMENT_BYTES, 64 * SEGMENT_BYTES, 10_000_000_000L, 1_000_000_000L,
+                600_000_000_000L);
+        while (true) {
+            RaftLogs logs = new RaftLogs(logOptions, life.scheduler());
+            EngineOptions options = user.options(EngineOptions.tiny().withMemtableBytes(256 << 10)
+                    .withLog(new EngineOptions.Log(SEGMENT_BYTES, 8 << 20, limits, List.of(logs))));
+            try {
+                return new Storage(Engine.open(user.directory(), options, life.ports()), logs);
+            } catch (NokvException e) {
+                if (!String.valueOf(e.getMessage()).endsWith("could not write cached pages to disk")) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Half of the worlds have the real one, over the same network as everything else. */
