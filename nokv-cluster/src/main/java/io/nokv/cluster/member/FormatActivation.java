@@ -89,9 +89,13 @@ public final class FormatActivation {
         });
     }
 
-    /** Returns the newest format that this node knows to be active. A leader of the root knows before it issues a timestamp. Does not wait. */
-    public int knownActive() {
-        return active.get();
+    /**
+     * Returns the oldest protocol with which other nodes may call this one. Does not wait. The mark counts too, because a
+     * gateway can commit in a region without calling the leader of the root.
+     */
+    public int requiredProtocol() {
+        int marked = directory.marked();
+        return marked > StorageFormat.AUTOMATIC ? marked : active.get();
     }
 
     /** Returns null if the format is active, and otherwise the reason why it is not. Waits for the coordinator until this node knows that it is. */

@@ -125,7 +125,7 @@ final class NodeDatabase implements OpenDatabase {
                 CoordinatorOptions.DEFAULT.withReplaceAfterNanos(config.cluster().replaceAfterMillis() * 1_000_000L),
                 new Network(), new Host(), ports);
         nodes.belongTo(runtime.membership()::clusterId, runtime.health()::isIsolated,
-                runtime.format()::knownActive);
+                runtime.format()::requiredProtocol);
         this.namespace = new NodeNamespace(runtime.kv(), config, runtime.membership(), nodes,
                 ports.withClock(runtime.checkedClock()), runtime.regions().gateways());
         this.service = new ClusterService(runtime, namespace, this::describe, nodes, ports.scheduler());
