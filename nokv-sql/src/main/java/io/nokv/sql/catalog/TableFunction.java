@@ -480,6 +480,15 @@ public enum TableFunction {
         };
     }
 
+    /** Returns the position of the argument that a column of the result only repeats, or -1. */
+    public int repeatedArgument(String column) {
+        return switch (this) {
+            case RETIRE_SNAPSHOT, RENEW_LEASE, END_LEASE, DROP_DETACHED ->
+                parameters.stream().map(Parameter::name).toList().indexOf(column);
+            default -> -1;
+        };
+    }
+
     public List<Parameter> parameters() {
         return parameters;
     }

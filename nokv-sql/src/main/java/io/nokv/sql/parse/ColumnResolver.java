@@ -67,14 +67,22 @@ public final class ColumnResolver {
 
     private final Map<SystemColumn, PassedOver> skipped = new LinkedHashMap<>();
     private final Set<SystemColumn> qualified = new HashSet<>();
+    /** The names that are the whole select list of a query. */
+    private final Set<SqlParserPos> selected = new HashSet<>();
+    private @Nullable PassedOver selectedOuter;
 
     /**
      * Returns the first name that has passed over a system column, or null. A subquery that also names that column with its table, as in
-     * {@code f.checksum = checksum}, distinguishes the two. Requires that the whole query is validated.
+     * {@code f.checksum = checksum}, distinguishes the two, unless the bare name is all that it selects. Requires that the whole query is validated.
      */
     public @Nullable PassedOver passedOver() {
-        return skipped.entrySet().stream().filter(each -> !qualified.contains(each.getKey())).map(Map.Entry::getValue)
+        return selectedOuter != null ? selectedOuter : skipped.entrySet().stream().filter(each -> !qualified.contains(each.getKey())).map(Map.Entry::getValue)
                 .findFirst().orElse(null);
+    }
+
+    /** Notes, before it is resolved, that a name is the whole select list of a query. */
+    void markSelected(SqlIdentifier name) {
+        selected.add(name.getParserPosition());
     }
 
     /** Returns the value of the system column that a name means, or null if it means an ordinary column or nothing. */
@@ -124,8 +132,9 @@ public final class ColumnResolver {
     /** A stored view keeps its rows, so its names are not reported. */
     private void passOver(SqlIdentifier name, SystemColumn inner, SqlValidatorNamespace outer, SqlValidatorScope scope) {
         if (Dialect.ofView() == null && CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name)) {
-            skipped.putIfAbsent(inner,
-                    new PassedOver(SqlNode.clone(name), alias(inner.table, scope), alias(outer, scope)));
+            PassedOver found = new PassedOver(SqlNode.clone(name), alias(inner.table, scope), alias(outer, scope));
+            skipped.putIfAbsent(inner, found);
+            selectedOuter = selected.contains(name.getParserPosition()) ? found : selectedOuter;
         }
     }
 

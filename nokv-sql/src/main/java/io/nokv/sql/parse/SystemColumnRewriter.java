@@ -12,6 +12,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
@@ -58,6 +59,9 @@ final class SystemColumnRewriter {
         columns.replaceCondition(select.getWhere(), select::setWhere);
         columns.replace(select.getWindowList());
         SqlNodeList items = select.getSelectList();
+        if (items.size() == 1 && SqlUtil.stripAs(items.get(0)) instanceof SqlIdentifier only) {
+            resolver.markSelected(only);
+        }
         Set<String> aliases = new TreeSet<>();
         for (int i = 0; i < items.size(); i++) {
             SqlNode item = items.get(i);

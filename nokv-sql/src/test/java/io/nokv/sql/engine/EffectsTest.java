@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A function with an effect runs only for the rows that pass every condition that does not read its result. */
 class EffectsTest {
-    private static final String RETIRE = "RETIRE_SNAPSHOT(s.mount, s.root_inode, s.read_version)";
+    /** The column {@code mount} is a result. The other two only repeat values of the row. */
+    private static final String RETIRE = "RETIRE_SNAPSHOT('m', s.root_inode, s.read_version)";
 
     private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
 
@@ -46,7 +47,9 @@ class EffectsTest {
             "SELECT s.label FROM # WHERE NOT EXISTS (SELECT FROM nokv.snapshots o WHERE o.read_version < s.read_version)",
             "SELECT DISTINCT s.label FROM # JOIN (VALUES ('v1'), ('v1')) old (label) ON old.label = s.label",
             "SELECT s.label FROM # ORDER BY s.label LIMIT 1", "SELECT s.label FROM # ORDER BY s.label DESC OFFSET 2",
-            "SELECT s.label FROM # WHERE r.root_inode > 0 ORDER BY s.label LIMIT 1",
+            "SELECT s.label FROM # WHERE r.mount = 'm' ORDER BY s.label LIMIT 1",
+            "SELECT s.label FROM # ORDER BY r.read_version DESC OFFSET 2",
+            "SELECT o.label FROM # JOIN nokv.snapshots o ON o.read_version = r.read_version WHERE o.label = 'v1'",
             "SELECT DISTINCT ON (s.mount) s.label FROM # ORDER BY s.mount, s.label",
             "SELECT s.label FROM # GROUP BY 1 HAVING s.label = 'v1'",
             "WITH gone AS (SELECT s.label FROM #) SELECT * FROM gone WHERE label = 'v1'",
@@ -60,7 +63,8 @@ class EffectsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT DISTINCT s.label FROM # LIMIT 1", "SELECT s.label FROM # EXCEPT SELECT 'v3'",
-            "SELECT s.label FROM # GROUP BY 1 HAVING count(*) > 1",
+            "SELECT s.label FROM # GROUP BY 1 HAVING count(*) > 1", "SELECT s.label FROM # ORDER BY s.label, r.mount LIMIT 1",
+            "SELECT 'v1' IN (SELECT s.label FROM #)",
             "SELECT * FROM (SELECT s.label, rank() OVER (ORDER BY s.label) AS n FROM #) q WHERE n = 1",
             "WITH g AS (SELECT s.label FROM #) SELECT label, (SELECT count(*) FROM g) FROM g WHERE label = 'v1'",
             "SELECT * FROM (VALUES ('v1')) old (label) LEFT JOIN (SELECT s.label FROM #) q USING (label)"})
@@ -91,6 +95,17 @@ class EffectsTest {
         assertEquals(List.of("6|2"), sql.lines("SELECT count(*), count(DISTINCT l.lease)"
                 + " FROM (VALUES ('a'), ('a')) v (holder), LATERAL ACQUIRE_LEASE(60, v.holder) l, files"));
         assertEquals(2L, sql.value("SELECT count(*) FROM LEASES()"));
+    }
+
+    @Test
+    void theResultOfOneCallCanBeReadInAnyWay() {
+        assertEquals(List.of("a"), sql.lines("""
+                WITH c AS (SELECT * FROM ACQUIRE_LEASE(60, 'a')),
+                    l AS (SELECT * FROM c WHERE lease = (SELECT max(lease) FROM c d WHERE d.holder = c.holder))
+                SELECT holder FROM l WHERE holder = 'a' UNION ALL SELECT holder FROM l WHERE holder = 'b'"""));
+        assertEquals(List.of("b"),
+                sql.lines("SELECT holder FROM ACQUIRE_LEASE(60, 'b'), files GROUP BY 1 HAVING count(*) > 1"));
+        assertEquals(List.of("a", "b"), sql.lines("SELECT holder FROM LEASES() ORDER BY 1"));
     }
 
     @Test

@@ -77,6 +77,8 @@ class SystemColumnsTest {
         assertTrue(failure.getMessage().contains("write files.checksum for the system column"), failure::getMessage);
         assertEquals("42702",
                 sql.state("SELECT (SELECT changed_fields FROM changes) FROM (VALUES (7)) v(changed_fields)"));
+        assertEquals("42702",
+                sql.state("DELETE FROM pending WHERE etag IN (SELECT etag FROM files f WHERE f.etag IS NOT NULL)"));
         assertAll(returns("1 2", "SELECT id FROM pending ORDER BY 1"),
                 returns("1", "SELECT id FROM pending WHERE etag IN (SELECT files.etag FROM files)"),
                 returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE f.etag = etag)"),

@@ -1,11 +1,11 @@
 package io.nokv.sql.plan.effect;
 
-import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.exec.join.CallJoin;
 import io.nokv.sql.plan.effect.FlatQuery.Item;
 import io.nokv.sql.plan.effect.FlatQuery.Kind;
 import io.nokv.sql.plan.effect.Placed.Timing;
 import io.nokv.sql.plan.rel.EffectCall;
+import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.SortedChoice;
@@ -21,6 +21,7 @@ import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.JoinRelType;
+import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rex.RexLiteral;
@@ -218,8 +219,7 @@ final class CallAssembly {
 
     /** Returns whether no table precedes a position, as in a SELECT without FROM. */
     private boolean followsOneRow(int position) {
-        return order.stream().limit(position).allMatch(item -> item.isScalar || (item.rel instanceof LogicalValues values
-                && values.getTuples().size() == 1 && !item.columns().intersects(used)));
+        return order.stream().limit(position).allMatch(item -> item.isScalar || (isOneRow(item.rel) && !item.columns().intersects(used)));
     }
 
     private List<RexNode> keysOf(LogicalSort written) {
@@ -257,8 +257,14 @@ final class CallAssembly {
 
     private static boolean returnsOneRow(Item item) {
         LeafQuery leaf = LeafQuery.of(item.rel);
-        return item.isScalar || (leaf != null && (item.isOuter || leaf.conditions().isEmpty())
+        return isOneRow(item.rel) || (leaf != null && (item.isOuter || leaf.conditions().isEmpty())
                 && leaf.leaf() instanceof LeafQuery.FunctionLeaf call && call.function().reportsEffectInOneRow());
+    }
+
+    private static boolean isOneRow(RelNode rel) {
+        return rel instanceof LogicalProject project
+                ? isOneRow(project.getInput())
+                : rel instanceof LogicalValues values && values.getTuples().size() == 1;
     }
 
     /** Applies the rest of the sort after the calls. */
@@ -267,7 +273,8 @@ final class CallAssembly {
             return rel;
         }
         List<RexNode> keys = keysOf(sort);
-        if (timing != Timing.ONCE && readsResults(FlatQuery.columnsOf(keys))) {
+        // A result that only decides ties does not justify a call for every row.
+        if (timing != Timing.ONCE && !keys.isEmpty() && readsResults(FlatQuery.columnsOf(keys.getFirst()))) {
             timing = Timing.ON_DEMAND;
         } else if (timing != Timing.ONCE) {
             timing = keys.isEmpty() ? timing : Timing.AHEAD;

@@ -1,9 +1,9 @@
 package io.nokv.sql.plan.effect;
 
-import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.plan.effect.Placed.Timing;
+import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.plan.rel.LockingRel;
 import io.nokv.sql.plan.rel.SubPlan;
 import io.nokv.sql.plan.rel.WithQuery;
@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
+import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.RepeatUnion;
 import org.apache.calcite.rel.core.SetOp;
@@ -44,7 +45,36 @@ public final class EffectPlanner {
      * @throws SqlFailure 0A000 if a call could be made for a row that is then excluded without regard to its result
      */
     public static RelNode plan(RelNode query, IntSupplier slots) {
-        return new EffectPlanner(slots).place(query).rel();
+        return new EffectPlanner(slots).placeAll(query).rel();
+    }
+
+    /** Works like {@link #plan}, for a subquery whose rows IN or ANY compares. That comparison is a condition on them. */
+    public static RelNode planCompared(RelNode query, IntSupplier slots) {
+        Placed placed = new EffectPlanner(slots).placeAll(query);
+        if (placed.timing() != Timing.ONCE && placed.results().isEmpty()) {
+            throw lateExclusion(query, "the comparison with its subquery");
+        }
+        return placed.rel();
+    }
+
+    private Placed placeAll(RelNode query) {
+        return place(query.accept(new RelHomogeneousShuttle() {
+            @Override
+            public RelNode visit(RelNode rel) {
+                RelNode copy = super.visit(rel);
+                return copy instanceof WithQuery with && !FlatQuery.canFlatten(with) ? placeIfIndependent(with) : copy;
+            }
+        }));
+    }
+
+    /** A stored WITH query is independent of its readers if the statement says so, or if its calls take no rows. */
+    private RelNode placeIfIndependent(WithQuery with) {
+        Placed rows = place(with.getInput());
+        if ((rows.hasInput() && !with.item().isMaterialized()) || with.item().isCorrelated()) {
+            return with;
+        }
+        with.item().markIndependent();
+        return with.copy(with.getTraitSet(), List.of(rows.rel()));
     }
 
     int newSlot() {
@@ -97,7 +127,7 @@ public final class EffectPlanner {
         int keys = groups.getGroupCount();
         return fields(groups, field -> field < keys
                 ? ofInput.get(groups.getGroupSet().nth(field))
-                : groups.getAggCallList().get(field - keys).getArgList().stream().anyMatch(ofInput::get));
+                : groups.getGroupSet().intersects(ofInput) || groups.getAggCallList().get(field - keys).getArgList().stream().anyMatch(ofInput::get));
     }
 
     private static ImmutableBitSet fields(RelNode rel, IntPredicate isWanted) {

@@ -1,7 +1,8 @@
 package io.nokv.sql.plan.effect;
 
-import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.plan.rel.Effects;
 import io.nokv.sql.plan.rel.Lateral;
 import io.nokv.sql.plan.rel.WithQuery;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.JoinRelType;
+import org.apache.calcite.rel.core.TableFunctionScan;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
@@ -155,7 +157,7 @@ final class FlatQuery {
      */
     private List<RexNode> flatten(RelNode rel, List<Item> enclosing) {
         if (!canFlatten(rel) || Effects.firstIn(rel) == null) {
-            return fields(add(rel, enclosing, false));
+            return withArguments(rel, fields(add(rel, enclosing, false)));
         }
         int first = items.size();
         boolean isSwapped = rel instanceof LogicalJoin join && join.getJoinType() == JoinRelType.RIGHT;
@@ -186,6 +188,24 @@ final class FlatQuery {
             }
             default -> input;
         };
+    }
+
+    /** Replaces the fields of a call that only repeat a value of its row. A condition on them then needs no call. */
+    private List<RexNode> withArguments(RelNode rel, List<RexNode> fields) {
+        if (!(rel instanceof TableFunctionScan scan && scan.getCall() instanceof RexCall call
+                && call.getOperator() instanceof FunctionOperator own)) {
+            return fields;
+        }
+        List<RexNode> values = new ArrayList<>(fields);
+        for (int i = 0; i < values.size(); i++) {
+            int position = own.function().repeatedArgument(own.function().columns().get(i).name());
+            RexNode argument = position < 0 ? null : call.getOperands().get(position);
+            if (argument != null && OuterValue.isIn(argument) && ConditionPushdown.isPure(argument)
+                    && argument.getType().getSqlTypeName() == fields.get(i).getType().getSqlTypeName()) {
+                values.set(i, resolve(argument, List.of()));
+            }
+        }
+        return values;
     }
 
     private void filter(RexNode condition, List<RexNode> input, List<Item> scope) {

@@ -31,6 +31,7 @@ record Placed(RelNode rel, ImmutableBitSet results, boolean hasInput, Timing tim
 
     Placed {
         results = hasInput ? results : ImmutableBitSet.range(rel.getRowType().getFieldCount());
+        timing = hasInput ? timing : Timing.ONCE;
     }
 
     /** Returns a query that is run as a whole, like a single call. */

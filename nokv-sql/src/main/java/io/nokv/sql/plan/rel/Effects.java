@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Effects {
     private Effects() {}
 
-    /** Returns the name of a function with an effect in a query or its subqueries, or null if there is none. */
+    /** Returns the name of a function with an effect in a query or its subqueries, or null if there is none. It skips independent WITH queries. */
     public static @Nullable String firstIn(RelNode query) {
         return first(query, _ -> true);
     }
@@ -65,7 +65,8 @@ public final class Effects {
 
     private static @Nullable String first(RelNode query, Predicate<RelNode> enters) {
         List<String> found = new ArrayList<>();
-        Volatility.walk(query, rel -> found.isEmpty() && enters.test(rel), node -> {
+        Volatility.walk(query, rel -> found.isEmpty() && enters.test(rel)
+                && !(rel instanceof WithQuery with && with.item().isIndependent()), node -> {
             String name = node instanceof RexCall call ? effectOf(call) : null;
             if (name != null) {
                 found.add(name);

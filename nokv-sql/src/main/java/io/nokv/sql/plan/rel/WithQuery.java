@@ -22,6 +22,7 @@ public final class WithQuery extends SingleRel implements SameRows {
         private final boolean isMaterialized;
         private final SharedRows rows = new SharedRows();
         private boolean isReread;
+        private boolean isIndependent;
 
         /**
          * @param number unique within the statement
@@ -58,6 +59,15 @@ public final class WithQuery extends SingleRel implements SameRows {
 
         public SharedRows rows() {
             return rows;
+        }
+
+        public boolean isIndependent() {
+            return isIndependent;
+        }
+
+        /** Notes that no reader decides which calls the query makes, so that it counts as a table. */
+        public void markIndependent() {
+            isIndependent = true;
         }
 
         public boolean isReread() {

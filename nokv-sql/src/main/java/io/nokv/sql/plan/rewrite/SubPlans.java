@@ -117,13 +117,14 @@ public final class SubPlans {
             // It looks at no field.
             bound = LogicalProject.create(bound, List.of(), List.of(rex.makeLiteral(true)), List.of("found"), Set.of());
         }
+        bound = compared > 0 ? EffectPlanner.planCompared(bound, planner::newSlot) : EffectPlanner.plan(bound, planner::newSlot);
         String effect = Effects.firstIn(bound);
         SubPlan.Runs runs = effect == null && !Volatility.differsBetweenRuns(subQuery.rel)
                 ? SubPlan.Runs.ANY
                 : operands.size() > compared
                         ? SubPlan.Runs.EVERY_ROW
                         : outer.isEmpty() ? SubPlan.Runs.ONCE : SubPlan.Runs.ONCE_IN_LOOP;
-        bound = EffectPlanner.plan(bound, planner::newSlot).accept(new VolatileExtraction(planner, rex));
+        bound = bound.accept(new VolatileExtraction(planner, rex));
         SubPlan plan = new SubPlan(planner, ++made, subQuery.getOperator(),
                 planner.isPlain() ? bound : InnerOrders.place(bound, false), slot, compared, runs, effect);
         return rex.makeCall(subQuery.getType(), plan, operands);
