@@ -17,10 +17,13 @@ public final class ServerConfigs {
      * @param settings further members, in JSON, such as {@code "trashMillis": 0}
      */
     public static Path write(Path file, Path data, List<String> settings) throws IOException {
-        return Files.writeString(file, """
-                {"data": "%s", "jdbc": {"port": 0}, "postgres": {"port": 0, "mode": true}, "grpc": {"port": 0}, "http": {"port": 0},
-                 "newMounts": {"inlineBytes": 4096}%s}
-                """.formatted(data, settings.stream().map(setting -> ", " + setting).collect(Collectors.joining())));
+        return Files.writeString(file,
+                """
+                        {"data": "%s", "jdbc": {"port": 0}, "postgres": {"port": 0, "mode": true}, "grpc": {"port": 0}, "http": {"port": 0},
+                         "newMounts": {"inlineBytes": 4096}%s}
+                        """
+                        .formatted(data,
+                                settings.stream().map(setting -> ", " + setting).collect(Collectors.joining())));
     }
 
     /** Returns the members of the section {@code cluster} for a founder. The founders have the ids 1, 2 and so on. */

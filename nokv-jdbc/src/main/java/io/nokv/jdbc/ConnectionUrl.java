@@ -172,7 +172,8 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
     static boolean isLikePostgres(Map<String, String> properties) throws SQLException {
         String value = properties.getOrDefault("compatibility", "");
         if (!Set.of("", "nokv", "postgresql").contains(value)) {
-            throw new SQLException("connection property 'compatibility' must be nokv or postgresql, not '" + value + "'",
+            throw new SQLException(
+                    "connection property 'compatibility' must be nokv or postgresql, not '" + value + "'",
                     "08001");
         }
         return value.equals("postgresql");

@@ -44,14 +44,17 @@ final class KeysClause {
      * @param columns null for the inode or the identity columns of an INSERT, or for all columns as with pgJDBC
      */
     String with(String[] columns) {
-        if (columns == null && !likePostgres && !returning && isOfChange() && beginning.get(0).equals("INSERT") && !makesInodes()) {
+        if (columns == null && !likePostgres && !returning && isOfChange() && beginning.get(0).equals("INSERT")
+                && !makesInodes()) {
             return sql.substring(0, end) + SqlLexer.GENERATED_KEYS;
         }
         boolean isAll = columns == null ? likePostgres : columns.length == 1 && "*".equals(columns[0]);
-        String wanted = isAll ? "*" : columns == null
-                ? makesInodes() ? "inode" : ""
-                : Stream.of(columns).map(name -> '"' + String.valueOf(name).replace("\"", "\"\"") + '"')
-                        .collect(Collectors.joining(", "));
+        String wanted = isAll
+                ? "*"
+                : columns == null
+                        ? makesInodes() ? "inode" : ""
+                        : Stream.of(columns).map(name -> '"' + String.valueOf(name).replace("\"", "\"\"") + '"')
+                                .collect(Collectors.joining(", "));
         return wanted.isEmpty() || returning || !isOfChange()
                 ? sql
                 : sql.substring(0, end) + " RETURNING " + wanted + sql.substring(end);

@@ -92,7 +92,8 @@ final class NokvArray implements java.sql.Array {
         return elements;
     }
 
-    private static StringBuilder text(NokvConnection connection, Object[] elements, StringBuilder out) throws SQLException {
+    private static StringBuilder text(NokvConnection connection, Object[] elements, StringBuilder out)
+            throws SQLException {
         out.append('{');
         for (int i = 0; i < elements.length; i++) {
             Object value = elements[i];

@@ -103,7 +103,8 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
                 throw new SQLException("this statement returns rows; use executeQuery", "07005");
             }
             if (owner.runPrepared(this, true) != null) {
-                throw new SQLException("the statements were executed, but the first returns rows; use execute", "07005");
+                throw new SQLException("the statements were executed, but the first returns rows; use execute",
+                        "07005");
             }
             return updateCount;
         });
@@ -312,7 +313,8 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
                 try {
                     return (String) type.getMethod("getValue").invoke(x);
                 } catch (ReflectiveOperationException e) {
-                    throw new SQLDataException("cannot read a parameter of class " + x.getClass().getName(), "22000", e);
+                    throw new SQLDataException("cannot read a parameter of class " + x.getClass().getName(), "22000",
+                            e);
                 }
             }
         }

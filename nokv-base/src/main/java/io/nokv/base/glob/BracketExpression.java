@@ -22,7 +22,8 @@ record BracketExpression(List<IntPredicate> members, boolean isNegated, int end)
     private static final Pattern GIT_CLASS = Pattern.compile("\\[:([^]]*):]");
     /** The classes, by their names in a pattern. Each has the name that {@link Pattern} gives it. */
     private static final Map<String, String> CLASSES = Stream
-            .of("Alnum", "Alpha", "Blank", "Cntrl", "Digit", "Graph", "Lower", "Print", "Punct", "Space", "Upper", "XDigit")
+            .of("Alnum", "Alpha", "Blank", "Cntrl", "Digit", "Graph", "Lower", "Print", "Punct", "Space", "Upper",
+                    "XDigit")
             .collect(Collectors.toUnmodifiableMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
 
     /** Returns the set that starts at an index, or null if it is not closed. Its first member may be a bracket. */

@@ -32,7 +32,8 @@ class GlobTest {
     @Test
     void wildcardsMatchLikeTheirRegularExpressions() {
         List<String> globs = List.of("a", "b", "/", "?", "*a", "*/", "**b", "/**/", "[!a]", "*", "**");
-        List<String> regexes = List.of("a", "b", "/", "[^/]", "[^/]*a", "[^/]*/", ".*b", "/(.*/)?", "[^a/]", "[^/]*", ".*");
+        List<String> regexes = List.of("a", "b", "/", "[^/]", "[^/]*a", "[^/]*/", ".*b", "/(.*/)?", "[^a/]", "[^/]*",
+                ".*");
         TestSeed.check(GlobTest.class, random -> {
             for (int i = 0; i < 50_000; i++) {
                 // Stars come last, so that no two parts form one wildcard.

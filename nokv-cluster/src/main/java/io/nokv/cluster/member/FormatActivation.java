@@ -81,7 +81,8 @@ public final class FormatActivation {
         this.recording = new FairMutex(ports.scheduler());
         this.activation4 = router.endpoint(ACTIVATE_4, (region, _, _) -> activate(region, 4));
         this.activation = router.endpoint(ACTIVATE, (region, _, format) -> activate(region, Math.toIntExact(format)));
-        this.finalization = router.endpoint(FINALIZE, (region, _, format) -> decide(led(region), Math.toIntExact(format)));
+        this.finalization = router.endpoint(FINALIZE,
+                (region, _, format) -> decide(led(region), Math.toIntExact(format)));
         rpc.serve(MARK, format -> {
             WaitFree.refuse();
             directory.raise(Math.toIntExact(format));

@@ -13,5 +13,6 @@ import java.util.Map;
  * @param problem why the node does not count towards a majority; empty if it does
  * @param progress how far its own data directory and those of its peers have come, by directory id; see {@link DirectoryProgress}
  */
-public record NodeStatus(long id, int protocol, int format, String clusterId, String directoryId, long leaderId, String problem,
+public record NodeStatus(long id, int protocol, int format, String clusterId, String directoryId, long leaderId,
+        String problem,
         Map<String, DirectoryProgress.Mark> progress) {}

@@ -100,8 +100,11 @@ interface GuardedSnapshots extends GuardedCalls {
     default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
         return guard().read(mount, 0, () -> all().resolveVersion(mount, name, path),
                 part -> {
-                    ResolvedVersion found = new LabelResolver(this, all(), mount).resolve(usable(part, mount, name, path), name, path);
-                    return found.snapshot() == null ? found : new ResolvedVersion(found.version(), part.withVisiblePath(found.snapshot()));
+                    ResolvedVersion found = new LabelResolver(this, all(), mount)
+                            .resolve(usable(part, mount, name, path), name, path);
+                    return found.snapshot() == null
+                            ? found
+                            : new ResolvedVersion(found.version(), part.withVisiblePath(found.snapshot()));
                 });
     }
 
@@ -109,13 +112,19 @@ interface GuardedSnapshots extends GuardedCalls {
     default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
         return guard().read(mount, 0, () -> all().resolvePath(mount, name, path),
                 part -> {
-                    ResolvedPath found = new LabelResolver(this, all(), mount).resolvePath(usable(part, mount, name, path), name, path);
-                    return found.snapshot() == null ? found : new ResolvedPath(found.version(), part.withVisiblePath(found.snapshot()), found.path(), found.children());
+                    ResolvedPath found = new LabelResolver(this, all(), mount)
+                            .resolvePath(usable(part, mount, name, path), name, path);
+                    return found.snapshot() == null
+                            ? found
+                            : new ResolvedPath(found.version(), part.withVisiblePath(found.snapshot()), found.path(),
+                                    found.children());
                 });
     }
 
     private SnapshotInfo visible(SnapshotInfo snapshot) {
-        return snapshot.isFixed() ? guard().read(snapshot.mount(), 0, () -> snapshot, part -> part.withVisiblePath(snapshot)) : snapshot;
+        return snapshot.isFixed()
+                ? guard().read(snapshot.mount(), 0, () -> snapshot, part -> part.withVisiblePath(snapshot))
+                : snapshot;
     }
 
     private List<SnapshotInfo> usable(SubtreeView part, String mount, String name, @Nullable EntryPath path) {
@@ -158,7 +167,8 @@ interface GuardedSnapshots extends GuardedCalls {
                 }
             }
         }
-        return visible(guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion, force)));
+        return visible(
+                guard().change(List.of(mount), () -> all().retireSnapshot(mount, rootInode, readVersion, force)));
     }
 
     @Override

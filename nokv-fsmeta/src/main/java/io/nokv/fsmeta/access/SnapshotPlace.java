@@ -33,7 +33,8 @@ final class SnapshotPlace {
     private static List<Long> directoriesOn(NamespaceView all, String mount, EntryPath path) {
         List<Long> directories = new ArrayList<>(List.of(Namespace.ROOT_INODE));
         for (EntryPath prefix : prefixes(path)) {
-            Entry entry = all.batchLookup(mount, List.of(new EntryKey(directories.getLast(), prefix.name()))).getFirst();
+            Entry entry = all.batchLookup(mount, List.of(new EntryKey(directories.getLast(), prefix.name())))
+                    .getFirst();
             if (entry == null || !entry.attributes().isDirectory()) {
                 break;
             }

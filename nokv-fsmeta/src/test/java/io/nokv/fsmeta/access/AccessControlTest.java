@@ -177,7 +177,8 @@ class AccessControlTest {
         refusals.remove("registerMount");
         refusals.remove("retireMount");
         refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase", "retention.keepsHistory",
-                "retention.setKeepsHistory", "isPostgresMode", "usesRe2", "setUsesRe2", "enablePostgresMode", "capabilities", "storageFormat",
+                "retention.setKeepsHistory", "isPostgresMode", "usesRe2", "setUsesRe2", "enablePostgresMode",
+                "capabilities", "storageFormat",
                 "finalizeUpgrade"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);

@@ -369,8 +369,10 @@ final class RpcScenarios {
         all.add(scenario(Rpc.REGISTER_MOUNT, call("registerMount", MOUNT), mount, c -> c.registerMount(MOUNT)));
         all.add(scenario(Rpc.RETIRE_MOUNT, call("retireMount", MOUNT), retired, c -> c.retireMount(MOUNT)));
         all.add(scenario(Rpc.GET_CAPABILITIES, call("capabilities"), Set.of(Capability.PUSHES), c -> c.capabilities()));
-        all.add(scenario(Rpc.GET_STORAGE_FORMAT, call("storageFormat"), new FormatStatus(7, 8), c -> c.storageFormat()));
-        all.add(scenario(Rpc.FINALIZE_UPGRADE, call("finalizeUpgrade"), new FormatStatus(8, 8), c -> c.finalizeUpgrade()));
+        all.add(scenario(Rpc.GET_STORAGE_FORMAT, call("storageFormat"), new FormatStatus(7, 8),
+                c -> c.storageFormat()));
+        all.add(scenario(Rpc.FINALIZE_UPGRADE, call("finalizeUpgrade"), new FormatStatus(8, 8),
+                c -> c.finalizeUpgrade()));
         all.add(scenario(Rpc.PURGE_MOUNT, call("purgeMount", MOUNT), retired, c -> c.purgeMount(MOUNT)));
         SubtreeAuthority authority = new SubtreeAuthority(ROOT, "a", 7, "b");
         all.add(scenario(Rpc.CHANGE_AUTHORITY,

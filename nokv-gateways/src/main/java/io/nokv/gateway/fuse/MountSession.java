@@ -71,7 +71,8 @@ final class MountSession implements AutoCloseable {
     }
 
     private static void warnOfRemoval(String reason) {
-        LOG.log(Level.WARNING, "an S3 client or an import can remove the mounted directory when it is empty: " + reason);
+        LOG.log(Level.WARNING,
+                "an S3 client or an import can remove the mounted directory when it is empty: " + reason);
     }
 
     boolean isReadOnly() {

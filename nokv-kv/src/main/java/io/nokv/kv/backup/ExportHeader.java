@@ -71,7 +71,9 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
     /** Returns the storage format of the rows of the export with this encoded header. */
     public static int storageFormat(byte[] header) {
         int first = new ByteReader(header).u8();
-        int stated = first >= OLDEST_STORAGE_FORMAT ? first : FormatStamp.formatOf(read(new ByteReader(header)).safePoints);
+        int stated = first >= OLDEST_STORAGE_FORMAT
+                ? first
+                : FormatStamp.formatOf(read(new ByteReader(header)).safePoints);
         return stated != 0 ? stated : FormatStamp.LAST_UNSTATED_FORMAT;
     }
 

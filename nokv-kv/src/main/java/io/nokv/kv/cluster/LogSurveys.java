@@ -145,7 +145,8 @@ final class LogSurveys {
      */
     Result fetch(Request request, Patience patience) {
         while (true) {
-            boolean isShared = TimeLimit.within(patience::leftNanos, () -> host.isActive(FormatFeature.REGIONAL_CHANGE_LOG));
+            boolean isShared = TimeLimit.within(patience::leftNanos,
+                    () -> host.isActive(FormatFeature.REGIONAL_CHANGE_LOG));
             Response response = isShared ? root.call(Bytes.EMPTY, request, patience) : serve(request);
             Result result = response.result;
             if (result != null) {

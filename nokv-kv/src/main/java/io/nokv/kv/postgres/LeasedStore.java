@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * A store in a PostgreSQL database, which serves only while this process has a lease there. The subclasses differ in where versions come from and
  * in how commits are ordered. Thread-safe. Calls after {@link #close} are CLOSED.
  */
-public abstract sealed class LeasedStore implements TransactionalStore, FormatGate permits PostgresKv, SharedPostgresKv {
+public abstract sealed class LeasedStore implements TransactionalStore, FormatGate
+        permits PostgresKv, SharedPostgresKv {
     private static final System.Logger LOG = System.getLogger(LeasedStore.class.getName());
     /** The fixed size of a row of {@code nokv.past}, with its two index entries. */
     private static final int PAST_ROW_BYTES = 100;

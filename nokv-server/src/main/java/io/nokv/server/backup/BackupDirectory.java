@@ -245,7 +245,8 @@ public final class BackupDirectory implements AutoCloseable {
         int format = stampedFormat(listed);
         return format <= FormatStamp.LAST_UNSTATED_FORMAT
                 ? listed
-                : new Backup(name, listed.version(), "nokv " + format + (listed.hasRows() ? RowBackups.LAYOUT_SUFFIX : ""),
+                : new Backup(name, listed.version(),
+                        "nokv " + format + (listed.hasRows() ? RowBackups.LAYOUT_SUFFIX : ""),
                         listed.parts(), listed.origin());
     }
 

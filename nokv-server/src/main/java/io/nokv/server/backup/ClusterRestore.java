@@ -43,7 +43,8 @@ public final class ClusterRestore {
                             + "node in \"cluster.members\"");
         }
         RestoreLayout layout = RestoreLayout.of(backup, members);
-        DirectoryRestore.asNode(directory, directoryLayout, DatabaseOptions.of(config), engine -> layout.fill(node, engine),
+        DirectoryRestore.asNode(directory, directoryLayout, DatabaseOptions.of(config),
+                engine -> layout.fill(node, engine),
                 layout.identityOf(node, new SystemEntropy())::write);
         return new Share(layout.cluster(), layout.regionsOf(node).size(), layout.regions().size());
     }

@@ -220,7 +220,8 @@ final class NodeDatabase implements OpenDatabase {
         ClientAddresses clients = server.addresses();
         ClientAddresses reads = server.replicaAddresses();
         File disk = directory.toFile();
-        Node.Builder node = Node.newBuilder().setId(status.id()).setProtocol(status.protocol()).setFormat(status.format())
+        Node.Builder node = Node.newBuilder().setId(status.id()).setProtocol(status.protocol())
+                .setFormat(status.format())
                 .setClusterId(status.clusterId()).setDirectoryId(status.directoryId()).setLeaderId(status.leaderId())
                 .setProblem(status.problem()).setServes(leads()).setNotReady(runtime.health().lastReasonNotReady())
                 .setHostsRegions(true).setKnowsIndexes(true).setChecksRights(true).setMergesRegions(true)

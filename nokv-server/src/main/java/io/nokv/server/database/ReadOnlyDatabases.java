@@ -113,6 +113,7 @@ public final class ReadOnlyDatabases {
 
     private static Database serve(DatabaseBuilder builder, DatabaseOptions options) {
         return builder.serve(DatabaseBuilder.Store.of(
-                builder.openEngine(DataDirectory.ENGINE, options, () -> new FixedFormat(StorageFormat.NEWEST))), options);
+                builder.openEngine(DataDirectory.ENGINE, options, () -> new FixedFormat(StorageFormat.NEWEST))),
+                options);
     }
 }

@@ -42,7 +42,8 @@ final class StampedCopy implements DatabaseCopy {
         File current = Objects.requireNonNull(byName.remove(CURRENT));
         byName.values().forEach(file -> originals.put(file, file));
         originals.put(new File(REAL_CURRENT + format, current.bytes(), current.checksum()), current);
-        try (Engine engine = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()), scratch)) {
+        try (Engine engine = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()),
+                scratch)) {
             SafePoints stored = SafePoints.load(fence -> engine.get(Family.LOCAL, fence.key(), null));
             WriteBatch batch = new WriteBatch();
             FormatStamp.add(stored, ranges, format).store(stored,

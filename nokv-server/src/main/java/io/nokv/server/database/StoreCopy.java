@@ -115,7 +115,8 @@ final class StoreCopy implements DatabaseCopy {
 
     /** Commits go on while a checkpoint is made, so only the checkpoint itself knows which one is its last. */
     private long versionOfCheckpoint(long present) {
-        try (Engine copy = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()), scratch())) {
+        try (Engine copy = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()),
+                scratch())) {
             Timestamp cut = source.isOfNode ? ReplicaCut.oneVersion(copy) : Timestamp.MAX;
             if (cut == null) {
                 throw new NokvException(FailureCode.OVERLOADED,

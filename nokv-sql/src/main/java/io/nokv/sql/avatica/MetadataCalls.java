@@ -196,6 +196,7 @@ abstract class MetadataCalls implements ProtobufMeta {
     @Override
     public MetaResultSet getPseudoColumns(ConnectionHandle ch, String catalog, Pat schema, Pat table, Pat column) {
         return on(ch.id, c -> answer(c,
-                new MetadataRows(c.session.catalog()).pseudoColumns(schema, table, column, c.session.builtInCatalog())));
+                new MetadataRows(c.session.catalog()).pseudoColumns(schema, table, column,
+                        c.session.builtInCatalog())));
     }
 }

@@ -22,7 +22,8 @@ import java.util.TreeMap;
  * @param likePostgres whether statements have the effects and values that they have on the PostgreSQL port
  * @param settings the values that the other properties give to settings of the session
  */
-record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boolean likePostgres, long maxStalenessMillis,
+record OpenOptions(String user, String mount, ZoneId zone, boolean instants, boolean likePostgres,
+        long maxStalenessMillis,
         Map<String, String> settings) {
     private static final int MAX_LENGTH = 1_024;
 

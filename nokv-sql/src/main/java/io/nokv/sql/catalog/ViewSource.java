@@ -49,7 +49,8 @@ public record ViewSource(Reference reference, String current, boolean isTemporar
 
     private boolean hasColumnNames(RelationShape relation) {
         return columns.stream().allMatch(column -> relation.columns().stream().map(RelationShape.Attribute::label)
-                .anyMatch(name -> name.equalsIgnoreCase(column.label) || name.equalsIgnoreCase(column.current.label())));
+                .anyMatch(
+                        name -> name.equalsIgnoreCase(column.label) || name.equalsIgnoreCase(column.current.label())));
     }
 
     private @Nullable Match match(@Nullable RelationShape relation) {

@@ -55,7 +55,8 @@ record ColumnRules(SessionContext context) {
     }
 
     private boolean hasExactTypes(boolean isTemporary) {
-        return isTemporary || context.transaction.begin().tables(context.options().mount()).isActive(FormatFeature.EXACT_COLUMN_TYPES);
+        return isTemporary || context.transaction.begin().tables(context.options().mount())
+                .isActive(FormatFeature.EXACT_COLUMN_TYPES);
     }
 
     /**

@@ -156,7 +156,8 @@ final class SessionPlans {
     /** Returns the permanent table or sequence that has a sequence with a lower-case name, or null. */
     @Nullable
     TableDefinition holderOfSequence(String name) {
-        return context.read(view -> Optional.ofNullable(StoredTables.ofSequence(view, unbound.mount(), name))).orElse(null);
+        return context.read(view -> Optional.ofNullable(StoredTables.ofSequence(view, unbound.mount(), name)))
+                .orElse(null);
     }
 
     /** Returns whether the user may insert into a permanent table. */
@@ -168,9 +169,10 @@ final class SessionPlans {
     /** Returns the dialect to record with a new check or default, or null while the stored format has no place for it. */
     @Nullable
     Dialect recordedDialect(boolean isTemporary) {
-        return isTemporary || context.transaction.begin().tables(unbound.mount()).isActive(FormatFeature.DEFINITION_SECTIONS)
-                ? context.rules().dialect()
-                : null;
+        return isTemporary
+                || context.transaction.begin().tables(unbound.mount()).isActive(FormatFeature.DEFINITION_SECTIONS)
+                        ? context.rules().dialect()
+                        : null;
     }
 
     /** Plans a query without parameters in a dialect, or in the session's if that is null. */

@@ -14,7 +14,8 @@ import java.util.Map;
  * @param dialect the dialect of new plans; a prepared statement, a view, a default and a check each keep their own
  * @param isolation the level in effect, which can differ from the requested one
  */
-record SessionRules(boolean isPostgresMode, boolean usesRe2, Dialect dialect, SearchPath searchPath, Isolation isolation) {
+record SessionRules(boolean isPostgresMode, boolean usesRe2, Dialect dialect, SearchPath searchPath,
+        Isolation isolation) {
     /** @param ofPostgres whether the client uses PostgreSQL's protocol, which has its own default dialect */
     static SessionRules of(Map<String, String> settings, boolean ofPostgres, Isolation isolation) {
         boolean isPostgresMode = "on".equals(settings.get(SettingRegistry.POSTGRES_MODE));

@@ -25,7 +25,8 @@ record SetRegexRules(String sql, boolean usesRe2) implements PreparedSql {
     SqlResult execute(SessionContext context) {
         context.transaction.requireImmediate("the settings of the database");
         context.namespace.setUsesRe2(usesRe2);
-        context.state().notice("the rules apply to new sessions, and existing rows are not checked again; reconnect all clients");
+        context.state().notice(
+                "the rules apply to new sessions, and existing rows are not checked again; reconnect all clients");
         return new UpdateResult(0);
     }
 }

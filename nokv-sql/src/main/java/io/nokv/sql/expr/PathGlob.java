@@ -59,7 +59,9 @@ public final class PathGlob {
         List<String> all = List.of("");
         for (int at = 0, end; at < segment.length(); at = end + 1) {
             char c = segment.charAt(at);
-            end = c == '[' ? Glob.closingBracket(segment, at, Glob.Syntax.SQL) : c == '{' ? segment.indexOf('}', at) : at;
+            end = c == '['
+                    ? Glob.closingBracket(segment, at, Glob.Syntax.SQL)
+                    : c == '{' ? segment.indexOf('}', at) : at;
             if (end < 0) {
                 throw invalid("has a " + c + " that is not closed within its path component");
             }

@@ -36,7 +36,8 @@ public final class Patterns {
         public Matches matches(MatchContext context, String text, String pattern, String flags) {
             Compiled known = last.get();
             boolean usesRe2 = context.usesRe2();
-            if (known == null || known.usesRe2 != usesRe2 || !known.pattern.equals(pattern) || !known.flags.equals(flags)) {
+            if (known == null || known.usesRe2 != usesRe2 || !known.pattern.equals(pattern)
+                    || !known.flags.equals(flags)) {
                 known = new Compiled(pattern, flags, usesRe2, compile(pattern, flags, dialect, usesRe2));
                 last = new SoftReference<>(known);
             }
@@ -44,7 +45,8 @@ public final class Patterns {
         }
     }
 
-    private record Compiled(String pattern, String flags, boolean usesRe2, BiFunction<String, Runnable, Matches> compiled) {}
+    private record Compiled(String pattern, String flags, boolean usesRe2,
+            BiFunction<String, Runnable, Matches> compiled) {}
 
     private Patterns() {}
 
@@ -71,7 +73,8 @@ public final class Patterns {
         }
         try {
             // RE2 checks the syntax for both dialects.
-            Pattern checked = Pattern.compile(usesRe2 ? pattern : translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
+            Pattern checked = Pattern
+                    .compile(usesRe2 ? pattern : translateClasses(pattern, (options & Pattern.DOTALL) == 0), options);
             return dialect == Dialect.POSTGRESQL && !usesRe2
                     ? new Automaton(pattern, options)::matches
                     : (text, tick) -> Re2Matches.of(checked, text, tick);

@@ -36,16 +36,19 @@ final class PatternFunctions {
                 add(table, negated ? "NOT SIMILAR TO" : "SIMILAR TO", BOOLEAN, arity,
                         (cache, context, v) -> Patterns.isFound(cache, context, v[0],
                                 Patterns.ofSimilar(v[1], v.length > 2 ? v[2] : "\\",
-                                        context.usesRe2() ? Dialect.NOKV : table.dialect()), "") != negated);
+                                        context.usesRe2() ? Dialect.NOKV : table.dialect()),
+                                "") != negated);
             }
         }
         for (int flags = 0; flags <= 1; flags++) {
             add(table, "REGEXP_LIKE", BOOLEAN, 2 + flags,
                     (cache, context, v) -> Patterns.isFound(cache, context, v[0], v[1], v.length > 2 ? v[2] : ""));
             add(table, "REGEXP_REPLACE", VARCHAR, 3 + flags,
-                    (cache, context, v) -> Patterns.replace(cache, context, v[0], v[1], v[2], v.length > 3 ? v[3] : ""));
+                    (cache, context, v) -> Patterns.replace(cache, context, v[0], v[1], v[2],
+                            v.length > 3 ? v[3] : ""));
         }
-        add(table, "REGEXP_SUBSTR", VARCHAR, 2, (cache, context, v) -> Patterns.first(cache, context, v[0], v[1], false));
+        add(table, "REGEXP_SUBSTR", VARCHAR, 2,
+                (cache, context, v) -> Patterns.first(cache, context, v[0], v[1], false));
         add(table, "SUBSTRING", VARCHAR, 2, (cache, context, v) -> Patterns.first(cache, context, v[0], v[1], true));
         add(table, "REGEXP_INSTR", INTEGER, 2, (cache, context, v) -> Patterns.position(cache, context, v[0], v[1]));
         add(table, "REGEXP_COUNT", INTEGER, 2, (cache, context, v) -> Patterns.count(cache, context, v[0], v[1]));

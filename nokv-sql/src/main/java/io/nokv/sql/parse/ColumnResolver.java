@@ -76,8 +76,11 @@ public final class ColumnResolver {
      * {@code f.checksum = checksum}, distinguishes the two, unless the bare name is all that it selects. Requires that the whole query is validated.
      */
     public @Nullable PassedOver passedOver() {
-        return selectedOuter != null ? selectedOuter : skipped.entrySet().stream().filter(each -> !qualified.contains(each.getKey())).map(Map.Entry::getValue)
-                .findFirst().orElse(null);
+        return selectedOuter != null
+                ? selectedOuter
+                : skipped.entrySet().stream().filter(each -> !qualified.contains(each.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findFirst().orElse(null);
     }
 
     /** Notes, before it is resolved, that a name is the whole select list of a query. */
@@ -130,7 +133,8 @@ public final class ColumnResolver {
     }
 
     /** A stored view keeps its rows, so its names are not reported. */
-    private void passOver(SqlIdentifier name, SystemColumn inner, SqlValidatorNamespace outer, SqlValidatorScope scope) {
+    private void passOver(SqlIdentifier name, SystemColumn inner, SqlValidatorNamespace outer,
+            SqlValidatorScope scope) {
         if (Dialect.ofView() == null && CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name)) {
             PassedOver found = new PassedOver(SqlNode.clone(name), alias(inner.table, scope), alias(outer, scope));
             skipped.putIfAbsent(inner, found);

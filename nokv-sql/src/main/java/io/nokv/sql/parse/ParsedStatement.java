@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement as the parser returns it. */
 public sealed interface ParsedStatement
-        permits ParsedStatement.SetRegexRules, ParsedStatement.EnablePostgresMode, ParsedStatement.Planned, SessionCommand, UserStatement,
+        permits ParsedStatement.SetRegexRules, ParsedStatement.EnablePostgresMode, ParsedStatement.Planned,
+        SessionCommand, UserStatement,
         IndexStatement, RelationStatement {
     /**
      * A query or a change, which needs a plan. Validation modifies the trees, so they can be planned only once.

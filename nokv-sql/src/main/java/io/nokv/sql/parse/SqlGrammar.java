@@ -130,7 +130,9 @@ public final class SqlGrammar {
             } catch (SqlFailure | CalciteContextException e) {
                 // The outer column often has another type, or is not grouped.
                 ColumnResolver.PassedOver name = columns.passedOver();
-                throw name == null || (e instanceof SqlFailure own && !own.sqlState().startsWith("42")) ? e : name.failure();
+                throw name == null || (e instanceof SqlFailure own && !own.sqlState().startsWith("42"))
+                        ? e
+                        : name.failure();
             }
         }
 

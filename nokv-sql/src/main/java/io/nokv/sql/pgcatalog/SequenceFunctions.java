@@ -78,7 +78,8 @@ public final class SequenceFunctions {
         into.declaring(Effect.VOLATILE, Effect.PRIVILEGED_READ).add("currval", BIGINT, List.of(TEXT),
                 (catalog, a) -> sequence(catalog, a.text(0)).current());
         for (List<Column.Type> parameters : List.of(List.of(TEXT, BIGINT), List.of(TEXT, BIGINT, BOOLEAN))) {
-            into.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.POSTGRES_PLACEMENT, Effect.SEQUENCE_ASSIGNMENT).add("setval", BIGINT, parameters,
+            into.declaring(Effect.VOLATILE, Effect.CHANGE, Effect.POSTGRES_PLACEMENT, Effect.SEQUENCE_ASSIGNMENT).add(
+                    "setval", BIGINT, parameters,
                     (catalog, a) -> {
                         sequence(catalog, a.text(0)).set(a.number(1), a.count() < 3 || a.isTrue(2));
                         return a.number(1);

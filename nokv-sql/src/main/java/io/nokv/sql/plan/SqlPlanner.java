@@ -520,7 +520,8 @@ public final class SqlPlanner {
             lowering.startAfter(slots);
             RelNode lifted = new SubPlans(lowering, cluster.getRexBuilder()).lift(root.rel);
             RelNode optimised = optimiser.optimise(
-                    EffectPlanner.plan(root.withRel(lifted).project(), lowering::newSlot).accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
+                    EffectPlanner.plan(root.withRel(lifted).project(), lowering::newSlot)
+                            .accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
             PlanNode plan = lowering.lower(decisive.inspect(optimised))
                     .guardedBy(ExprCompiler.plain().compileAll(scoped.guards()));
             deadline.check();

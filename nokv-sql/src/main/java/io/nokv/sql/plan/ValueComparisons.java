@@ -84,10 +84,12 @@ final class ValueComparisons {
     /** Removes the conversions between types of text, or between types of arrays. */
     private static RexNode unwrapped(RexNode value) {
         return value instanceof RexCall call && call.getOperands().size() == 1
-                && (call.getOperator().getName().equals("CAST") || call.getOperator().equals(FunctionOperator.OPAQUE_TEXT))
-                && call.getType().getSqlTypeName().getFamily() == call.getOperands().getFirst().getType().getSqlTypeName().getFamily()
-                        ? unwrapped(call.getOperands().getFirst())
-                        : value;
+                && (call.getOperator().getName().equals("CAST")
+                        || call.getOperator().equals(FunctionOperator.OPAQUE_TEXT))
+                && call.getType().getSqlTypeName().getFamily() == call.getOperands().getFirst().getType()
+                        .getSqlTypeName().getFamily()
+                                ? unwrapped(call.getOperands().getFirst())
+                                : value;
     }
 
     /** Returns the values that an expression of a node can have, or null if they are unknown. */

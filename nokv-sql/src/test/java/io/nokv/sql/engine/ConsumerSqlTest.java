@@ -109,7 +109,8 @@ class ConsumerSqlTest {
     @Test
     void aNullSelectsNoDefault() {
         assertEquals("23502", sql.state("UPDATE nokv.journals SET retention_ms = NULL"));
-        assertEquals("23502", sql.state("UPDATE nokv.journals SET max_bytes = (SELECT max(size) FROM files WHERE false)"));
+        assertEquals("23502",
+                sql.state("UPDATE nokv.journals SET max_bytes = (SELECT max(size) FROM files WHERE false)"));
         assertEquals(1_000_000_000L, sql.value("SELECT retention_ms FROM journals"));
         sql.update("UPDATE nokv.journals SET retention_ms = DEFAULT");
         assertEquals(604_800_000L, sql.value("SELECT retention_ms FROM journals"));

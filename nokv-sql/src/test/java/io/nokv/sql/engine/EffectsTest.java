@@ -63,7 +63,8 @@ class EffectsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT DISTINCT s.label FROM # LIMIT 1", "SELECT s.label FROM # EXCEPT SELECT 'v3'",
-            "SELECT s.label FROM # GROUP BY 1 HAVING count(*) > 1", "SELECT s.label FROM # ORDER BY s.label, r.mount LIMIT 1",
+            "SELECT s.label FROM # GROUP BY 1 HAVING count(*) > 1",
+            "SELECT s.label FROM # ORDER BY s.label, r.mount LIMIT 1",
             "SELECT 'v1' IN (SELECT s.label FROM #)",
             "SELECT * FROM (SELECT s.label, rank() OVER (ORDER BY s.label) AS n FROM #) q WHERE n = 1",
             "WITH g AS (SELECT s.label FROM #) SELECT label, (SELECT count(*) FROM g) FROM g WHERE label = 'v1'",

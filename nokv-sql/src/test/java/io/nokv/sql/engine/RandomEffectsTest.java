@@ -118,7 +118,8 @@ class RandomEffectsTest {
         TestSeed.check(RandomEffectsTest.class, random -> {
             int count = 0;
             do {
-                try (SqlUnderTest sql = new SqlUnderTest(TestStore.KV.namespace(), count == 0 || random.nextBoolean())) {
+                try (SqlUnderTest sql = new SqlUnderTest(TestStore.KV.namespace(),
+                        count == 0 || random.nextBoolean())) {
                     List.of("CREATE TABLE s (k int PRIMARY KEY, ok int, p text, a bigint, b bigint)",
                             "CREATE TABLE t (id int PRIMARY KEY, v int)", "CREATE TEMP SEQUENCE q",
                             "INSERT INTO nokv.journals (retention_ms) VALUES (1000000000)",
@@ -175,7 +176,8 @@ class RandomEffectsTest {
                 query = pick(BARRIERS, random).replace("@", query);
                 mayFail = true;
             }
-            query = (random.nextBoolean() ? "SELECT s.k, s.res FROM (" + query + ") s"
+            query = (random.nextBoolean()
+                    ? "SELECT s.k, s.res FROM (" + query + ") s"
                     : "WITH w" + depth + " AS (" + query + ") SELECT s.k, s.res FROM w" + depth + " s")
                     + clauses(random, true);
             if (random.nextInt(4) == 0) {
@@ -190,7 +192,8 @@ class RandomEffectsTest {
         sql.update("SET plan_cache_mode = " + pick(List.of("force_generic_plan", "force_custom_plan"), random));
 
         List<Object> expected = keys(sql, query.replace("@", isDirect ? "s.p" : "SELECT s.p AS res"));
-        long passing = expected.stream().distinct().mapToLong(k -> sql.update("UPDATE s SET ok = 1 WHERE k = ?", k)).sum();
+        long passing = expected.stream().distinct().mapToLong(k -> sql.update("UPDATE s SET ok = 1 WHERE k = ?", k))
+                .sum();
         String argument = isConstant ? "(SELECT %s FROM s WHERE k = 1 / (SELECT max(ok) FROM s))" : null;
         String text = Pattern.compile("\\$([pab])").matcher(call.text).replaceAll(found -> argument != null
                 ? argument.replace("%s", found.group(1))

@@ -61,7 +61,8 @@ final class SqlScriptTest {
     void answersAsWritten(String script) throws IOException {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();
-        try (SqlUnderTest sql = SqlUnderTest.open(store); SqlSession plain = sql.openPlainSession();
+        try (SqlUnderTest sql = SqlUnderTest.open(store);
+                SqlSession plain = sql.openPlainSession();
                 SqlUnderTest earlier = SqlUnderTest.openEarlier(store);
                 SqlSession earlierPlain = earlier.openPlainSession()) {
             plantTree(earlier.fs);

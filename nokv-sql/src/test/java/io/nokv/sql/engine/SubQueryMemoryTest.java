@@ -46,8 +46,9 @@ final class SubQueryMemoryTest {
         // The sort of 64 MB fits, but not beside the eighth of the memory that answers may take.
         String many = "(SELECT a.i * 100 + b.i AS i FROM (VALUES " + values(50) + ") a(i), (VALUES " + HUNDRED
                 + ") b(i))";
-        assertEquals(4999, sql.rows("SELECT char_length(long) FROM (SELECT i, (SELECT max(repeat('y', 12800 * x) || m.i)"
-                + " FROM (VALUES (1)) v(x)) AS long FROM " + many + " m ORDER BY i OFFSET 1 ROWS) r").size());
+        assertEquals(4999,
+                sql.rows("SELECT char_length(long) FROM (SELECT i, (SELECT max(repeat('y', 12800 * x) || m.i)"
+                        + " FROM (VALUES (1)) v(x)) AS long FROM " + many + " m ORDER BY i OFFSET 1 ROWS) r").size());
     }
 
     @Test

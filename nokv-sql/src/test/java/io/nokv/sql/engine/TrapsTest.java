@@ -293,8 +293,9 @@ final class TrapsTest {
         files(3000);
         assertEquals(3000, sql.rows("SELECT d.name, i.size FROM dentries d JOIN inodes i ON i.mount = d.mount AND"
                 + " i.inode = d.inode WHERE d.mount = 'm' AND d.parent = 16777216").size());
-        assertEquals(4498500L, sql.value("SELECT sum(i.size)::bigint FROM dentries d JOIN inodes i ON i.mount = d.mount AND"
-                + " i.inode = d.inode WHERE d.mount = 'm' AND d.parent = 16777216"));
+        assertEquals(4498500L,
+                sql.value("SELECT sum(i.size)::bigint FROM dentries d JOIN inodes i ON i.mount = d.mount AND"
+                        + " i.inode = d.inode WHERE d.mount = 'm' AND d.parent = 16777216"));
     }
 
     @Test
@@ -331,7 +332,8 @@ final class TrapsTest {
             assertEquals("NOKV", catalog.schema());
             assertEquals(List.of("ALL_MOUNTS"), catalog.twins());
             assertEquals(
-                    List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents", "indexes",
+                    List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents",
+                            "indexes",
                             "quotas",
                             "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "changes",
                             "journals", "consumers", "sources", "set_aside_changes", "nodes", "regions",
@@ -342,10 +344,12 @@ final class TrapsTest {
                 assertEquals(table.primaryKey(), columns.subList(0, table.primaryKey().size()));
                 assertEquals(columns, earlier.columns("SELECT * FROM " + table.name()));
                 assertEquals(table.columns().stream().map(Column::type).toList(),
-                        earlier.session.prepare("SELECT * FROM " + table.name()).columns().stream().map(Column::type).toList());
+                        earlier.session.prepare("SELECT * FROM " + table.name()).columns().stream().map(Column::type)
+                                .toList());
             }
             assertEquals(List.of("mount", "parent", "name"), catalog.tables().get(3).primaryKey());
-            List<String> functions = new ArrayList<>(catalog.functions().stream().map(SqlCatalog.Function::name).toList());
+            List<String> functions = new ArrayList<>(
+                    catalog.functions().stream().map(SqlCatalog.Function::name).toList());
             assertTrue(functions.containsAll(List.of("READDIRPLUS", "SUBTREE", "DU", "PATH_OF", "INODE_OF")));
         }
     }

@@ -31,7 +31,8 @@ final class PatternsTest {
         Patterns.Cache cache = new Patterns.Cache(dialect);
         try {
             return List.of("", "a", "A", "aab", "b-a", "]", "a{01}", ":\t.").stream()
-                    .filter(text -> Patterns.isFound(cache, MatchContext.of(() -> {}), text, pattern, "")).toList().toString();
+                    .filter(text -> Patterns.isFound(cache, MatchContext.of(() -> {}), text, pattern, "")).toList()
+                    .toString();
         } catch (SqlFailure e) {
             return e.sqlState();
         }
@@ -52,7 +53,8 @@ final class PatternsTest {
         String text = "a".repeat(100_000);
         for (Dialect dialect : List.of(Dialect.NOKV, Dialect.POSTGRESQL)) {
             Patterns.Cache cache = new Patterns.Cache(dialect);
-            assertThrows(CancellationException.class, () -> Patterns.first(cache, MatchContext.of(cancelled), text, "a|a.*b", false));
+            assertThrows(CancellationException.class,
+                    () -> Patterns.first(cache, MatchContext.of(cancelled), text, "a|a.*b", false));
             assertEquals(1, Patterns.count(cache, MatchContext.of(cancelled), text, "^a"));
             assertEquals(0, Patterns.count(cache, MatchContext.of(cancelled), text, "(^b)c"));
             assertEquals("c", Patterns.first(cache, MatchContext.of(() -> {}), text + "bc", "ab(.)", true));
@@ -62,7 +64,9 @@ final class PatternsTest {
     @Test
     void aReplacementStopsAtTheLimitOfAText() {
         assertEquals("54000",
-                assertThrows(SqlFailure.class, () -> Patterns.replace(new Patterns.Cache(Dialect.POSTGRESQL), MatchContext.of(() -> {}),
-                        "a".repeat(100_000), ".*", "\\&".repeat(100_000), "")).sqlState());
+                assertThrows(SqlFailure.class,
+                        () -> Patterns.replace(new Patterns.Cache(Dialect.POSTGRESQL), MatchContext.of(() -> {}),
+                                "a".repeat(100_000), ".*", "\\&".repeat(100_000), ""))
+                        .sqlState());
     }
 }

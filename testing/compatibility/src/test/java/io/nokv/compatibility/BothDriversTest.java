@@ -192,7 +192,8 @@ final class BothDriversTest {
                     .returningResult(id).fetchSingle().value1());
             sql.transaction(inner -> {
                 var row = inner.dsl().select(at, tags, config).from("runs").forUpdate().skipLocked().fetchSingle();
-                results.accept(row.value1().toInstant() + " " + Arrays.toString(row.value2()) + " " + row.value3().data());
+                results.accept(
+                        row.value1().toInstant() + " " + Arrays.toString(row.value2()) + " " + row.value3().data());
             });
             results.accept(
                     Arrays.toString(sql.batch("INSERT INTO runs (id) VALUES (?)").bind(2).bind(3).execute()));
@@ -258,12 +259,13 @@ final class BothDriversTest {
     void dbScheduler() throws Exception {
         check("true\nfalse\n2026-03-01T12:00:00.000001Z\n[payload]\n", (source, results) -> {
             JdbcTemplate sql = new JdbcTemplate(source);
-            sql.execute("""
-                    CREATE TABLE scheduled_tasks (task_name text, task_instance text, task_data bytea,
-                      execution_time timestamptz NOT NULL, picked boolean NOT NULL, picked_by text, last_success timestamptz,
-                      last_failure timestamptz, consecutive_failures int, last_heartbeat timestamptz, version bigint NOT NULL,
-                      priority smallint, PRIMARY KEY (task_name, task_instance));
-                    CREATE INDEX ON scheduled_tasks (execution_time)""");
+            sql.execute(
+                    """
+                            CREATE TABLE scheduled_tasks (task_name text, task_instance text, task_data bytea,
+                              execution_time timestamptz NOT NULL, picked boolean NOT NULL, picked_by text, last_success timestamptz,
+                              last_failure timestamptz, consecutive_failures int, last_heartbeat timestamptz, version bigint NOT NULL,
+                              priority smallint, PRIMARY KEY (task_name, task_instance));
+                            CREATE INDEX ON scheduled_tasks (execution_time)""");
             BlockingQueue<String> executed = new LinkedBlockingQueue<>();
             OneTimeTask<String> task = Tasks.oneTime("once", String.class)
                     .execute((instance, _) -> executed.add(instance.getData()));

@@ -106,9 +106,11 @@ final class BlobHolders {
     void keep(BlobId blob, long waitsFor) {
         BlobHoldersRecord record = new BlobHoldersRecord(sizes.getOrDefault(blob, 0L), waitsFor, treesOf(blob));
         if (record.trees().isEmpty()
-                && (waitsFor == 0 || (HeldRanges.isMarker(waitsFor) && !runner.isActive(FormatFeature.BLOB_HOLDER_RANGES)))) {
+                && (waitsFor == 0
+                        || (HeldRanges.isMarker(waitsFor) && !runner.isActive(FormatFeature.BLOB_HOLDER_RANGES)))) {
             delete(blob);
-        } else if (!record.equals(stored.get(blob)) && (!kept.trees().isEmpty() || runner.isActive(FormatFeature.FIXED_SNAPSHOTS))) {
+        } else if (!record.equals(stored.get(blob))
+                && (!kept.trees().isEmpty() || runner.isActive(FormatFeature.FIXED_SNAPSHOTS))) {
             txn.put(ContentKeys.blobHolders(mount.mount(), blob),
                     writesRanges ? record.encode() : record.encodeAsList(index.expand(record.trees())));
         }

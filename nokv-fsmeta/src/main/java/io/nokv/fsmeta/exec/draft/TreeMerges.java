@@ -271,7 +271,9 @@ public final class TreeMerges {
                     changed,
                     ChangedEntries.UNKNOWN, work);
             DraftTable.setBase(changes.txn, now.mount, row, draft.at(reviewed),
-                    runner.isActive(FormatFeature.DRAFT_BASES) ? MergedPaths.sample(plan.edits, row.mergedPaths()) : List.of());
+                    runner.isActive(FormatFeature.DRAFT_BASES)
+                            ? MergedPaths.sample(plan.edits, row.mergedPaths())
+                            : List.of());
             if (label != null) {
                 labels.add(changes.on(mount), draft.origin(), label);
             }

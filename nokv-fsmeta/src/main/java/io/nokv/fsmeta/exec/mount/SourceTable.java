@@ -85,7 +85,8 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
             if (change instanceof SourceChange.Claim) {
                 runner.require(FormatFeature.SOURCES);
             }
-            boolean storesHealth = change instanceof SourceChange.Report && runner.isActive(FormatFeature.SOURCE_HEALTH);
+            boolean storesHealth = change instanceof SourceChange.Report
+                    && runner.isActive(FormatFeature.SOURCE_HEALTH);
             boolean storesScans = runner.isActive(FormatFeature.SOURCE_SCANS);
             return attempts
                     .runContended(

@@ -126,7 +126,8 @@ public final class Snapshots {
             Horizons.pin(txn, reads, version);
             long now = expiry.startMillis(txn);
             SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
-                    .withHistory(SettingsRows.snapshotsKeepHistory(txn) || !runner.isActive(FormatFeature.KEPT_VERSIONS));
+                    .withHistory(
+                            SettingsRows.snapshotsKeepHistory(txn) || !runner.isActive(FormatFeature.KEPT_VERSIONS));
             SnapshotInfo published = info(name, root, version, record);
             if (ttlMillis != 0) {
                 Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);

@@ -172,7 +172,8 @@ public final class Nodes implements Peers {
         Node node = ask(address, timeoutMillis);
         return node == null
                 ? null
-                : new NodeStatus(node.getId(), node.getProtocol(), node.getFormat(), node.getClusterId(), node.getDirectoryId(),
+                : new NodeStatus(node.getId(), node.getProtocol(), node.getFormat(), node.getClusterId(),
+                        node.getDirectoryId(),
                         node.getLeaderId(), node.getProblem(),
                         node.getProgressMap().entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
                                 entry -> new DirectoryProgress.Mark(entry.getValue().getRun(),

@@ -191,7 +191,8 @@ public final class StatementParser {
                 ? String.join(", ", assign.assignments().getFirst().values())
                 : "";
         if (!value.equalsIgnoreCase("re2") && !value.equalsIgnoreCase("dialect")) {
-            throw SqlState.INVALID_PARAMETER.failure("invalid value for parameter \"nokv.regex_rules\": \"" + value + "\"")
+            throw SqlState.INVALID_PARAMETER
+                    .failure("invalid value for parameter \"nokv.regex_rules\": \"" + value + "\"")
                     .withHint("use dialect or re2");
         }
         return new ParsedStatement.SetRegexRules(value.equalsIgnoreCase("re2"));

@@ -241,12 +241,15 @@ public final class StoredText implements ParsedText {
         Map<Integer, Set<String>> byOffset = new TreeMap<>(Comparator.reverseOrder());
         for (SqlIdentifier key : keys) {
             int by = IntStream.range(1, tokens.size())
-                    .filter(i -> endsGroupBy(i) && byStart.compare(tokens.get(i).position(), key.getParserPosition()) < 0).max()
+                    .filter(i -> endsGroupBy(i)
+                            && byStart.compare(tokens.get(i).position(), key.getParserPosition()) < 0)
+                    .max()
                     .orElseThrow();
             // The planner keeps the case of an unquoted alias, which PostgreSQL folds.
             String alias = key.names.getFirst();
             String table = text.contains(CopyStatement.quoted(alias)) ? alias : alias.toLowerCase(Locale.ROOT);
-            byOffset.computeIfAbsent(tokens.get(tokens.get(by + 1).key().equals("ALL") ? by + 1 : by).end(), _ -> new LinkedHashSet<>())
+            byOffset.computeIfAbsent(tokens.get(tokens.get(by + 1).key().equals("ALL") ? by + 1 : by).end(),
+                    _ -> new LinkedHashSet<>())
                     .add(" " + CopyStatement.quoted(table) + "." + CopyStatement.quoted(key.names.getLast()) + ",");
         }
         StringBuilder complete = new StringBuilder(text);

@@ -219,7 +219,8 @@ final class CallAssembly {
 
     /** Returns whether no table precedes a position, as in a SELECT without FROM. */
     private boolean followsOneRow(int position) {
-        return order.stream().limit(position).allMatch(item -> item.isScalar || (isOneRow(item.rel) && !item.columns().intersects(used)));
+        return order.stream().limit(position)
+                .allMatch(item -> item.isScalar || (isOneRow(item.rel) && !item.columns().intersects(used)));
     }
 
     private List<RexNode> keysOf(LogicalSort written) {

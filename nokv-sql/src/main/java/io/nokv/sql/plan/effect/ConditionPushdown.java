@@ -43,7 +43,8 @@ public final class ConditionPushdown {
             case LogicalAggregate groups when groups.getGroupType() == Aggregate.Group.SIMPLE
                     && groups.getGroupCount() > 0 && read.length() <= groups.getGroupCount() ->
                 List.of(filtered(groups.getInput(),
-                        substitute(condition, key -> rex.makeInputRef(groups.getInput(), groups.getGroupSet().nth(key)))));
+                        substitute(condition,
+                                key -> rex.makeInputRef(groups.getInput(), groups.getGroupSet().nth(key)))));
             case LogicalSort sort when sort.offset == null && sort.fetch == null ->
                 List.of(filtered(sort.getInput(), condition));
             case LogicalFilter filter -> {
@@ -82,7 +83,8 @@ public final class ConditionPushdown {
         return conditions.isEmpty()
                 ? input
                 : LogicalFilter.create(input, RexUtil.flatten(rex,
-                        RexUtil.removeNullabilityCast(rex.getTypeFactory(), RexUtil.composeConjunction(rex, conditions))));
+                        RexUtil.removeNullabilityCast(rex.getTypeFactory(),
+                                RexUtil.composeConjunction(rex, conditions))));
     }
 
     static boolean isPure(RexNode expression) {

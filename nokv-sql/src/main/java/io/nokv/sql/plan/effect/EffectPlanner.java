@@ -127,7 +127,8 @@ public final class EffectPlanner {
         int keys = groups.getGroupCount();
         return fields(groups, field -> field < keys
                 ? ofInput.get(groups.getGroupSet().nth(field))
-                : groups.getGroupSet().intersects(ofInput) || groups.getAggCallList().get(field - keys).getArgList().stream().anyMatch(ofInput::get));
+                : groups.getGroupSet().intersects(ofInput)
+                        || groups.getAggCallList().get(field - keys).getArgList().stream().anyMatch(ofInput::get));
     }
 
     private static ImmutableBitSet fields(RelNode rel, IntPredicate isWanted) {

@@ -55,7 +55,8 @@ final class BarrierLowering {
         PlanNode rows = lowering.lower(node.getLeft());
         PlanNode call = lowering.lower(node.getRight());
         return new PlanNode("Call", node.options().isOuter() ? "left" : "inner", List.of(rows, call), node.getRowType(),
-                rows.rows() * call.rows(), call.ordering().mustBeKept() ? rows.ordering().asRequested() : rows.ordering(),
+                rows.rows() * call.rows(),
+                call.ordering().mustBeKept() ? rows.ordering().asRequested() : rows.ordering(),
                 new CallJoin(rows.operator(), call.operator(), call.fields(), node.options()));
     }
 

@@ -67,11 +67,11 @@ public final class Effects {
         List<String> found = new ArrayList<>();
         Volatility.walk(query, rel -> found.isEmpty() && enters.test(rel)
                 && !(rel instanceof WithQuery with && with.item().isIndependent()), node -> {
-            String name = node instanceof RexCall call ? effectOf(call) : null;
-            if (name != null) {
-                found.add(name);
-            }
-        });
+                    String name = node instanceof RexCall call ? effectOf(call) : null;
+                    if (name != null) {
+                        found.add(name);
+                    }
+                });
         return found.isEmpty() ? null : found.getFirst();
     }
 

@@ -47,7 +47,8 @@ record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame 
     /** Fails, because sessions with different rules can share a plan. */
     @Override
     public boolean usesRe2() {
-        throw SqlState.NOT_SUPPORTED.failure("the rules of regular expressions are not known while a statement is planned");
+        throw SqlState.NOT_SUPPORTED
+                .failure("the rules of regular expressions are not known while a statement is planned");
     }
 
     @Override

@@ -117,7 +117,9 @@ public final class SubPlans {
             // It looks at no field.
             bound = LogicalProject.create(bound, List.of(), List.of(rex.makeLiteral(true)), List.of("found"), Set.of());
         }
-        bound = compared > 0 ? EffectPlanner.planCompared(bound, planner::newSlot) : EffectPlanner.plan(bound, planner::newSlot);
+        bound = compared > 0
+                ? EffectPlanner.planCompared(bound, planner::newSlot)
+                : EffectPlanner.plan(bound, planner::newSlot);
         String effect = Effects.firstIn(bound);
         SubPlan.Runs runs = effect == null && !Volatility.differsBetweenRuns(subQuery.rel)
                 ? SubPlan.Runs.ANY

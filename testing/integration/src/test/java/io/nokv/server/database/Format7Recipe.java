@@ -38,7 +38,8 @@ final class Format7Recipe {
         HistoryMark mark;
         try (NamespaceClient server = NamespaceClient.connect("127.0.0.1", Integer.parseInt(arguments[0]))) {
             long pub = server.apply(
-                    new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("pub"), NewInode.directory(0755)), null)
+                    new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("pub"), NewInode.directory(0755)),
+                    null)
                     .entry().inode();
             Drafts drafts = server.drafts();
             mark = drafts.markHistory(MOUNT);

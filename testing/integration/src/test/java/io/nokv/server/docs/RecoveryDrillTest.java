@@ -84,7 +84,7 @@ final class RecoveryDrillTest {
     RecoveryDrillTest(Edition edition) throws IOException, InterruptedException {
         page = edition.page(GUIDE);
         commands = page.blocks().stream().filter(block -> block.info().equals("sh"))
-            .flatMap(block -> block.text().lines()).collect(Collectors.toCollection(ArrayDeque::new));
+                .flatMap(block -> block.text().lines()).collect(Collectors.toCollection(ArrayDeque::new));
     }
 
     static List<Edition> editions() throws IOException, InterruptedException {

@@ -31,7 +31,8 @@ class WatchRestartTest {
 
     private ServerProcess start(HeldPorts ports) throws IOException {
         Path log = directory.resolve("log");
-        return ServerProcess.ready(ServerProcess.command(log, "server", "--project-defaults", "--data", directory.resolve("data").toString(),
+        return ServerProcess.ready(ServerProcess.command(log, "server", "--project-defaults", "--data",
+                directory.resolve("data").toString(),
                 "--jdbc-port", "0", "--http-port", "0", "--grpc-port", Integer.toString(ports.get(0))));
     }
 

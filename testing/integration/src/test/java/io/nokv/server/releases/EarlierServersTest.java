@@ -43,7 +43,8 @@ final class EarlierServersTest {
                             .replace("URL", "jdbc:nokv://" + at.jdbc() + "/data"))
                     .toList();
             assertEquals(lines,
-                    Release.output(Jvm.nokv().withMain(ReleasedCommands.class).command(lines).directory(directory.toFile())));
+                    Release.output(
+                            Jvm.nokv().withMain(ReleasedCommands.class).command(lines).directory(directory.toFile())));
             assertFalse(CapturedRun.of("status", "--addr", at.grpc()).expect(0).out().contains("upgrade:"));
             assertCapabilities(at, Capability.SESSION_DIRECTORIES);
         }
@@ -60,7 +61,8 @@ final class EarlierServersTest {
             CapturedRun.of("mount", "set-storage", "default", "--blob-store", directory.resolve("blobs").toString(),
                     "--addr", address).expect(0);
             ChildProcess
-                    .run(release.command(List.of("push", source.toString(), "/set", "--label", "v1", "--addr", address)));
+                    .run(release
+                            .command(List.of("push", source.toString(), "/set", "--label", "v1", "--addr", address)));
             for (int pull = 0; pull < 2; pull++) {
                 String notice = CapturedRun.of("pull", "/set@v1", pulled.toString(), "--addr", address).expect(0).err();
                 assertTrue(notice.contains("requires a server of release 0.7.0"), notice);

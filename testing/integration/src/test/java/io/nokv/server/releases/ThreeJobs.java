@@ -37,7 +37,8 @@ final class ThreeJobs {
     }
 
     static NamespaceClientOptions optionsFor(String address) {
-        return NamespaceClientOptions.of("127.0.0.1", Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+        return NamespaceClientOptions.of("127.0.0.1",
+                Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
     }
 
     private static List<String> sql(ChildProcess server, String mount, String... statements) throws SQLException {

@@ -47,7 +47,8 @@ final class ShellTerminal implements AutoCloseable {
     }
 
     private String awaitPrompt(int from) throws IOException {
-        return Await.value("the prompt", Duration.ofMinutes(2), () -> Files.readString(screen, StandardCharsets.ISO_8859_1).substring(from),
+        return Await.value("the prompt", Duration.ofMinutes(2),
+                () -> Files.readString(screen, StandardCharsets.ISO_8859_1).substring(from),
                 shown -> shown.contains(READING));
     }
 

@@ -57,7 +57,8 @@ final class ShellTerminalTest {
     void start() {
         server = LocalServer.start(directory.resolve("data"));
         endpoint = AvaticaEndpoint.start(server.database().sql(), MetaOptions.defaults().withIdleNanos(200_000_000),
-                new EndpointOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1 << 20, 16 << 10, 64, 64, 1, 1, 16L << 20,
+                new EndpointOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1 << 20, 16 << 10, 64,
+                        64, 1, 1, 16L << 20,
                         null),
                 clock, server.database().ports().scheduler());
         url = "jdbc:nokv://127.0.0.1:" + endpoint.address().getPort() + "/default";
@@ -87,8 +88,9 @@ final class ShellTerminalTest {
 
     @Test
     void aReleasedServerIsAsSafe() throws Exception {
-        Path config = Files.writeString(directory.resolve("released.json"), """
-                {"grpc": {"port": 0}, "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0, "mode": true}}""");
+        Path config = Files.writeString(directory.resolve("released.json"),
+                """
+                        {"grpc": {"port": 0}, "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0, "mode": true}}""");
         try (ChildProcess released = new ChildProcess(
                 Release.of("0.7.0").command(List.of("server", "--config",
                         config.toString(), "--data", directory.resolve("released").toString())),
@@ -204,7 +206,8 @@ final class ShellTerminalTest {
         assertShows(released, script(url, "csv", MARCH + "RESET timezone;" + times).out);
         for (String set : List.of("BEGIN; SET LOCAL TIME ZONE 'Asia/Kolkata';",
                 "SELECT set_config('TimeZone', 'Asia/Kolkata', false);")) {
-            assertShows("\"2026-03-01 05:30:00.0+05:30\",\"2026-03-01 12:00:00.0\"", script(url, "csv", set + times).out);
+            assertShows("\"2026-03-01 05:30:00.0+05:30\",\"2026-03-01 12:00:00.0\"",
+                    script(url, "csv", set + times).out);
         }
     }
 

@@ -88,7 +88,8 @@ enum LifeCycleBug {
     }
 
     private static NodeStatus inCluster(NodeStatus status, String clusterId) {
-        return new NodeStatus(status.id(), status.protocol(), status.format(), clusterId, status.directoryId(), status.leaderId(),
+        return new NodeStatus(status.id(), status.protocol(), status.format(), clusterId, status.directoryId(),
+                status.leaderId(),
                 status.problem(), status.progress());
     }
 }

@@ -56,7 +56,8 @@ final class SimPeers implements Peers {
             }
             Coordinator coordinator = callee.coordinator();
             if (coordinator != null) {
-                return cluster.lifeCycleBug().joined(admit(coordinator, callee.runtime().membership().format(), node, wantedId, isSpare), node,
+                return cluster.lifeCycleBug().joined(
+                        admit(coordinator, callee.runtime().membership().format(), node, wantedId, isSpare), node,
                         callee.clusterId());
             }
             String leader = callee.isUp() ? callee.runtime().regions().rootLeaderAddress() : null;
@@ -65,7 +66,8 @@ final class SimPeers implements Peers {
         return result == null ? new JoinResult.Unavailable("no coordinator has responded") : result;
     }
 
-    private static JoinResult admit(Coordinator coordinator, DirectoryFormat format, NodeIdentity node, long wantedId, boolean isSpare) {
+    private static JoinResult admit(Coordinator coordinator, DirectoryFormat format, NodeIdentity node, long wantedId,
+            boolean isSpare) {
         try {
             return switch (coordinator.members().join(node.directory(), node.address(), wantedId,
                     isSpare ? Member.State.SPARE : Member.State.ACTIVE)) {

@@ -106,7 +106,8 @@ final class AgainstPostgresTest {
     @ParameterizedTest(name = "a project's configuration: {0}")
     @ValueSource(booleans = {true, false})
     void sameRows(boolean asProject, @TempDir Path directory) {
-        LongStream.rangeClosed(FIRST / BLOCK, (FIRST + STATEMENTS - 1) / BLOCK).parallel().forEach(block -> block(block, asProject, directory));
+        LongStream.rangeClosed(FIRST / BLOCK, (FIRST + STATEMENTS - 1) / BLOCK).parallel()
+                .forEach(block -> block(block, asProject, directory));
         System.out.println(summary());
         assertTrue(differences.isEmpty(), () -> differences.size() + " differences" + String.join("\n", differences));
         assertTrue(failed.sum() * 10 <= compared.sum(), () -> failed + " of " + compared + " statements fail on both");

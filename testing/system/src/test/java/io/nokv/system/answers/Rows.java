@@ -56,7 +56,8 @@ final class Rows {
             String insert = "INSERT INTO entries (parent, name, type, size, mode, uid, gid, mtime) VALUES ("
                     + dice.pick(directories) + ", '" + name(dice) + dice.pick("", i) + "', '"
                     + (directory ? "DIRECTORY" : "FILE") + "', " + (directory ? 0 : dice.below(8) * 100) + ", "
-                    + (dice.below(4) * (directory ? 8 : 1) + (directory ? 5 : 0)) + ", " + dice.below(3) + ", " + dice.below(8) + ", TIMESTAMP '202" + dice.below(9)
+                    + (dice.below(4) * (directory ? 8 : 1) + (directory ? 5 : 0)) + ", " + dice.below(3) + ", "
+                    + dice.below(8) + ", TIMESTAMP '202" + dice.below(9)
                     + "-03-0" + (1 + dice.below(9)) + " 0" + dice.below(9) + ":00:00')";
             try (Statement statement = nokv.createStatement()) {
                 statement.execute(insert);

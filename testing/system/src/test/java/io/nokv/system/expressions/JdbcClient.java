@@ -38,7 +38,8 @@ final class JdbcClient implements AutoCloseable {
 
     JdbcClient(int port, Dialect dialect, String zone, Login login) throws SQLException {
         this.connection = DriverManager
-                .getConnection("jdbc:nokv://127.0.0.1:" + port + "?dialect=" + dialect.label() + "&timeZone=" + zone, login.user(), Login.PASSWORD);
+                .getConnection("jdbc:nokv://127.0.0.1:" + port + "?dialect=" + dialect.label() + "&timeZone=" + zone,
+                        login.user(), Login.PASSWORD);
         this.zone = ZoneId.of(zone);
     }
 

@@ -77,7 +77,8 @@ final class RandomTablesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void historiesMeanWhatTheyMeanInPostgres(boolean inPostgresMode, @TempDir Path directory) throws IOException, SQLException {
+    void historiesMeanWhatTheyMeanInPostgres(boolean inPostgresMode, @TempDir Path directory)
+            throws IOException, SQLException {
         assumeTrue(PostgresServer.hasBinaries(), "PostgreSQL's binaries are there for Linux on x86-64 only");
         // As in production: Calcite has assertions that its own rewritings break.
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);

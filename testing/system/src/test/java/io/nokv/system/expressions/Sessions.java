@@ -56,7 +56,8 @@ final class Sessions implements AutoCloseable {
         this.zone = ZoneId.of(zone);
         postgres = new WireClient(ports.postgres(),
                 Map.of("user", "postgres", "database", "expressions", "timezone", zone));
-        wire = new WireClient(ports.wire(), Map.of("user", login.user(), "timezone", zone, Dialect.SETTING, dialect.label()));
+        wire = new WireClient(ports.wire(),
+                Map.of("user", login.user(), "timezone", zone, Dialect.SETTING, dialect.label()));
         jdbc = new JdbcClient(ports.jdbc(), dialect, zone, login);
     }
 

@@ -155,7 +155,8 @@ final class WireClient implements AutoCloseable {
                 .getEncoded();
         byte[] key = hmac(salted, "Client Key");
         String response = "c=biws," + fields[0];
-        byte[] proof = hmac(MessageDigest.getInstance("SHA-256").digest(key), String.join(",", SCRAM_FIRST, challenge, response));
+        byte[] proof = hmac(MessageDigest.getInstance("SHA-256").digest(key),
+                String.join(",", SCRAM_FIRST, challenge, response));
         for (int i = 0; i < proof.length; i++) {
             proof[i] ^= key[i];
         }
