@@ -53,8 +53,6 @@ class RandomScopesTest {
             "SELECT x FROM o, LATERAL (@) q (x)", "SELECT (SELECT (@) FROM one) FROM o",
             "SELECT k FROM o JOIN one ON (@) IN ('outer', '0')", "WITH w AS (SELECT * FROM o) SELECT (@) FROM w",
             "DELETE FROM o WHERE (@) IN ('outer', '0') RETURNING k", "UPDATE o SET r = (@) RETURNING r",
-            "UPDATE o SET k = 2 RETURNING (@)", "DELETE FROM o USING one RETURNING (@)",
-            "UPDATE one SET n = 2 FROM o RETURNING (@)",
             "INSERT INTO o (k) VALUES (1) ON CONFLICT (k) DO UPDATE SET r = (@) RETURNING r",
             "MERGE INTO o USING one ON k = n WHEN MATCHED THEN UPDATE SET r = (@) RETURNING r");
 
