@@ -1,5 +1,7 @@
 package io.nokv.server.trees;
 
+import io.nokv.fsmeta.api.Capability;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -55,9 +57,9 @@ final class RestoredDefinitions {
         try {
             return OptionalLong.of(target.send(new MountRestore.Describe("")));
         } catch (NamespaceException e) {
-            // Release 0.6.0 takes the step for an invalid request. A user who is no superuser restores only files.
-            if (!Set.of(Reason.UNSUPPORTED, Reason.INVALID_ARGUMENT, Reason.NOT_PERMITTED, Reason.MOUNT_NOT_FOUND)
-                    .contains(e.reason())) {
+            // A user who is no superuser restores only files.
+            if (!Set.of(Reason.UNSUPPORTED, Reason.NOT_PERMITTED, Reason.MOUNT_NOT_FOUND).contains(e.reason())
+                    && !EarlierReleases.lacks(target.namespace, Capability.RESTORE_DESCRIPTIONS, e)) {
                 throw e;
             }
             return OptionalLong.empty();

@@ -25,16 +25,19 @@ public enum Capability {
     DRAFTS(5, "a draft", "CreateDraft", "MergeDraft", "ListDrafts", "DropDraft"),
     VERSIONS(5, "versioning a directory", "CreateFixedSnapshot", "ResolveVersion", "DiffTrees", "Rollback"),
     SNAPSHOT_BLOB_SIZES(5, "measuring blobs", "MeasureSnapshotBlobs"),
+    REFRESHES(5, "refreshing the facts of a file"),
     TABLE_RESTORES(5, "restoring tables", "RestoreTables"),
 
     ATTACHED_DRAFTS(6, "attaching a draft", "AttachDraft"),
     SOURCE_IDENTITIES(6, "finding entries by their identity", "FindIdentities"),
     OWNED_OBJECTS(6, "listing the objects of a mount", "ListOwnedObjects"),
     MOUNT_RESTORES(6, "restoring this object", "RestoreMount"),
+    IMPLIED_DIRECTORIES(6, "checking whether a directory is implied"),
     RETAINED_BLOB_SIZES(6, "measuring the retained blobs", "MeasureRetainedBlobs"),
 
     PUSHES(7, "a push", "StagePatch", "ReadPatch", "PublishPatch"),
     HISTORY_MARKS(7, "a history mark", "MarkHistory", "CheckHistory"),
+    RESTORE_DESCRIPTIONS(7, "describing the target of a restore"),
     SESSION_DIRECTORIES(7, "a session with a directory"),
 
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),

@@ -44,6 +44,19 @@ public final class EarlierReleases {
         return Stream.of(Capability.values()).filter(capability -> capability.calls().contains(call));
     }
 
+    /**
+     * Returns whether an error comes from a server without a capability, which takes its options for invalid arguments. During a
+     * rolling upgrade that may be another node than the one that announces its capabilities, so the active format counts too.
+     */
+    public static boolean lacks(Namespace namespace, Capability capability, NamespaceException error) {
+        if (error.reason() != Reason.INVALID_ARGUMENT) {
+            return false;
+        }
+        Set<Capability> announced = namespace.capabilities();
+        return !announced.contains(capability) || !announced.contains(Capability.FINALIZED_UPGRADES)
+                || namespace.storageFormat().active() < capability.release();
+    }
+
     /** Returns whether an error in a pipeline means that the server lacks the RPC. */
     public static boolean isUnknownCall(Reason reason, String message) {
         return reason == Reason.INVALID_ARGUMENT && message.endsWith("call is empty or unknown to this server");

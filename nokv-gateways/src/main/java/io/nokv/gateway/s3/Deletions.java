@@ -1,6 +1,8 @@
 package io.nokv.gateway.s3;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -52,8 +54,9 @@ final class Deletions {
                 steps.addAll(removalsOfParents(List.of(name)));
             });
         } catch (NamespaceException e) {
-            // The directory is not implied, or a server before release 0.6.0 cannot check that.
-            if (name.isFolder() && (e.reason() == Reason.CONDITION_FAILED || e.reason() == Reason.INVALID_ARGUMENT)) {
+            // The directory is not implied, or the server cannot check that.
+            if (name.isFolder() && (e.reason() == Reason.CONDITION_FAILED
+                    || EarlierReleases.lacks(objects.namespace, Capability.IMPLIED_DIRECTORIES, e))) {
                 return;
             }
             if (meansAbsent(e.reason())) {

@@ -4,10 +4,12 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.content.FileOverwrite;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -449,7 +451,8 @@ final class Objects {
                     new Query.Require(mount, Condition.absent().of(EntryPath.ofInode(directory.parent())))), null);
             return true;
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.CONDITION_FAILED && e.reason() != Reason.INVALID_ARGUMENT) {
+            if (e.reason() != Reason.CONDITION_FAILED 
+                    && !EarlierReleases.lacks(namespace, Capability.IMPLIED_DIRECTORIES, e)) {
                 throw e;
             }
             return e.step() > 0; // The second step always fails, and so rolls the first back.

@@ -1,6 +1,7 @@
 package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.DirPage;
@@ -75,8 +76,8 @@ final class ProtectedDirectories {
         try {
             check(List.copyOf(new TreeMap<>(directories).descendingMap().entrySet()));
         } catch (NamespaceException e) {
-            // A server before release 0.6.0 rejects the condition. A dry run needs no write access.
-            if (e.reason() == Reason.INVALID_ARGUMENT
+            // A dry run needs no write access.
+            if (EarlierReleases.lacks(context.namespace(), Capability.IMPLIED_DIRECTORIES, e)
                     || (context.options().dryRun() && !NamespaceException.isRetryable(e))) {
                 return Map.of();
             }

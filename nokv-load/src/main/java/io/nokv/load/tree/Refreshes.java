@@ -1,6 +1,8 @@
 package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -59,9 +61,9 @@ final class Refreshes {
                 context.counters().isBeforeFormat6 = true;
             }
         } catch (NamespaceException e) {
-            switch (e.reason()) {
+            switch (EarlierReleases.lacks(context.namespace(), Capability.REFRESHES, e) ? Reason.UNSUPPORTED : e.reason()) {
                 // An earlier release, or a cluster that is being upgraded.
-                case INVALID_ARGUMENT, UNSUPPORTED -> {
+                case UNSUPPORTED -> {
                     context.counters().refreshesUnsupported = true;
                     commit(batch);
                 }

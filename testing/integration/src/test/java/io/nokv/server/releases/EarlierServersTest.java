@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The current commands and client work against the server of an earlier release, or name the release that they need. */
 @Tag(Tier.SYSTEM)
 final class EarlierServersTest {
+    private static final NamespaceException INVALID = new NamespaceException(Reason.INVALID_ARGUMENT, "invalid");
+
     @TempDir
     private Path directory;
 
@@ -81,6 +85,13 @@ final class EarlierServersTest {
         }
     }
 
+    @Test
+    void anInvalidArgumentOfACurrentServerIsNoMissingCapability() {
+        try (LocalServer server = LocalServer.start(directory); NamespaceClient client = server.connect()) {
+            assertFalse(EarlierReleases.lacks(client, Capability.IMPLIED_DIRECTORIES, INVALID));
+        }
+    }
+
     /** Checks with both transports that the server has exactly the capabilities up to {@code last}. */
     private static void assertCapabilities(Endpoints server, Capability last) {
         for (boolean pipelined : List.of(true, false)) {
@@ -88,6 +99,7 @@ final class EarlierServersTest {
                     .connect(ThreeJobs.optionsFor(server.grpc()).withPipelined(pipelined))) {
                 assertEquals(EnumSet.range(Capability.PATH_CALLS, last), client.capabilities());
                 assertLacks(Capability.FINALIZED_UPGRADES, client::finalizeUpgrade);
+                assertTrue(EarlierReleases.lacks(client, Capability.FINALIZED_UPGRADES, INVALID));
             }
         }
     }
