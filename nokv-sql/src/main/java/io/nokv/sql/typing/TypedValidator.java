@@ -195,12 +195,12 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         SqlValidatorScope scope = getJoinScope(pivot);
         pivot.forEachNameValues((_, values) -> {
             for (int i = 0; i < values.size(); i++) {
-                SqlNode column = pivot.axisList.get(i);
+                SqlIdentifier column = (SqlIdentifier) pivot.axisList.get(i);
                 if (!SqlUtil.isNullLiteral(values.get(i), false)
                         && SqlTypeUtil.inCharFamily(deriveType(scope, column)) != SqlTypeUtil
                                 .inCharFamily(deriveType(scope, values.get(i)))) {
                     throw SqlState.DATATYPE_MISMATCH
-                            .failure("a value of PIVOT does not have the type of column " + column, values.get(i));
+                            .failure("a value of PIVOT does not have the type of column " + column.names.getLast(), values.get(i));
                 }
             }
         });
