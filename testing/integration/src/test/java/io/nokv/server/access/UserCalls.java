@@ -230,7 +230,7 @@ final class UserCalls {
             "/debug/vars", "/debug/vars?names=true");
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
             "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt", "acls",
-            "unconfirmed", "source-problems", "backups", "restore", "versions", "snapshots", "consumers");
+            "unconfirmed", "source-problems", "backups", "restore", "versions", "snapshots", "consumers", "format");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 
