@@ -110,6 +110,8 @@ class SnapshotsTest {
         assertEquals(Reason.VERSION_IN_FUTURE, refusal(() -> fs.namespace().view(now + (1L << 40)).close()));
         assertEquals(Reason.INVALID_ARGUMENT, refusal(() -> list(ROOT, -1)));
         fs.file(ROOT, "f");
+        // A background worker may still hold the version at which it started.
+        fs.awaitBackground();
         store.collect(fs);
         assertTrue(fs.namespace().safePoint() > now);
         assertEquals(Reason.VERSION_TOO_OLD, refusal(() -> list(ROOT, now)));
