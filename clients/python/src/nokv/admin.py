@@ -137,6 +137,19 @@ class Finding:
 class AdminCalls(Calls):
     """A group of the methods of `Client`. They apply to the client's mount. A change whose response is lost is `UnknownOutcome`."""
 
+    def capabilities(self) -> frozenset[str]:
+        """Returns the names of the server's capabilities. Requires a server of release 0.8.0 or later."""
+        return frozenset(self._call("GetCapabilities", pb.GetCapabilitiesRequest(), pb.GetCapabilitiesResponse).names)
+
+    def storage_format(self) -> tuple[int, int]:
+        """Returns the format that the database writes, and the newest one that the server supports."""
+        info = self._call("GetStorageFormat", pb.GetStorageFormatRequest(), pb.StorageFormatInfo)
+        return info.active, info.newest
+
+    def finalize_upgrade(self) -> int:
+        """Activates the newest format and returns it, as `nokv upgrade` does. Earlier releases then reject the database."""
+        return self._call("FinalizeUpgrade", pb.FinalizeUpgradeRequest(), pb.StorageFormatInfo).active
+
     def mounts(self) -> list[Mount]:
         return [Mount.parse(mount) for mount in self._call("ListMounts", pb.ListMountsRequest(), pb.ListMountsResponse).mounts]
 

@@ -57,7 +57,7 @@ final class ThreeJobs {
                     .expect(0);
             nokv(server, "blobs", "claim").expect(0);
             nokv(server, "mount", "register", "indexed").expect(0);
-            sql(server, "indexed", "INSERT INTO journals (mount) VALUES ('indexed')");
+            sql(server, "indexed", "INSERT INTO nokv.journals (mount) VALUES ('indexed')");
         }
         Path folder = Files.createDirectories(directory.resolve("folder"));
         Files.writeString(folder.resolve("part-" + round), content(round));
