@@ -80,6 +80,12 @@ public final class LocalKv implements TransactionalStore {
     /** The retention period does not apply below this version. */
     private volatile Timestamp discardedBefore = Timestamp.ZERO;
     private volatile boolean closed;
+    private final Timestamp fenceAtOpening;
+
+    /** Returns the bound of the timestamps that were issued before this opening. */
+    public Timestamp fenceAtOpening() {
+        return fenceAtOpening;
+    }
 
     private LocalKv(Engine engine, VersionFilter filter, KvOptions options, Ports ports) {
         Scheduler scheduler = ports.scheduler();
@@ -90,6 +96,7 @@ public final class LocalKv implements TransactionalStore {
         DeadRows dead = new DeadRows(options.deadRunRows(), this::scanLater);
         TimestampFence fence = new TimestampFence(engine, ports.clock());
         Timestamp before = new Timestamp(fence.load());
+        this.fenceAtOpening = before;
         warnOfClock(before.millis(), ports.clock().wallMillis());
         this.oracle = engine.isEndedByFullDevice()
                 ? TimestampOracle.openAtFence(fence, ports.clock(), scheduler, options.timestampWindowMillis())

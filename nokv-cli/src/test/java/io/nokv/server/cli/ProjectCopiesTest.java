@@ -4,6 +4,7 @@ import static io.nokv.server.cli.UserShell.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.database.Database;
@@ -235,6 +236,27 @@ class ProjectCopiesTest {
         backUp("offsite");
         kept.add(backUp("offsite"));
         assertEquals(kept, backupNames());
+    }
+
+    @Test
+    void theBackupOfAnOlderCopyDoesNotReplaceThatOfANewerOne() throws IOException {
+        pushTwoVersions(true);
+        home.copy("original/nokv-data", "monday");
+        original.ok("mount register later");
+        home.copy("original/nokv-data", "tuesday");
+        assertEquals(List.of(backUp("tuesday"), backUp("monday")), backupNames());
+        home.ok("restore ./backups --data restored");
+        assertContains("later", home.ok("mount list --data restored").out());
+    }
+
+    /** The write is not recorded as the first one, like those of release 0.7.0. */
+    @Test
+    void aCopyWithAnUnrecordedWriteKeepsItsBackups() throws IOException {
+        pushTwoVersions(true);
+        home.copy("original/nokv-data", "fork");
+        RestoreCompletion.asHousekeeping(() -> home.ok("mount register own --data fork"));
+        home.copy("original/nokv-data", "unchanged");
+        assertEquals(List.of(backUp("fork"), backUp("unchanged")), backupNames());
     }
 
     /** Returns the name of the new backup. */

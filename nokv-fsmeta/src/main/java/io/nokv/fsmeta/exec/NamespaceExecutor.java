@@ -150,8 +150,8 @@ public final class NamespaceExecutor
     }
 
     /** Separates the later backups of a copied single server from those of its original. */
-    public void markCopy() {
-        gate.change(parts.restoreCompletion::markCopy);
+    public void markCopy(long storedVersion) {
+        gate.change(() -> parts.restoreCompletion.markCopy(storedVersion));
     }
 
     /** Keeps a mount that has had blobs from releasing any until its ownership is confirmed. Returns whether that is a change. */

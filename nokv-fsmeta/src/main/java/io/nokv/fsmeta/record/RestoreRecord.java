@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param progress null when the restore is complete
  * @param copyId random and positive if the data directory was copied after the restore had completed; otherwise 0
  * @param sharedId the id that the unchanged copies of one database have in common; 0 once the copy has accepted a write
+ * @param sourceVersion the version at which an unchanged copy was taken from its original; otherwise 0
  */
 public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip total, @Nullable Progress progress,
-        long copyId, long sharedId) {
+        long copyId, long sharedId, long sourceVersion) {
     public static final RestoreRecord NEVER = new RestoreRecord(0, 0, 0, Skip.NONE, Skip.NONE, null);
 
     /** The time after a restore during which nothing of the backup expires. */
@@ -33,22 +34,23 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
     private static final long COPY_ID_MASK = 0x7F7F_FFFF_FFFF_FFFFL;
 
     public RestoreRecord(long id, long count, long atMillis, Skip skip, Skip total, @Nullable Progress progress) {
-        this(id, count, atMillis, skip, total, progress, 0, 0);
+        this(id, count, atMillis, skip, total, progress, 0, 0, 0);
     }
 
     /** Returns the record of a copy. The restore must be complete. */
-    public RestoreRecord ofCopy(long randomId) {
+    public RestoreRecord ofCopy(long randomId, long storedVersion) {
         // Random ids are odd, so a shared id is never that of a database.
-        return withIds(randomId & COPY_ID_MASK, sharedId != 0 ? sharedId : (seriesId() & ~1L) | 2);
+        return withIds(randomId & COPY_ID_MASK, sharedId != 0 ? sharedId : (seriesId() & ~1L) | 2,
+                sharedId != 0 ? sourceVersion : storedVersion);
     }
 
     /** Returns the record of a copy that has accepted a write. */
     public RestoreRecord diverged() {
-        return withIds(copyId, 0);
+        return withIds(copyId, 0, 0);
     }
 
-    private RestoreRecord withIds(long newCopyId, long newSharedId) {
-        return new RestoreRecord(id, count, atMillis, skip, total, null, newCopyId, newSharedId);
+    private RestoreRecord withIds(long newCopyId, long newSharedId, long newSourceVersion) {
+        return new RestoreRecord(id, count, atMillis, skip, total, null, newCopyId, newSharedId, newSourceVersion);
     }
 
     /** Returns the id of the series of backups to which those of this database belong. */
@@ -111,7 +113,7 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
         ByteWriter header = ValueHeader.write(RowKind.RESTORE, copyId == 0 ? ValueHeader.VERSION : WITH_SHARED_ID);
         ByteWriter out = total.write(skip.write(header.u64(id).varint(count).varint(atMillis)));
         if (copyId != 0) {
-            return out.u8(COPIED).u64(copyId).u64(sharedId).toBytes();
+            return out.u8(COPIED).u64(copyId).u64(sharedId).u64(sourceVersion).toBytes();
         }
         return progress == null
                 ? out.u8(COMPLETE).toBytes()
@@ -126,7 +128,9 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
                 null);
         int state = in.u8();
         if (state == COPIED) {
-            record = record.withIds(in.u64(), version >= WITH_SHARED_ID ? in.u64() : 0);
+            record = version >= WITH_SHARED_ID
+                    ? record.withIds(in.u64(), in.u64(), in.u64())
+                    : record.withIds(in.u64(), 0, 0);
         } else if (state != COMPLETE) {
             record = record.withProgress(new Progress(in.varint(), in.varint(), in.u8() == 1));
         }

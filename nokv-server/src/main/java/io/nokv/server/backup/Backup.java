@@ -38,9 +38,10 @@ public record Backup(String name, long version, String layout, List<Part> parts,
      * @param takenAtMillis the clock of the job when the version was chosen; 0 before release 0.5.0
      * @param isScheduled whether a schedule is known to have taken it; false before release 0.5.0
      * @param tiers the names of the tiers for which it is the backup of its period
+     * @param sourceVersion the version at which an unchanged copy was taken from its original; otherwise 0
      */
     public record Origin(String database, long restoreId, long fromVersion, String hold, long takenAtMillis,
-            boolean isScheduled, List<String> tiers) {
+            boolean isScheduled, List<String> tiers, long sourceVersion) {
         /** Returns a key that differs between a database and each copy that was restored from it. */
         String incarnation() {
             return database + "/" + restoreId;
@@ -111,6 +112,9 @@ public record Backup(String name, long version, String layout, List<Part> parts,
             ObjectNode fields = JSON.createObjectNode().put("database", origin.database)
                     .put("restore", Long.toString(origin.restoreId)).put("from", Long.toString(origin.fromVersion))
                     .put("hold", origin.hold).put("taken", origin.takenAtMillis).put("scheduled", origin.isScheduled);
+            if (origin.sourceVersion != 0) {
+                fields.put("source", Long.toString(origin.sourceVersion));
+            }
             origin.tiers.forEach(fields.putArray("tiers")::add);
             out.append(",\"origin\":").append(fields);
         }
@@ -162,7 +166,8 @@ public record Backup(String name, long version, String layout, List<Part> parts,
                             : new Origin(origin.path("database").asText(),
                                     Long.parseLong(origin.path("restore").asText()),
                                     Long.parseLong(origin.path("from").asText()), origin.path("hold").asText(),
-                                    origin.path("taken").asLong(), origin.path("scheduled").asBoolean(), tiers));
+                                    origin.path("taken").asLong(), origin.path("scheduled").asBoolean(), tiers,
+                                    origin.path("source").asLong()));
             if (!read.name.equals(name)) {
                 throw damaged(name, "it belongs to a different backup, " + read.name);
             }

@@ -273,10 +273,10 @@ public final class BackupDirectory implements AutoCloseable {
         try (BackupCatalog catalog = catalog(backup)) {
             if (listed != null) {
                 return new Backup.Origin(listed.database(), catalog.restoreId(), catalog.oldestVersion(), listed.hold(),
-                        listed.takenAtMillis(), listed.isScheduled(), listed.tiers());
+                        listed.takenAtMillis(), listed.isScheduled(), listed.tiers(), catalog.sourceVersion());
             }
             return new Backup.Origin(catalog.database(), catalog.restoreId(), catalog.oldestVersion(), "", 0, false,
-                    List.of());
+                    List.of(), catalog.sourceVersion());
         }
     }
 

@@ -58,7 +58,7 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
 
     /**
      * Returns the backups that have an older state than an earlier backup of their database, such as those of a node that has been down. A held backup
-     * is never outdated, because it follows the commit of its hold.
+     * is never outdated, because it follows the commit of its hold. An unchanged copy has the state at which it was taken, whatever its version.
      *
      * @param entries the oldest first
      */
@@ -67,10 +67,13 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
         Set<Entry> outdated = new LinkedHashSet<>();
         for (Entry entry : entries) {
             Long highest = versions.get(entry.origin.incarnation());
-            if (highest != null && entry.hasExactVersion && entry.version < highest && entry.origin.hold().isEmpty()) {
+            boolean isOfCopy = entry.origin.sourceVersion() != 0;
+            long state = isOfCopy ? entry.origin.sourceVersion() : entry.version;
+            if (highest != null && state < highest
+                    && (isOfCopy || (entry.hasExactVersion && entry.origin.hold().isEmpty()))) {
                 outdated.add(entry);
             } else {
-                versions.put(entry.origin.incarnation(), entry.version);
+                versions.put(entry.origin.incarnation(), state);
             }
         }
         return outdated;

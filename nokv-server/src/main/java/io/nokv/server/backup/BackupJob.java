@@ -266,7 +266,7 @@ public final class BackupJob {
                             takenAtMillis);
             mayBeComplete = true;
             return new Backup.Origin(stored.database(), stored.restoreId(), stored.fromVersion(), holdId, takenAtMillis,
-                    retention.isScheduled(), tiers);
+                    retention.isScheduled(), tiers, stored.sourceVersion());
         };
     }
 
@@ -280,7 +280,7 @@ public final class BackupJob {
             }
             warnings.add("this release cannot read the format " + draft.layout()
                     + ", so it deletes no old backups; upgrade this command");
-            return new Backup.Origin("unknown@" + draft.name(), 0, draft.version(), "", 0, false, List.of());
+            return new Backup.Origin("unknown@" + draft.name(), 0, draft.version(), "", 0, false, List.of(), 0);
         }
     }
 

@@ -143,6 +143,11 @@ public final class BackupCatalog implements AutoCloseable {
         return Restores.last(latest).seriesId();
     }
 
+    /** Returns the {@link RestoreRecord#sourceVersion}. */
+    public long sourceVersion() {
+        return Restores.last(latest).sourceVersion();
+    }
+
     /** Returns the versions of those snapshots of a mount that have {@code name} as their label or version. */
     public List<Long> snapshotVersions(String mount, String name) {
         return mounts.stream().filter(one -> one.name().equals(mount))

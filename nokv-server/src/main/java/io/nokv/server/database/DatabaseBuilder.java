@@ -145,7 +145,8 @@ final class DatabaseBuilder {
             SharedLayers.initialize(executor, options);
         }
         if (dataDirectory != null) {
-            Relocation.run(executor, dataDirectory);
+            Relocation.run(executor, dataDirectory,
+                    store.transactions instanceof KvTxnRunner runner && runner.store() instanceof LocalKv local ? local.fenceAtOpening().value() : 0);
         }
         SharedLayers.checkMode(executor, options.postgresMode());
         LazySql sql = own(new LazySql(() -> SharedLayers.openSql(served, ports, options.tempFileBytes(), null)));

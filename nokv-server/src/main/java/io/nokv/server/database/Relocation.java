@@ -37,16 +37,19 @@ final class Relocation {
 
     private final NamespaceExecutor namespace;
     private final Path data;
+    /** The version that the files had before this opening. */
+    private final long storedVersion;
 
-    private Relocation(NamespaceExecutor namespace, Path data) {
+    private Relocation(NamespaceExecutor namespace, Path data, long storedVersion) {
+        this.storedVersion = storedVersion;
         this.namespace = namespace;
         this.data = data;
     }
 
-    static void run(NamespaceExecutor namespace, Path data) {
+    static void run(NamespaceExecutor namespace, Path data, long storedVersion) {
         try {
             RestoreCompletion.asHousekeeping(() -> {
-                new Relocation(namespace, data.toRealPath()).run();
+                new Relocation(namespace, data.toRealPath(), storedVersion).run();
                 return true;
             });
         } catch (IOException e) {
@@ -84,7 +87,7 @@ final class Relocation {
     /** Returns false on a full disk, where a server must start. The next opening repeats the check. */
     private boolean tryMarkCopy() {
         try {
-            namespace.markCopy();
+            namespace.markCopy(storedVersion);
             return true;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NO_SPACE && e.reason() != Reason.READ_ONLY) {

@@ -1,8 +1,16 @@
 package io.nokv.server.database;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.exec.read.Restores;
+import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.kv.KvOptions;
 import io.nokv.kv.backup.FormatStamp;
 import io.nokv.kv.gc.SafePoints;
 import io.nokv.lsm.Durability;
@@ -11,6 +19,7 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.region.KeyRange;
+import io.nokv.fsmeta.record.Keys;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +51,7 @@ final class StampedCopy implements DatabaseCopy {
         File current = Objects.requireNonNull(byName.remove(CURRENT));
         byName.values().forEach(file -> originals.put(file, file));
         originals.put(new File(REAL_CURRENT + format, current.bytes(), current.checksum()), current);
+        separateFromOriginal(scratch);
         try (Engine engine = Engine.open(DataDirectory.ENGINE, DatabaseOptions.toLook(EngineOptions.defaults()),
                 scratch)) {
             SafePoints stored = SafePoints.load(fence -> engine.get(Family.LOCAL, fence.key(), null));
@@ -53,6 +63,22 @@ final class StampedCopy implements DatabaseCopy {
             for (String name : scratch.vfs().list(directory)) {
                 if (!byName.containsKey(name)) {
                     add(name, VfsIo.readAll(scratch.vfs(), directory + "/" + name));
+                }
+            }
+        }
+    }
+
+    /** Shows a copied database as a restored one. Releases before 0.7.0 ignore the id of a copy, and would prune the backups of its original. */
+    private static void separateFromOriginal(Ports scratch) {
+        try (KvTxnRunner store = KvTxnRunner.open(DataDirectory.ENGINE,
+                DatabaseOptions.toLook(EngineOptions.defaults()), KvOptions.defaults(), scratch);
+                Txn txn = store.begin()) {
+            RestoreRecord last = Restores.last(txn);
+            if (last.copyId() != 0) {
+                txn.put(Keys.restore(), new RestoreRecord(last.copyId(), last.count(), last.atMillis(), last.skip(),
+                        last.total(), null).encode());
+                if (!(txn.commit() instanceof CommitOutcome.Committed)) {
+                    throw new NokvException(FailureCode.IO_ERROR, "cannot record the id of the copy in its backup");
                 }
             }
         }

@@ -144,7 +144,7 @@ final class ScheduledRetentionTest {
         Backup.Origin origin = backup.origin();
         Files.write(destination().resolve(backup.name() + Backup.SUFFIX),
                 new Backup(backup.name(), backup.version(), backup.layout(), backup.parts(),
-                        new Backup.Origin(origin.database(), 0, origin.fromVersion(), "", 0, false, List.of()))
+                        new Backup.Origin(origin.database(), 0, origin.fromVersion(), "", 0, false, List.of(), 0))
                         .encode());
         clock.passMillis(HOUR);
         backUpManually(0, DAY);

@@ -74,14 +74,41 @@ public final class RestoreCompletion {
         if (last.count() > 0) {
             expiry.startGrace(last.atMillis());
         }
+        if (isUnchangedCopy && hasClientWritesAfter(view.getVersioned(Keys.restore()).version())) {
+            diverge();
+        }
+    }
+
+    /** Release 0.7.0 can open a copy, and writes to it without a call of {@link #diverge}. */
+    private boolean hasClientWritesAfter(long version) {
+        try (var keys = runner.commitLog().changedKeys(Keys.namespacePrefix(), Bytes.prefixEnd(Keys.namespacePrefix()),
+                version, runner.readVersion())) {
+            if (keys == null) {
+                return true;
+            }
+            for (byte[] key = keys.next(); key != null; key = keys.next()) {
+                if (isClientData(RowKey.parse(key))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private static boolean isClientData(RowKey key) {
+        return switch (key) {
+            case RowKey.Dentry _, RowKey.Inode _, RowKey.Xattr _, RowKey.Table _, RowKey.View _, RowKey.User _,
+                    RowKey.Registry _, RowKey.Snapshot _, RowKey.Quota _ -> true;
+            default -> false;
+        };
     }
 
     /** Stores a new {@link RestoreRecord#copyId}, unless a pending restore gives the database a new id anyway. */
-    public RestoreRecord markCopy() {
+    public RestoreRecord markCopy(long storedVersion) {
         RestoreRecord marked = attempts.run(txn -> {
             RestoreRecord record = Restores.last(txn);
             if (!Restores.isPending(txn)) {
-                record = record.ofCopy(newId());
+                record = record.ofCopy(newId(), storedVersion);
                 txn.put(Keys.restore(), record.encode());
             }
             return record;

@@ -90,7 +90,7 @@ class ConsoleBrowserTest {
         browser.click("a.tile", "large");
         browser.await(".crumbs [aria-current]", "large");
         browser.await(".tile.file", "5 MiB");
-        browser.click("a.tile", "inner");
+        browser.click("body:not(:has([aria-busy])) a.tile", "inner");
         browser.await(".parts", "last");
         browser.click(".crumbs a", "large");
         browser.await(".big", "7 MiB in 3 files");

@@ -49,8 +49,12 @@ final class ReleasedBackupsTest {
     @MethodSource("releases")
     void aCopiedServer(Release release) throws Exception {
         LocalServer.start(shell.file("original")).close();
+        shell.ok("backup ./shared --data original");
+        String ofOriginal = newest("shared").name();
         shell.copy("original", "data");
         try (LocalServer server = LocalServer.start(shell.file("data"))) {
+            succeed(release, "backup shared --keep 1 --addr " + server.grpcAddress() + " | Z");
+            assertContains(ofOriginal, shell.ok("backup ./shared --list").out());
             check(release, server.grpcAddress(), StorageFormat.NEWEST);
         }
     }
