@@ -451,7 +451,7 @@ final class Objects {
                     new Query.Require(mount, Condition.absent().of(EntryPath.ofInode(directory.parent())))), null);
             return true;
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.CONDITION_FAILED 
+            if (e.reason() != Reason.CONDITION_FAILED
                     && !EarlierReleases.lacks(namespace, Capability.IMPLIED_DIRECTORIES, e)) {
                 throw e;
             }

@@ -61,7 +61,9 @@ final class Refreshes {
                 context.counters().isBeforeFormat6 = true;
             }
         } catch (NamespaceException e) {
-            switch (EarlierReleases.lacks(context.namespace(), Capability.REFRESHES, e) ? Reason.UNSUPPORTED : e.reason()) {
+            switch (EarlierReleases.lacks(context.namespace(), Capability.REFRESHES, e)
+                    ? Reason.UNSUPPORTED
+                    : e.reason()) {
                 // An earlier release, or a cluster that is being upgraded.
                 case UNSUPPORTED -> {
                     context.counters().refreshesUnsupported = true;

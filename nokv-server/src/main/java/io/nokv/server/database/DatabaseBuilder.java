@@ -146,7 +146,9 @@ final class DatabaseBuilder {
         }
         if (dataDirectory != null) {
             Relocation.run(executor, dataDirectory,
-                    store.transactions instanceof KvTxnRunner runner && runner.store() instanceof LocalKv local ? local.fenceAtOpening().value() : 0);
+                    store.transactions instanceof KvTxnRunner runner && runner.store() instanceof LocalKv local
+                            ? local.fenceAtOpening().value()
+                            : 0);
         }
         SharedLayers.checkMode(executor, options.postgresMode());
         LazySql sql = own(new LazySql(() -> SharedLayers.openSql(served, ports, options.tempFileBytes(), null)));

@@ -200,7 +200,8 @@ public abstract class TypedValidator extends SqlValidatorImpl {
                         && SqlTypeUtil.inCharFamily(deriveType(scope, column)) != SqlTypeUtil
                                 .inCharFamily(deriveType(scope, values.get(i)))) {
                     throw SqlState.DATATYPE_MISMATCH
-                            .failure("a value of PIVOT does not have the type of column " + column.names.getLast(), values.get(i));
+                            .failure("a value of PIVOT does not have the type of column " + column.names.getLast(),
+                                    values.get(i));
                 }
             }
         });

@@ -97,8 +97,8 @@ public final class RestoreCompletion {
 
     private static boolean isClientData(RowKey key) {
         return switch (key) {
-            case RowKey.Dentry _, RowKey.Inode _, RowKey.Xattr _, RowKey.Table _, RowKey.View _, RowKey.User _,
-                    RowKey.Registry _, RowKey.Snapshot _, RowKey.Quota _ -> true;
+            case RowKey.Dentry _,RowKey.Inode _,RowKey.Xattr _,RowKey.Table _,RowKey.View _,RowKey.User _,RowKey.Registry _,RowKey.Snapshot _,RowKey.Quota _ ->
+                true;
             default -> false;
         };
     }
