@@ -29,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The current commands and client work against the server of an earlier release, or name the release that they need. */
 @Tag(Tier.SYSTEM)
 final class EarlierServersTest {
-    private static final NamespaceException INVALID = new NamespaceException(Reason.INVALID_ARGUMENT, "invalid");
+    private static NamespaceException invalid() {
+        return new NamespaceException(Reason.INVALID_ARGUMENT, "invalid");
+    }
 
     @TempDir
     private Path directory;
@@ -88,7 +90,7 @@ final class EarlierServersTest {
     @Test
     void anInvalidArgumentOfACurrentServerIsNoMissingCapability() {
         try (LocalServer server = LocalServer.start(directory); NamespaceClient client = server.connect()) {
-            assertFalse(EarlierReleases.lacks(client, Capability.IMPLIED_DIRECTORIES, INVALID));
+            assertFalse(EarlierReleases.lacks(client, Capability.IMPLIED_DIRECTORIES, invalid()));
         }
     }
 
@@ -99,7 +101,7 @@ final class EarlierServersTest {
                     .connect(ThreeJobs.optionsFor(server.grpc()).withPipelined(pipelined))) {
                 assertEquals(EnumSet.range(Capability.PATH_CALLS, last), client.capabilities());
                 assertLacks(Capability.FINALIZED_UPGRADES, client::finalizeUpgrade);
-                assertTrue(EarlierReleases.lacks(client, Capability.FINALIZED_UPGRADES, INVALID));
+                assertTrue(EarlierReleases.lacks(client, Capability.FINALIZED_UPGRADES, invalid()));
             }
         }
     }
