@@ -260,6 +260,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountStorageRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.FromString,
                 )
+        self.SetMountOption = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/SetMountOption',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountOptionRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.FromString,
+                )
         self.RegisterMount = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/RegisterMount',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RegisterMountRequest.SerializeToString,
@@ -985,6 +990,13 @@ class FSMetadataServicer(object):
 
     def SetMountStorage(self, request, context):
         """Replaces the blob store and the location prefixes of a mount. Only for administrators.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def SetMountOption(self, request, context):
+        """Turns an option of a mount on or off. Only for administrators.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1793,6 +1805,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
             'SetMountStorage': grpc.unary_unary_rpc_method_handler(
                     servicer.SetMountStorage,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountStorageRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.SerializeToString,
+            ),
+            'SetMountOption': grpc.unary_unary_rpc_method_handler(
+                    servicer.SetMountOption,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountOptionRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.SerializeToString,
             ),
             'RegisterMount': grpc.unary_unary_rpc_method_handler(
@@ -2990,6 +3007,23 @@ class FSMetadata(object):
             metadata=None):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/SetMountStorage',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountStorageRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def SetMountOption(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/SetMountOption',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetMountOptionRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MountInfo.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

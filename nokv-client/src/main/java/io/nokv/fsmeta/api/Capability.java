@@ -41,6 +41,7 @@ public enum Capability {
     SESSION_DIRECTORIES(7, "a session with a directory"),
 
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
+    MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
     ;
 
     private final int release;

@@ -105,6 +105,11 @@ public interface Contents {
         throw NamespaceException.notImplemented(this, "setStorage");
     }
 
+    /** Turns an option of a mount on or off. The mount may be retired. Only for administrators. */
+    default Mount setOption(String mount, MountOption option, boolean enabled) {
+        throw NamespaceException.notImplemented(this, "setOption");
+    }
+
     /** Returns the owner of the mount's blobs, and whether the mount may release them. */
     default BlobOwnership ownership(String mount) {
         throw new NamespaceException(Reason.UNSUPPORTED,

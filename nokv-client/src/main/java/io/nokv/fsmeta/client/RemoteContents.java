@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -37,6 +38,7 @@ import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
 import io.nokv.proto.fsmeta.v1.SetBlobOwnershipRequest;
+import io.nokv.proto.fsmeta.v1.SetMountOptionRequest;
 import io.nokv.proto.fsmeta.v1.SetMountStorageRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +157,12 @@ final class RemoteContents implements Contents {
                         RetainedBytes.Cause.valueOf(one.getCause().name().substring("CAUSE_".length())), one.getBytes(),
                         one.getUntilMs(), one.getLowerBound()))
                 .toList();
+    }
+
+    @Override
+    public Mount setOption(String mount, MountOption option, boolean enabled) {
+        return WireValues.mount(connection.call(Rpc.SET_MOUNT_OPTION, SetMountOptionRequest.newBuilder().setMount(mount)
+                .setOption(WireContents.option(option)).setEnabled(enabled).build()));
     }
 
     @Override

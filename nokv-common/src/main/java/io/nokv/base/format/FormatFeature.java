@@ -106,7 +106,7 @@ public enum FormatFeature {
     /** An earlier release would not remove the directory with its session. */
     SESSION_DIRECTORIES(7, "a session with a directory"),
 
-    /** The row of a mount has another field, and an earlier release would not enforce it. */
+    /** An earlier release would not enforce it. */
     MOUNT_OPTIONS(8, "an option of a mount"),
     ;
 

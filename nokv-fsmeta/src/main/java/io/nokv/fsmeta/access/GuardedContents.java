@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -134,6 +135,13 @@ final class GuardedContents implements Contents {
     public List<RetainedBytes> measureRetained(String mount) {
         requireWholeMount(mount);
         return all.contents().measureRetained(mount);
+    }
+
+    @Override
+    public Mount setOption(String mount, MountOption option, boolean enabled) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("set the options of mounts");
+        return all.contents().setOption(mount, option, enabled);
     }
 
     @Override

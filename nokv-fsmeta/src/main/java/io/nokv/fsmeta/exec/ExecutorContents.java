@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.RetainedBytes;
@@ -147,6 +148,11 @@ final class ExecutorContents implements Contents {
                     parts.ports.clock().wallMillis(), parts.holds.list(view));
         }));
         return retained;
+    }
+
+    @Override
+    public Mount setOption(String mount, MountOption option, boolean enabled) {
+        return changing.pass(() -> parts.mounts.setOption(mount, option, enabled));
     }
 
     @Override

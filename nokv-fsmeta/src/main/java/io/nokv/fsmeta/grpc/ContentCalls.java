@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -40,6 +41,7 @@ import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
 import io.nokv.proto.fsmeta.v1.RetainedBytesInfo;
 import io.nokv.proto.fsmeta.v1.SetBlobOwnershipRequest;
+import io.nokv.proto.fsmeta.v1.SetMountOptionRequest;
 import io.nokv.proto.fsmeta.v1.SetMountStorageRequest;
 import io.nokv.proto.fsmeta.v1.UploadsResponse;
 import java.util.List;
@@ -75,6 +77,7 @@ final class ContentCalls {
         binder.bind(Rpc.GET_BLOB_STATES, this::states);
         binder.bind(Rpc.MEASURE_RETAINED_BLOBS, this::measureRetained);
         binder.bind(Rpc.SET_MOUNT_STORAGE, this::setStorage);
+        binder.bind(Rpc.SET_MOUNT_OPTION, this::setOption);
     }
 
     private static int limit(int requested) {
@@ -193,6 +196,13 @@ final class ContentCalls {
                     .setBytes(one.bytes()).setUntilMs(one.untilMillis()).setLowerBound(one.isLowerBound());
         }
         return out.build();
+    }
+
+    MountInfo setOption(SetMountOptionRequest q) {
+        MountOption option = WireContents.option(q.getOption()).orElseThrow(
+                () -> new NamespaceException(Reason.INVALID_ARGUMENT, "unknown mount option " + q.getOptionValue()));
+        return WireValues.mount(
+                namespace.contents().setOption(WireRequests.mount(q.getMount()), option, q.getEnabled()));
     }
 
     MountInfo setStorage(SetMountStorageRequest q) {

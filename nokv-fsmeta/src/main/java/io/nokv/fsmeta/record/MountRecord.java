@@ -7,6 +7,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.IndexedColumn;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.SubtreeAuthority;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.api.XattrName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  */
 public record MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis,
         int scopes, boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities,
-        boolean purged, MountStorage storage, long retiredIndexes) {
+        boolean purged, MountStorage storage, long retiredIndexes, Set<MountOption> options) {
     public static final int SCHEMA_VERSION = 1;
 
     /** The version of the value that also has {@code sessions}. */
@@ -49,6 +51,11 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     private static final int WITH_RETIRED_INDEXES = WITH_STORAGE + 1;
     /** The version that also has the size limit of inline files, since format 6. */
     private static final int WITH_INLINE_BYTES = WITH_RETIRED_INDEXES + 1;
+    /**
+     * Since format 8, the options are stored in the upper bits of the schema version, which no release interprets. The backup commands of earlier
+     * releases decode this record, and would reject another field.
+     */
+    private static final int OPTIONS_SHIFT = 16;
 
     /** What becomes of an index; the order is that of the stored numbers. */
     public enum IndexState {
@@ -84,60 +91,70 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     public MountRecord {
         indexes = List.copyOf(indexes);
         authorities = List.copyOf(authorities);
+        options = Set.copyOf(options);
     }
 
     /** Without quotas of owners and indexes. */
     public MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis, int scopes,
             boolean sessions) {
         this(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, false, List.of(), List.of(),
-                false, MountStorage.NONE, 0);
+                false, MountStorage.NONE, 0, Set.of());
     }
 
     public MountRecord withScopes(int newScopes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, newScopes, sessions, owners,
-                indexes, authorities, purged, storage, retiredIndexes);
+                indexes, authorities, purged, storage, retiredIndexes, options);
     }
 
     public MountRecord withSessions() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, true, owners,
-                indexes, authorities, purged, storage, retiredIndexes);
+                indexes, authorities, purged, storage, retiredIndexes, options);
     }
 
     public MountRecord withOwners(boolean has) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, has,
-                indexes, authorities, purged, storage, retiredIndexes);
+                indexes, authorities, purged, storage, retiredIndexes, options);
     }
 
     public MountRecord withIndexes(List<Index> newIndexes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                newIndexes, authorities, purged, storage, retiredIndexes);
+                newIndexes, authorities, purged, storage, retiredIndexes, options);
     }
 
     public MountRecord retired(long atMillis) {
         return new MountRecord(Mount.State.RETIRED, schemaVersion, registeredAtMillis, atMillis, scopes, sessions,
-                owners, indexes, authorities, purged, storage, retiredIndexes);
+                owners, indexes, authorities, purged, storage, retiredIndexes, options);
     }
 
     public MountRecord withAuthorities(List<SubtreeAuthority> all) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, all, purged, storage, retiredIndexes);
+                indexes, all, purged, storage, retiredIndexes, options);
     }
 
     public MountRecord withStorage(MountStorage newStorage) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, newStorage, retiredIndexes);
+                indexes, authorities, purged, newStorage, retiredIndexes, options);
     }
 
     public MountRecord withRetiredIndexes(long highest) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, storage, highest);
+                indexes, authorities, purged, storage, highest, options);
+    }
+
+    public MountRecord withOptions(Set<MountOption> newOptions) {
+        return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
+                indexes, authorities, purged, storage, retiredIndexes, newOptions);
+    }
+
+    public boolean has(MountOption option) {
+        return options.contains(option);
     }
 
     /** Nobody has an authority in it any more. */
     public MountRecord asPurged() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
                 indexes.stream().map(index -> index.isOnColumns() ? index.in(IndexState.DROPPED) : index).toList(),
-                List.of(), true, storage, retiredIndexes);
+                List.of(), true, storage, retiredIndexes, options);
     }
 
     /** The oldest one that can say all of this. */
@@ -165,7 +182,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     public byte[] encode() {
         int version = version();
         ByteWriter out = ValueHeader.write(RowKind.MOUNT, version).u8(state == Mount.State.ACTIVE ? 0 : 1)
-                .varint(schemaVersion).varint(registeredAtMillis).varint(retiredAtMillis).varint(scopes);
+                .varint(schemaVersion | (MountOptionBits.encode(options) << OPTIONS_SHIFT))
+                .varint(registeredAtMillis).varint(retiredAtMillis).varint(scopes);
         if (version >= WITH_SESSIONS) {
             out.u8(sessions ? 1 : 0);
         }
@@ -210,8 +228,10 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.MOUNT, WITH_INLINE_BYTES);
         Mount.State state = in.u8() == 0 ? Mount.State.ACTIVE : Mount.State.RETIRED;
-        MountRecord record = new MountRecord(state, in.varint(Integer.MAX_VALUE), in.varint(), in.varint(),
+        int schema = in.varint(Integer.MAX_VALUE);
+        MountRecord record = new MountRecord(state, schema & ((1 << OPTIONS_SHIFT) - 1), in.varint(), in.varint(),
                 in.varint(Integer.MAX_VALUE), version >= WITH_SESSIONS && in.u8() == 1)
+                .withOptions(MountOptionBits.decode(schema >>> OPTIONS_SHIFT))
                 .withIndexes(version >= WITH_INDEXES ? indexes(in, version) : List.of())
                 .withOwners(version >= WITH_OWNERS && in.u8() == 1);
         if (version >= WITH_AUTHORITIES) {

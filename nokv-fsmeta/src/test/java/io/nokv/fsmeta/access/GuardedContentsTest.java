@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileContent;
 import io.nokv.fsmeta.api.FileExtent;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -95,6 +96,7 @@ class GuardedContentsTest {
         ada.acknowledge(MOUNT, blobs);
         assertEquals(List.of(BlobState.UNKNOWN), ada.blobStates(MOUNT, blobs));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.setStorage(MOUNT, MountStorage.NONE)));
+        assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.setOption(MOUNT, MountOption.SERVE_BLOBS, true)));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.adoptBlobs(MOUNT, blobs, 0)));
     }
 }

@@ -53,6 +53,7 @@ import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
@@ -229,6 +230,9 @@ final class RpcScenarios {
         all.add(scenario(Rpc.SET_MOUNT_STORAGE, call("setStorage", MOUNT, storage),
                 new Mount(MOUNT, ROOT, 1, Mount.State.ACTIVE, 1, 0, storage),
                 c -> c.contents().setStorage(MOUNT, storage)));
+        all.add(scenario(Rpc.SET_MOUNT_OPTION, call("setOption", MOUNT, MountOption.SERVE_BLOBS, true),
+                new Mount(MOUNT, ROOT, 1, Mount.State.ACTIVE, 1, 0, storage, Set.of(MountOption.values())),
+                c -> c.contents().setOption(MOUNT, MountOption.SERVE_BLOBS, true)));
         BackupHold hold = new BackupHold("h", "/backups", "b", 1, 2, 3, 4);
         all.add(scenario(Rpc.BEGIN_HOLD, call("beginHold", "h", "/backups", 7L), hold,
                 c -> c.contents().beginHold("h", "/backups", 7)));

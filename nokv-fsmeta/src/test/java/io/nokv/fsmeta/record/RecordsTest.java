@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -231,6 +232,8 @@ class RecordsTest {
         assertEquals(new RegistryRecord(9), RegistryRecord.decode(new RegistryRecord(9).encode()));
         MountRecord mount = new MountRecord(Mount.State.RETIRED, 1, 123, 456, 7, true);
         assertEquals(mount, MountRecord.decode(mount.encode()));
+        MountRecord opted = mount.withOptions(Set.of(MountOption.POSIX_DEFAULTS));
+        assertEquals(opted, MountRecord.decode(opted.encode()));
         QuotaRecord quota = new QuotaRecord(Long.MAX_VALUE, 0, true);
         assertEquals(quota, QuotaRecord.decode(quota.encode()));
         SnapshotRecord snapshot = new SnapshotRecord("na\u00efve", 99);
@@ -299,7 +302,8 @@ class RecordsTest {
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true).encode(), MountRecord::decode));
         out.add(new Sample(
                 new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true, true, INDEXES,
-                        List.of(new SubtreeAuthority(Namespace.ROOT_INODE, "a", 5, "b")), false, MountStorage.NONE, 0)
+                        List.of(new SubtreeAuthority(Namespace.ROOT_INODE, "a", 5, "b")), false, MountStorage.NONE, 0,
+                        Set.of(MountOption.values()))
                         .encode(),
                 MountRecord::decode));
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true)

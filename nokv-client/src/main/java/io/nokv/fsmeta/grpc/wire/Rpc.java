@@ -235,6 +235,9 @@ public final class Rpc<Q, R> {
     public static final Rpc<SetMountStorageRequest, MountInfo> SET_MOUNT_STORAGE = mount(
             FSMetadataGrpc.getSetMountStorageMethod(), Kind.IDEMPOTENT, CallCase.SET_MOUNT_STORAGE,
             PipelineCall.Builder::setSetMountStorage, PipelineCall::getSetMountStorage);
+    public static final Rpc<SetMountOptionRequest, MountInfo> SET_MOUNT_OPTION = mount(
+            FSMetadataGrpc.getSetMountOptionMethod(), Kind.IDEMPOTENT, CallCase.SET_MOUNT_OPTION,
+            PipelineCall.Builder::setSetMountOption, PipelineCall::getSetMountOption);
 
     public static final Rpc<RegisterMountRequest, MountInfo> REGISTER_MOUNT = mount(
             FSMetadataGrpc.getRegisterMountMethod(), Kind.ADMIN, CallCase.REGISTER_MOUNT,
@@ -557,7 +560,7 @@ public final class Rpc<Q, R> {
             BATCH_LOOKUP,
             BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, WRITE_CONTENT, GET_CONTENT,
             BATCH_GET_CONTENT, BEGIN_UPLOADS, RENEW_UPLOADS, ABORT_UPLOADS, LIST_RELEASED_BLOBS, ACKNOWLEDGE_BLOBS,
-            GET_BLOB_STATES, MEASURE_RETAINED_BLOBS, SET_MOUNT_STORAGE,
+            GET_BLOB_STATES, MEASURE_RETAINED_BLOBS, SET_MOUNT_STORAGE, SET_MOUNT_OPTION,
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -18,9 +19,12 @@ import io.nokv.proto.fsmeta.v1.Compaction;
 import io.nokv.proto.fsmeta.v1.ContentKind;
 import io.nokv.proto.fsmeta.v1.ExtentList;
 import io.nokv.proto.fsmeta.v1.GetBlobStatesResponse;
+import io.nokv.proto.fsmeta.v1.MountInfo;
 import io.nokv.proto.fsmeta.v1.UploadsResponse;
 import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The conversion of contents and blob ids to messages and back. */
@@ -180,5 +184,17 @@ public final class WireContents {
             case STATE_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
                     "the server sent a blob state that is unknown to this client; upgrade the client");
         };
+    }
+
+    public static MountInfo.Option option(MountOption option) {
+        return switch (option) {
+            case SERVE_BLOBS -> MountInfo.Option.OPTION_SERVE_BLOBS;
+            case POSIX_DEFAULTS -> MountInfo.Option.OPTION_POSIX_DEFAULTS;
+        };
+    }
+
+    /** Returns the option, or nothing if this release does not know it. */
+    public static Optional<MountOption> option(MountInfo.Option wire) {
+        return Stream.of(MountOption.values()).filter(one -> option(one) == wire).findAny();
     }
 }

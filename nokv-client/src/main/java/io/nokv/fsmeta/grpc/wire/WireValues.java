@@ -36,6 +36,7 @@ import io.nokv.proto.fsmeta.v1.SessionInfo;
 import io.nokv.proto.fsmeta.v1.SnapshotDetails;
 import io.nokv.proto.fsmeta.v1.SnapshotScheduleInfo;
 import io.nokv.proto.fsmeta.v1.SourceFactsInfo;
+import java.util.stream.Collectors;
 
 /** Answers of the namespace as messages, and back. */
 public final class WireValues {
@@ -198,6 +199,7 @@ public final class WireValues {
         MountInfo.Builder out = MountInfo.newBuilder().setName(m.name()).setRootInode(m.rootInode())
                 .setSchemaVersion(m.schemaVersion())
                 .setState(state).setRegisteredAtMs(m.registeredAtMillis()).setRetiredAtMs(m.retiredAtMillis());
+        m.options().forEach(option -> out.addOptions(WireContents.option(option)));
         return (m.storage().equals(MountStorage.NONE) ? out : out.setStorage(WireContents.storage(m.storage())))
                 .build();
     }
@@ -210,7 +212,8 @@ public final class WireValues {
                     "mount state " + m.getStateValue() + " is unknown to this client; upgrade the client");
         };
         return new Mount(m.getName(), m.getRootInode(), m.getSchemaVersion(), state, m.getRegisteredAtMs(),
-                m.getRetiredAtMs(), WireContents.storage(m.getStorage()));
+                m.getRetiredAtMs(), WireContents.storage(m.getStorage()), m.getOptionsList().stream()
+                        .flatMap(option -> WireContents.option(option).stream()).collect(Collectors.toSet()));
     }
 
     public static QuotaInfo quota(Quota q) {

@@ -7,6 +7,7 @@ import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -38,7 +39,9 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -191,7 +194,7 @@ public final class Mounts {
 
     private static Mount describe(String name, MountRecord r) {
         return new Mount(name, Namespace.ROOT_INODE, r.schemaVersion(), r.state(), r.registeredAtMillis(),
-                r.retiredAtMillis(), r.storage());
+                r.retiredAtMillis(), r.storage(), r.options());
     }
 
     /** A registered name and its number. */
@@ -331,6 +334,21 @@ public final class Mounts {
         return change(name, txn -> {
             long number = number(txn, name);
             MountRecord after = state(txn, number, name).record.withStorage(storage);
+            txn.put(Keys.mount(number), after.encode());
+            return describe(name, after);
+        }).value();
+    }
+
+    public Mount setOption(String name, MountOption option, boolean enabled) {
+        if (enabled) {
+            runner.require(FormatFeature.MOUNT_OPTIONS);
+        }
+        return change(name, txn -> {
+            long number = number(txn, name);
+            MountRecord before = state(txn, number, name).record;
+            Set<MountOption> options = EnumSet.allOf(MountOption.class);
+            options.removeIf(one -> !(one == option ? enabled : before.has(one)));
+            MountRecord after = before.withOptions(options);
             txn.put(Keys.mount(number), after.encode());
             return describe(name, after);
         }).value();

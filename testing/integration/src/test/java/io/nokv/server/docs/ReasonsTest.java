@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
@@ -283,6 +284,7 @@ class ReasonsTest {
             note("MeasureRetainedBlobs", () -> contents.measureRetained(mount));
             note("GetBlobStates", () -> contents.blobStates(mount, aborted));
             note("SetMountStorage", () -> contents.setStorage(mount, MountStorage.NONE));
+            note("SetMountOption", () -> contents.setOption(mount, MountOption.SERVE_BLOBS, false));
             note("AcknowledgeBlobs", () -> contents.acknowledge(mount, List.of(new BlobId(1, 2))));
         }
     }
