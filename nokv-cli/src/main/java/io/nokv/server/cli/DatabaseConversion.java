@@ -3,6 +3,7 @@ package io.nokv.server.cli;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.server.cli.sql.PostgresModeCommand;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -64,7 +65,7 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
                 ? BlobDirectories.beside(data).toString()
                 : wanted.blobStore();
         List<Step> steps = new ArrayList<>();
-        boolean isFirst = namespace.mountDefaults().equals(MountStorage.NONE);
+        boolean isFirst = namespace.mountDefaults().storage().equals(MountStorage.NONE);
         for (Mount mount : namespace.mounts()) {
             if (!isFirst || mount.state() != Mount.State.ACTIVE) {
                 continue;
@@ -90,10 +91,25 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
                                 namespace.mount(name).storage().withInlineBytes(wanted.inlineBytes()))));
             }
         }
-        if (!namespace.mountDefaults().equals(wanted)) {
+        MountDefaultsRecord stored = namespace.mountDefaults();
+        MountDefaultsRecord withStorage = new MountDefaultsRecord(wanted, stored.options(), stored.rootUid(),
+                stored.rootGid());
+        if (!stored.equals(withStorage)) {
             steps.add(new Step("New mounts store files of up to " + wanted.inlineBytes() + " bytes in the database"
                     + (place.isEmpty() ? "." : ", and larger ones in " + place + "."),
-                    () -> namespace.setMountDefaults(wanted)));
+                    () -> namespace.setMountDefaults(withStorage)));
+        }
+        NewMountsSection section = config.newMounts();
+        if (section.defaults().equals(withStorage)) {
+            return steps;
+        }
+        if (namespace.storageFormat().active() >= section.defaults().feature().format()) {
+            steps.add(new Step("New mounts get serveBlobs = " + section.serveBlobs() + ", posixDefaults = "
+                    + section.posixDefaults() + " and rootOwner = " + section.rootOwner()
+                    + ". Existing mounts keep their options and owners.",
+                    () -> namespace.setMountDefaults(section.defaults())));
+        } else {
+            terminal.out().println("To give new mounts the options of a project, run nokv upgrade and then nokv init --convert.");
         }
         return steps;
     }

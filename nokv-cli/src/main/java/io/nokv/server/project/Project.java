@@ -11,6 +11,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -98,8 +101,22 @@ public record Project(Path directory, @Nullable ServerUrl url) {
     /** Returns the project's configuration with absolute paths. */
     public ConfigLayers layers() {
         return ConfigFile.layers(null, directory).fallback("project", "data", NokvConfig.defaults().data())
-                .projectDefaults("project")
+                .projectDefaults("project").fallback("project", "newMounts.rootOwner", creator())
                 .fallback("project", "newMounts.blobStores", NewMountsSection.LOCAL).relativeTo(directory);
+    }
+
+    /** Returns the uid and gid of this process. Without {@code /proc}, it returns those of the project's directory. */
+    private String creator() {
+        Path process = Path.of("/proc/self");
+        try {
+            Map<String, Object> ids = Files.readAttributes(Files.exists(process) ? process : directory, "unix:uid,gid");
+            return Stream.of("uid", "gid").map(id -> Integer.toUnsignedString((int) Objects.requireNonNull(ids.get(id))))
+                    .collect(Collectors.joining(":"));
+        } catch (UnsupportedOperationException e) {
+            return "0:0"; // The platform has no numeric owners.
+        } catch (IOException e) {
+            throw new ConfigException("cannot determine the owner of the project in " + directory + ": " + e);
+        }
     }
 
     /** Rejects the data directory of another project, which an absolute path names after the project was copied. */

@@ -56,7 +56,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             copy.check(input + " table");
             existing.forEach(type -> target.warn("type " + type + " is not restored, because its name exists in mount "
                     + target.mount + "; the table uses the existing type"));
-            if (!source.isOriginal(target.create())) {
+            if (!source.isOriginal(target.create(source, false))) {
                 target.warn("any inode numbers in table " + table.name() + " are those of mount " + source.name()
                         + " in the backup, and may belong to other files in mount " + target.mount);
             }
@@ -114,7 +114,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
             tables.check(input);
             objects.reportOmitted();
 
-            target.create();
+            target.create(source, isWhole);
             files.adoptBlobs(top == Namespace.ROOT_INODE);
             MissingParents.create(source, EntryPath.of(from), target, EntryPath.of(to));
             Begun begun = isWhole ? begin(files.fileEnd()) : new Begun(false, "only a whole mount keeps them");

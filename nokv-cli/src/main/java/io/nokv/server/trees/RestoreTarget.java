@@ -1,9 +1,13 @@
 package io.nokv.server.trees;
 
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TableRestore;
+import io.nokv.server.backup.BackupMount;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,9 +30,30 @@ public final class RestoreTarget {
         return namespace.mounts().stream().filter(other -> other.name().equals(mount)).findFirst();
     }
 
-    /** Returns the mount, and registers it if necessary. */
-    Mount create() {
-        return find().orElseGet(() -> namespace.registerMount(mount));
+    /** Returns the mount, and registers it if necessary. A new mount gets the options of the original, and an existing one keeps its own. */
+    Mount create(BackupMount source, boolean isWhole) {
+        Mount original = source.namespace().mount(source.name());
+        Optional<Mount> existing = find();
+        Mount target = existing.orElseGet(() -> namespace.registerMount(mount));
+        for (MountOption option : MountOption.values()) {
+            if (target.has(option) == original.has(option) || (existing.isPresent() && !isWhole)) {
+                continue;
+            }
+            String setting = "the option " + option.label() + " = " + original.has(option);
+            if (existing.isPresent()) {
+                leftBehind(setting, "mount " + mount + " keeps its own, which nokv mount set-storage changes");
+                continue;
+            }
+            try {
+                target = namespace.contents().setOption(mount, option, original.has(option));
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.UNSUPPORTED) {
+                    throw e;
+                }
+                leftBehind(setting, String.valueOf(e.getMessage()));
+            }
+        }
+        return target;
     }
 
     /** Runs a step, and returns the number in its result. */

@@ -44,7 +44,7 @@ class PathArgumentsTest {
             "listen", "store.url", "store.peerAddress",
             "jdbc.dialect", "http.dataPages", "log.level", "log.format", "cluster.role", "backup.destination",
             "backup.endpoint", "backup.region", "backup.profile", "newMounts.blobStores", "newMounts.endpoint",
-            "newMounts.region");
+            "newMounts.region", "newMounts.rootOwner");
 
     @AfterEach
     void noDirectoryIsNamedAfterTheScheme() {

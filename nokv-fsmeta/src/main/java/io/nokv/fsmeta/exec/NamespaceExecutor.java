@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.TableCodec;
@@ -18,6 +17,7 @@ import io.nokv.fsmeta.exec.journal.JournalService;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Map;
@@ -123,13 +123,13 @@ public final class NamespaceExecutor
         parts.collector.collect(gate.call(() -> parts.mounts.own(parts.runner.latest())));
     }
 
-    /** Returns the storage settings that new mounts start with. */
-    public MountStorage mountDefaults() {
+    /** Returns the settings that new mounts start with. */
+    public MountDefaultsRecord mountDefaults() {
         return gate.call(() -> Mounts.defaults(parts.runner.latest()));
     }
 
-    public void setMountDefaults(MountStorage storage) {
-        gate.change(() -> parts.mounts.setDefaults(storage));
+    public void setMountDefaults(MountDefaultsRecord defaults) {
+        gate.change(() -> parts.mounts.setDefaults(defaults));
     }
 
     /**

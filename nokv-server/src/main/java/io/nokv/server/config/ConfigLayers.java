@@ -166,10 +166,11 @@ public final class ConfigLayers {
         return this;
     }
 
-    /** Sets PostgreSQL mode and inline files for a new database, unless other layers set them. */
+    /** Sets PostgreSQL mode, inline files and the mount options for a new database, unless other layers set them. */
     public ConfigLayers projectDefaults(String origin) {
         return fallback(origin, "postgres.mode", true).fallback(origin, "newMounts.inlineBytes",
-                Content.MAX_INLINE_BYTES);
+                Content.MAX_INLINE_BYTES).fallback(origin, "newMounts.serveBlobs", true)
+                .fallback(origin, "newMounts.posixDefaults", true);
     }
 
     /** Resolves the relative paths of the layers so far against {@code directory} instead of the working directory. */

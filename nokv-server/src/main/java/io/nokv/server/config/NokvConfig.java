@@ -195,14 +195,14 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 newMounts);
     }
 
-    /** Returns a copy that creates a database as the manual assumes it: in PostgreSQL mode, and with inline files. */
+    /** Returns a copy that creates a database as the manual assumes it: in PostgreSQL mode, with inline files and all mount options. */
     public NokvConfig withProjectDefaults() {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
                 new PostgresSection(postgres.port(), postgres.replicaPort(), postgres.dialect(), postgres.defaults(),
                         true),
                 grpc, http, cluster, tls, adminPasswordFile, insecure, log, users, backup, tokens, avatica,
                 new NewMountsSection(Content.MAX_INLINE_BYTES, newMounts.blobStores(), newMounts.endpoint(),
-                        newMounts.region()));
+                        newMounts.region(), true, true, newMounts.rootOwner()));
     }
 
     /** The same, open to others or not. */

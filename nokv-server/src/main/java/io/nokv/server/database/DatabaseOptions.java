@@ -1,8 +1,8 @@
 package io.nokv.server.database;
 
 import io.nokv.base.system.DescriptorBudget;
-import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
@@ -22,10 +22,10 @@ import java.nio.file.Path;
  * @param tempFileBytes the space for the temporary files of SQL
  * @param columnFileBytes the disk space of the column cache
  * @param postgresMode whether a new database is created in PostgreSQL mode
- * @param newMounts the storage settings that a new database records for its mounts
+ * @param newMounts the settings that a new database records for its mounts
  */
 public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
-        long tempFileBytes, long columnFileBytes, boolean postgresMode, MountStorage newMounts) {
+        long tempFileBytes, long columnFileBytes, boolean postgresMode, MountDefaultsRecord newMounts) {
     /**
      * The rows of a directory share what is up to its group ({@link io.nokv.fsmeta.record.Keys#groupPrefix}): five bytes, the mount's
      * number and the group's, as they are stored. A listing passes over tables that have nothing of it.
@@ -57,7 +57,7 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
     /** Creates options without settings for new mounts. */
     public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
             long tempFileBytes, long columnFileBytes, boolean postgresMode) {
-        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode, MountStorage.NONE);
+        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode, MountDefaultsRecord.NONE);
     }
 
     /** As configured. */
@@ -68,7 +68,7 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
                 .withMaxOpenFiles(DescriptorBudget.ofProcess().cachedFiles());
         return new DatabaseOptions(engine, KvOptions.defaults().withRetentionMillis(config.retentionMillis()),
                 config.trashMillis(), config.mount(), config.jdbc().tempFileBytes(), config.engine().columnFileBytes(),
-                config.postgres().mode(), config.newMounts().storage());
+                config.postgres().mode(), config.newMounts().defaults());
     }
 
     /** At most half of the heap that this process has, which may be less than that of the server that the sizes are for. */

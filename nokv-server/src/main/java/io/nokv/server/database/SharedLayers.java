@@ -3,8 +3,8 @@ package io.nokv.server.database;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.http.StatsGroup;
@@ -62,7 +62,7 @@ public final class SharedLayers {
         if (options.postgresMode()) {
             namespace.enablePostgresMode();
         }
-        if (!options.newMounts().equals(MountStorage.NONE)) {
+        if (!options.newMounts().equals(MountDefaultsRecord.NONE)) {
             namespace.setMountDefaults(options.newMounts());
         }
         namespace.registerMount(options.mount());

@@ -27,7 +27,7 @@ public final class EmbeddedDatabases implements EmbeddedProvider {
         CONFIGURED.put(directory.toString(), new DatabaseOptions(defaults.engine(),
                 DatabaseOptions.of(config).transactions(), config.trashMillis(), defaults.mount(),
                 defaults.tempFileBytes(), defaults.columnFileBytes(), config.postgres().mode(),
-                config.newMounts().storage()));
+                config.newMounts().defaults()));
     }
 
     @Override

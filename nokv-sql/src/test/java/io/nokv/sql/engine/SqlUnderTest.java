@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
@@ -37,7 +38,7 @@ public final class SqlUnderTest implements AutoCloseable {
         if (asProject) {
             MountStorage storage = MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES);
             fs.namespace().enablePostgresMode();
-            fs.namespace().setMountDefaults(storage);
+            fs.namespace().setMountDefaults(new MountDefaultsRecord(storage));
             fs.namespace().contents().setStorage(NamespaceUnderTest.MOUNT, storage);
         }
         this.fs = fs;

@@ -84,7 +84,8 @@ final class LocalCluster {
             Map<String, Object> postgresSection = ports(postgres.get(number - 1), postgresReads.get(number - 1));
             postgresSection.put(projectDefaults ? "mode" : "defaults", true);
             if (projectDefaults) {
-                config.put("newMounts", Map.of("inlineBytes", Content.MAX_INLINE_BYTES, "blobStores",
+                config.put("newMounts", Map.of("inlineBytes", Content.MAX_INLINE_BYTES, "serveBlobs", true,
+                        "posixDefaults", true, "blobStores",
                         Files.createDirectories(directory.resolve("blobs")).toString()));
             }
             config.put("postgres", postgresSection);

@@ -3,6 +3,8 @@ package io.nokv.server.cli.namespace;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.server.cli.support.CommandFailure;
@@ -28,13 +30,15 @@ import picocli.CommandLine.Parameters;
 final class MountStorageCommands {
     private MountStorageCommands() {}
 
-    private static Table table(MountStorage storage) {
+    private static Table table(Mount mount) {
+        MountStorage storage = mount.storage();
         Table table = new Table("setting", "value");
         addIfSet(table, "blob_store", storage.blobStore());
         storage.locationPrefixes().forEach(prefix -> table.row("location_prefix", prefix));
         addIfSet(table, "s3_endpoint", storage.s3Endpoint());
         addIfSet(table, "s3_region", storage.s3Region());
         addIfSet(table, "inline_bytes", storage.inlineBytes() == 0 ? "" : Integer.toString(storage.inlineBytes()));
+        mount.options().forEach(option -> table.row(option.label(), "true"));
         return table;
     }
 
@@ -44,7 +48,7 @@ final class MountStorageCommands {
         }
     }
 
-    @Command(name = "storage", description = "Shows the blob store and the location prefixes of a mount.", footer = {"",
+    @Command(name = "storage", description = "Shows the blob store, the location prefixes and the options of a mount.", footer = {"",
             "Example: nokv mount storage datasets"})
     static final class Show extends NamespaceCommand {
         @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
@@ -56,11 +60,11 @@ final class MountStorageCommands {
 
         @Override
         protected Table ask(Namespace namespace) {
-            return table(namespace.mount(name).storage());
+            return table(namespace.mount(name));
         }
     }
 
-    @Command(name = "set-storage", description = {"Sets the blob store and the location prefixes of a mount.",
+    @Command(name = "set-storage", description = {"Sets the blob store, the location prefixes and the options of a mount.",
             "An omitted setting stays, and an empty value removes it. No bytes are moved."}, footer = {"",
                     "Example: nokv mount set-storage datasets --blob-store s3://blobs/datasets --location-prefix s3://photos/"})
     static final class Change extends NamespaceCommand {
@@ -84,6 +88,14 @@ final class MountStorageCommands {
         @Option(names = "--inline-bytes", paramLabel = "N", description = "Gateways store a new file of up to N bytes in the database. At most 4096; 0 turns it off.")
         private @Nullable Integer inlineBytes;
 
+        @Option(names = "--serve-blobs", arity = "0..1", paramLabel = "BOOL", description = "Whether clients can read and write blobs through the server. "
+                + "A user who may read a file then gets its bytes without access to the blob store.")
+        private @Nullable Boolean serveBlobs;
+
+        @Option(names = "--posix-defaults", arity = "0..1", paramLabel = "BOOL", description = "Whether the server supplies the owner, mode and ACL that a "
+                + "client omits from a new entry. Existing entries do not change.")
+        private @Nullable Boolean posixDefaults;
+
         private final Terminal terminal;
 
         Change(Terminal terminal) {
@@ -93,10 +105,25 @@ final class MountStorageCommands {
 
         @Override
         protected Table ask(Namespace namespace) {
-            if (blobStore == null && prefixes == null && endpoint == null && region == null && inlineBytes == null) {
+            boolean setsStorage = blobStore != null || prefixes != null || endpoint != null || region != null
+                    || inlineBytes != null;
+            if (!setsStorage && serveBlobs == null && posixDefaults == null) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "nothing to set; pass --blob-store, --location-prefix, --endpoint, --region or --inline-bytes");
+                        "nothing to set; pass --blob-store, --location-prefix, --endpoint, --region, --inline-bytes, --serve-blobs or --posix-defaults");
             }
+            if (setsStorage) {
+                setStorage(namespace);
+            }
+            if (serveBlobs != null) {
+                namespace.contents().setOption(name, MountOption.SERVE_BLOBS, serveBlobs);
+            }
+            if (posixDefaults != null) {
+                namespace.contents().setOption(name, MountOption.POSIX_DEFAULTS, posixDefaults);
+            }
+            return table(namespace.mount(name));
+        }
+
+        private void setStorage(Namespace namespace) {
             MountStorage old = namespace.mount(name).storage();
             MountStorage now = namespace.contents().setStorage(name, new MountStorage(
                     Objects.requireNonNullElse(blobStore, old.blobStore()),
@@ -110,7 +137,6 @@ final class MountStorageCommands {
                     .equals(now.withInlineBytes(0).withLocationPrefixes(List.of()))) {
                 warn(namespace, old, now);
             }
-            return table(now);
         }
 
         private void warn(Namespace namespace, MountStorage old, MountStorage now) {

@@ -129,6 +129,8 @@ final class SettingsDependencies {
             cause = "the concurrent creation, completion or removal of an index";
         } else if (!then.authorities().equals(now.authorities())) {
             cause = "a concurrent change of a subtree authority";
+        } else if (!then.options().equals(now.options()) || !then.storage().equals(now.storage())) {
+            cause = "a concurrent change of the storage settings or options";
         } else {
             cause = "the start of the first session";
         }

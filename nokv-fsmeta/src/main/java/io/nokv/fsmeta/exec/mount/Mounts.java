@@ -270,15 +270,16 @@ public final class Mounts {
         long nowNs = ports.clock().wallNanos();
         MountRecord record = new MountRecord(Mount.State.ACTIVE, MountRecord.SCHEMA_VERSION,
                 Math.floorDiv(nowNs, 1_000_000), 0, 0, false);
-        MountStorage storage = defaults(txn);
-        record = record.withStorage(
+        MountDefaultsRecord defaults = defaults(txn);
+        MountStorage storage = defaults.storage();
+        record = record.withOptions(defaults.options()).withStorage(
                 storage.withBlobStore(blobStores.apply(storage.blobStore(), name + "-" + record.registeredAtMillis())));
         txn.insert(Keys.mount(number), record.encode());
         Topic.REGISTRY.announce(txn, Keys.SYSTEM_MOUNT);
         // The original of a restored database may have had a mount of this name.
         RestoreRecord.Skip skip = Restores.last(txn).total();
         txn.insert(Keys.groupFence(number), SkippedNumbers.ofNewMount(skip).encode());
-        InodeBody root = new InodeBody(FileType.DIRECTORY, ROOT_MODE, 0, 0, 0, 0, nowNs, 0, 0, nowNs, null,
+        InodeBody root = new InodeBody(FileType.DIRECTORY, ROOT_MODE, defaults.rootUid(), defaults.rootGid(), 0, 0, nowNs, 0, 0, nowNs, null,
                 false);
         txn.insert(Keys.inode(number, Namespace.ROOT_INODE), new InodeRecord.Whole(root, 0, 0).encode());
         txn.insert(Keys.directory(number, Namespace.ROOT_INODE),
@@ -289,20 +290,20 @@ public final class Mounts {
         return describe(name, record);
     }
 
-    /** Returns the settings of {@link MountDefaultsRecord}, or none. */
-    public static MountStorage defaults(View view) {
+    /** Returns the settings of new mounts. */
+    public static MountDefaultsRecord defaults(View view) {
         byte[] key = Keys.mountDefaults();
         byte[] row = view.get(key);
         return row == null
-                ? MountStorage.NONE
-                : NamespaceReads.decoded(key, row, MountDefaultsRecord::decode).storage();
+                ? MountDefaultsRecord.NONE
+                : NamespaceReads.decoded(key, row, MountDefaultsRecord::decode);
     }
 
-    public MountStorage setDefaults(MountStorage storage) {
-        runner.require(FormatFeature.MOUNT_DEFAULTS);
+    public MountDefaultsRecord setDefaults(MountDefaultsRecord defaults) {
+        runner.require(defaults.feature());
         return attempts.run(txn -> {
-            txn.put(Keys.mountDefaults(), new MountDefaultsRecord(storage).encode());
-            return storage;
+            txn.put(Keys.mountDefaults(), defaults.encode());
+            return defaults;
         }).value();
     }
 

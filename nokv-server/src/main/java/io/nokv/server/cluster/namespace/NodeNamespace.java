@@ -12,7 +12,6 @@ import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Patience;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
@@ -22,6 +21,7 @@ import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.forward.ForwardingNamespace;
 import io.nokv.fsmeta.forward.Leaders;
+import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.cluster.KvNode;
@@ -125,8 +125,8 @@ public final class NodeNamespace implements AutoCloseable {
         while (opened.mountNames().isEmpty()) {
             DatabaseOptions options = DatabaseOptions.of(config);
             if (kv.leadsRoot()
-                    && (options.newMounts().equals(MountStorage.NONE)
-                            || kv.store().isActive(FormatFeature.MOUNT_DEFAULTS))
+                    && (options.newMounts().equals(MountDefaultsRecord.NONE)
+                            || kv.store().isActive(options.newMounts().feature()))
                     && (!options.postgresMode() || kv.store().isActive(FormatFeature.POSTGRES_MODE))) {
                 FirstUser.make(opened.users(), config);
                 SharedLayers.initialize(opened, options);

@@ -126,6 +126,7 @@ final class ReleasedBackupsTest {
         shell.ok("restore ./backups --data new");
         assertEquals("nokv " + format + "\n", Files.readString(shell.file("new/nokv.format")));
         assertContains("later", shell.ok("mount list --data new").out());
+        assertEquals(shell.ok("mount storage later" + at).out(), shell.ok("mount storage later --data new").out());
         shell.ok("fsck --data new");
         shell.ok("pull /ds@v1 ./pulled --data new");
         assertEquals(BYTES, Files.readString(shell.file("pulled/f")));

@@ -1,0 +1,76 @@
+package io.nokv.server.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.server.database.DataDirectoryRecipe;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The mounts that get options, and those that must not. */
+final class MountOptionsTest {
+    private static final List<String> ALL = List.of("serve_blobs", "posix_defaults");
+
+    private final UserShell home;
+
+    MountOptionsTest(@TempDir Path directory) {
+        home = UserShell.at(directory);
+    }
+
+    private static List<String> options(UserShell shell, String mount) {
+        return ALL.stream().filter(shell.ok("mount storage " + mount).out()::contains).toList();
+    }
+
+    @Test
+    void aProjectsMountsHaveThemUntilTheyAreTurnedOff() throws IOException {
+        UserShell project = home.cd("p");
+        project.ok("init");
+        project.ok("mount register other");
+        project.ok("mount set-storage other --inline-bytes 1");
+        assertEquals(ALL, options(project, "other"));
+        project.ok("mount set-storage default --serve-blobs=false");
+        project.ok("init --convert");
+        assertEquals(List.of("posix_defaults"), options(project, "default"));
+    }
+
+    @Test
+    void anExistingMountGetsThemOnlyOnRequest() throws IOException {
+        UserShell project = home.cd("p");
+        project.ok("mount register old --data nokv-data");
+        project.ok("init --convert");
+        project.ok("mount register new");
+        assertEquals(ALL, options(project, "new"));
+        assertEquals(List.of(), options(project, "old"));
+
+        project.ok("backup ./backups");
+        project.ok("restore ./backups --mount old --to-mount copy");
+        assertEquals(List.of(), options(project, "copy"));
+        project.ok("mount register plain --data other");
+        project.ok("restore ./backups --mount new --to-mount copy --data other");
+        assertEquals(ALL, options(project, "copy --data other"));
+
+        project.ok("mount set-storage old --serve-blobs --posix-defaults=true");
+        assertEquals(ALL, options(project, "old"));
+    }
+
+    @Test
+    void format7NeedsAnUpgrade() throws IOException {
+        UserShell project = home.cd("p");
+        DataDirectoryRecipe.unpack("nokv-7", project.cd("nokv-data").directory());
+        project.fails(1, "nokv upgrade", "mount set-storage default --serve-blobs");
+        assertTrue(project.ok("init --convert").out().contains("nokv upgrade"));
+        project.ok("upgrade");
+        assertEquals(List.of(), options(project, "default"));
+        project.ok("mount set-storage default --serve-blobs");
+    }
+
+    @Test
+    void anInvalidOwnerIsRejected() throws IOException {
+        Files.writeString(home.cd("p").file("nokv.json"), "{\"newMounts\": {\"rootOwner\": \"4294967296:0\"}}");
+        home.fails(2, "must be UID:GID", "init p");
+    }
+}
