@@ -111,6 +111,7 @@
     <protoc.version>4.36.2</protoc.version>
     <quartz.version>2.5.2</quartz.version>
     <ratis.version>3.3.0</ratis.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <re2j.version>1.9</re2j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <duckdb.version>1.5.6.0</duckdb.version>
@@ -169,6 +170,7 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
@@ -358,7 +360,8 @@
           <excludedGroups>system,cluster,slow,lint</excludedGroups>
           <!-- Tests must never reach the developer's own project or server. -->
           <excludedEnvironmentVariables>NOKV_URL,NOKV_USER</excludedEnvironmentVariables>
-          <environmentVariables><NOKV_CEILING_DIRECTORIES>${maven.multiModuleProjectDirectory}:${java.io.tmpdir}</NOKV_CEILING_DIRECTORIES></environmentVariables>
+          <environmentVariables><NOKV_CEILING_DIRECTORIES>${maven.multiModuleProjectDirectory}:${java.io.tmpdir}</NOKV_CEILING_DIRECTORIES>
+            <XDG_CONFIG_HOME>${project.build.directory}/test-config</XDG_CONFIG_HOME></environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>

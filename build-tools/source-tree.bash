@@ -213,6 +213,8 @@ own_command() {
       # These must never reach the developer's own project or server.
       unset NOKV_URL NOKV_USER
       export NOKV_CEILING_DIRECTORIES=$root:${TMPDIR:-/tmp}:/tmp
+      # A stored login would make the developer's own server the default of the tests.
+      export XDG_CONFIG_HOME=$state/test-config
       ;;
   esac
   case ${1:-} in

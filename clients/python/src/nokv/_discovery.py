@@ -1,4 +1,4 @@
-"""Finds the server of a client that names none, by the rules of the nokv command: NOKV_URL, and then the surrounding project."""
+"""Finds the server of a client that names none, by the rules of the nokv command: NOKV_URL, the surrounding project, and the latest login."""
 
 from __future__ import annotations
 
@@ -8,9 +8,11 @@ import json
 import os
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, Sequence
 from urllib.parse import unquote
 
+from nokv import _logins
+from nokv._connection import _parse_servers
 from nokv.errors import NokvError
 
 SCHEME = "nokv://"
@@ -28,6 +30,7 @@ class Target:
     tls: bool = False
     ca_file: str | None = None
     directory_id: str | None = None
+    disables_tls: bool = False
 
 
 def parse_url(text: str, origin: str, directory: Path) -> Target:
@@ -42,16 +45,40 @@ def parse_url(text: str, origin: str, directory: Path) -> Target:
     if (len(parameters) != len(pairs) or parameters.keys() - {"sslmode", "sslrootcert", "jdbcPort", "httpPort", "clusterPort"}
             or mode not in ("disable", "require", "verify-ca", "verify-full")):
         raise ValueError(f"invalid URL in {origin}: a parameter is unknown, repeated, or has an invalid value")
-    return Target(url[1], url[2], mode != "disable", str(directory / root) if root else None)
+    return Target(url[1], url[2], mode != "disable", str(directory / root) if root else None,
+                  disables_tls=parameters.get("sslmode") == "disable")
+
+
+def of_addresses(servers: str | Sequence[str]) -> Target | None:
+    """Returns these servers with the TLS settings of NOKV_URL, if that names all of them."""
+    try:
+        named = parse_url(os.environ.get("NOKV_URL", ""), "NOKV_URL", Path())
+        addresses = _parse_servers(servers)
+        if {address.lower() for address in addresses} <= set(_parse_servers(named.servers.lower())):
+            return dataclasses.replace(named, servers=",".join(addresses), mount=None)
+    except ValueError:
+        pass  # A client that names its servers does not need a valid variable.
+    return None
+
+
+def stored_login(servers: str | Sequence[str], target: Target | None) -> _logins.Login | None:
+    if target is not None and target.directory_id is not None:
+        return _logins.find_local(target.servers.rpartition(":")[2], Path(target.ca_file)) if target.ca_file else None
+    return None if target is not None and target.disables_tls else _logins.find(_parse_servers(servers))
 
 
 def find() -> Target | None:
-    """Returns None outside a project and without NOKV_URL."""
+    """Returns None without NOKV_URL, a project and a stored login."""
     if os.environ.get("NOKV_URL"):
         return parse_url(os.environ["NOKV_URL"], "NOKV_URL", Path.cwd())
+    if os.environ.get("NOKV_DATA") or os.environ.get("NOKV_STORE_URL"):
+        return None
+    if not os.path.lexists(_PROJECT) and (os.path.exists("nokv.json") or os.path.exists("nokv-data")):
+        return None
     project = _find_project()
     if project is None:
-        return None
+        latest = _logins.default_url()
+        return None if latest is None else parse_url(latest, "the stored login", Path())
     marker = project / _PROJECT
     lines = [line for line in map(str.strip, marker.read_text("utf-8-sig").splitlines()) if line and not line.startswith("#")]
     if not lines:
@@ -82,10 +109,6 @@ def _find_project() -> Path | None:
         here = Path.cwd()
     except FileNotFoundError:
         return None
-    if os.environ.get("NOKV_DATA") or os.environ.get("NOKV_STORE_URL"):
-        return None
-    if not os.path.lexists(here / _PROJECT) and (os.path.exists(here / "nokv.json") or os.path.exists(here / "nokv-data")):
-        return None
     ceilings = [Path(text) for text in os.environ.get("NOKV_CEILING_DIRECTORIES", "").split(os.pathsep)]
     for directory in (here, *here.parents):
         if directory in ceilings:
@@ -111,7 +134,7 @@ def _require_accepted(project: Path, url: str, target: Target) -> None:
         if not os.path.isfile(target.ca_file):
             raise ValueError(f"cannot read the certificates of {url!r}: {target.ca_file!r} is not a file")
         fingerprint += " " + hashlib.sha256(Path(target.ca_file).read_bytes()).hexdigest()
-    accepted = Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config") / "nokv" / "accepted-hosts"
+    accepted = _logins.user_settings() / "accepted-hosts"
     if not accepted.is_absolute() or not accepted.exists() or fingerprint not in accepted.read_text("utf-8").split("\n"):
         raise ValueError(f"the project in {project} names {url!r}, which you have not accepted; if you trust it with your credentials "
                          f"and data, run nokv init --accept {project}, or set NOKV_URL")

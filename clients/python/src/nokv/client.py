@@ -52,7 +52,8 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls):
     """A mount of a NoKV server or cluster. Thread-safe, picklable, and usable after a fork; create one for the whole program.
 
     `servers` is "HOST[:PORT],...", a list, or a URL nokv://SERVERS/MOUNT. Without it, the client uses NOKV_URL, or else the server of the
-    surrounding project, or else localhost. With a URL or a project, the login defaults to NOKV_USER and NOKV_PASSWORD, or NOKV_TOKEN_FILE.
+    surrounding project, that of the latest `nokv login`, or localhost. With a URL, a project or the servers of NOKV_URL, the login defaults to
+    NOKV_USER and NOKV_PASSWORD, or NOKV_TOKEN_FILE. Otherwise the client uses the stored login of its servers.
     A call is retried, on the next server if necessary, for `timeout` seconds. A change is
     applied at most once. `ca_file` turns TLS on and names the trusted certificates. Reads take a `version`; 0 is the latest.
     `token_file` has a JSON Web Token in place of a user and a password, and is read again for each call.
@@ -66,6 +67,9 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls):
         target = _discovery.find() if servers is None else None
         if isinstance(servers, str) and servers.startswith(_discovery.SCHEME):
             target = _discovery.parse_url(servers, "the argument servers", pathlib.Path())
+        elif servers is not None:
+            target = _discovery.of_addresses(servers)
+        given_ca_file = ca_file
         if target is not None:
             servers, mount, tls = target.servers, target.mount if mount is None else mount, tls or target.tls
             ca_file = ca_file or (target.ca_file if tls else None)
@@ -74,6 +78,12 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls):
                 token_file = None if user else os.environ.get("NOKV_TOKEN_FILE") or None
             if user is not None and password is None:
                 password = os.environ.get("NOKV_PASSWORD")
+        stored = None if servers is None else _discovery.stored_login(servers, target)
+        if stored is not None:
+            if password is None and token_file is None and user in (None, stored.user):
+                # A URL can come from other people, so its CA file must not decide who receives the stored credentials.
+                user, password, token_file, ca_file = stored.user, stored.password, stored.token_file, given_ca_file
+            tls, ca_file = True, ca_file or stored.ca_file
         roots = None
         if ca_file is not None:
             with open(ca_file, "rb") as file:

@@ -28,6 +28,9 @@ import io.nokv.server.cli.sql.SqlCommand;
 import io.nokv.server.cli.sql.UserCommand;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.cli.team.LoginCommand;
+import io.nokv.server.cli.team.LogoutCommand;
+import io.nokv.server.cli.team.SecureCommand;
 import io.nokv.server.cli.transfer.BackupCommand;
 import io.nokv.server.cli.transfer.ExportCommand;
 import io.nokv.server.cli.transfer.HoldCommand;
@@ -69,6 +72,7 @@ final class NokvCommand implements Runnable, Terminal.Owner {
             new Group("Version datasets",
                     List.of(PushCommand.class, PullCommand.class, SnapshotCommand.class, DraftCommand.class)),
             new Group("Serve files", List.of(FuseCommand.class, S3Command.class, BlobsCommand.class)),
+            new Group("Work in a team", List.of(SecureCommand.class, LoginCommand.class, LogoutCommand.class)),
             new Group("Manage the namespace",
                     List.of(MountCommand.class, UserCommand.class, QuotaCommand.class, RemoveCommand.class,
                             TrashCommand.class, AttributeCommands.Chown.class, AttributeCommands.Chmod.class)),

@@ -65,7 +65,7 @@ final class StatusCommand implements Callable<Integer> {
                                 : where.dataDirectory().toString());
         facts.put("selected_by", where.choice().reason());
         facts.put("mount", where.config().mount());
-        facts.put("server", servers == null ? "not running" : "not connected");
+        facts.put("server", servers == null ? SystemService.describe(where) : "not connected");
         try (OpenNamespace open = open()) {
             if (servers != null) {
                 facts.put("server", "running at " + ServerUrl.SCHEME + servers);

@@ -1,19 +1,17 @@
 package io.nokv.server.folders;
 
-import io.nokv.fsmeta.api.Xattr;
-import java.util.HexFormat;
-import java.util.HashMap;
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.project.Project;
+import io.nokv.server.project.ProjectSecrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,8 +22,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,7 +88,7 @@ public final class LocalTree extends FileTree {
     /**
      * The parts of a folder that a listing skips, besides those of its {@code .nokvignore} files.
      *
-     * @param own further directories of NoKV. Data directories and blob stores are recognized by their contents
+     * @param own further directories and secret files of NoKV. Data directories and blob stores are recognized by their contents
      */
     public record Exclusions(List<Path> own, boolean skipsGit) {}
 
@@ -100,6 +101,8 @@ public final class LocalTree extends FileTree {
     /** A description of the group and the ACL that a directory gives to new entries, if it gives any. */
     private final Map<String, String> inheritedRights = new HashMap<>();
     private final Set<Path> own = new HashSet<>();
+    /** The relative paths of the secret files in the folder. */
+    private final Set<String> secrets = new HashSet<>();
     private final boolean skipsGit;
 
     private LocalTree(Path top, boolean skipsGit) {
@@ -118,6 +121,8 @@ public final class LocalTree extends FileTree {
         for (Path directory : exclusions.own) {
             tree.own.add(Files.exists(directory) ? directory.toRealPath() : directory);
         }
+        tree.own.stream().filter(file -> file.startsWith(tree.top) && Files.isRegularFile(file))
+                .forEach(file -> tree.secrets.add(tree.top.relativize(file).toString()));
         for (Path at = tree.top; at != null; at = at.getParent()) {
             if (tree.isOwn(at)) {
                 throw new IOException("NoKV stores its own data in " + at + "; choose a folder outside it");
@@ -136,11 +141,11 @@ public final class LocalTree extends FileTree {
         return tree;
     }
 
-    /** Returns whether a directory has the data or the blobs of any database. */
+    /** Returns whether a directory has the data, the blobs or the secrets of any database. */
     private boolean isOwn(Path directory) throws IOException {
         String name = String.valueOf(directory.getFileName());
         Path mark = directory.resolve(BlobStore.OWNER);
-        return own.contains(directory) || DataDirectory.holdsDatabase(directory)
+        return own.contains(directory) || ProjectSecrets.isAt(directory) || DataDirectory.holdsDatabase(directory)
                 || (name.endsWith("-blobs") && DataDirectory
                         .holdsDatabase(directory.resolveSibling(name.substring(0, name.lastIndexOf('-')))))
                 || (Files.isRegularFile(mark) && Files.isReadable(mark) && Files.size(mark) <= BlobStore.MAX_OWNER_BYTES
@@ -149,7 +154,7 @@ public final class LocalTree extends FileTree {
 
     @Override
     boolean ignores(String path, boolean isDirectory) {
-        return (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
+        return secrets.contains(path) || (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
                 || (rules.matches(path, isDirectory)
                         && pulledRules.stream().allMatch(later -> later.matches(path, isDirectory)))
                 || (selectsDatabase(path) && Project.isMarked(top.resolve(RelativePaths.parent(path))));

@@ -7,17 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Objects;
 
 /** The addresses from other people's files that this user has accepted. They are the lines of a file outside every project. */
 public final class AcceptedHosts {
     private final Path file;
 
     public AcceptedHosts(Environment environment) {
-        String configured = environment.get("XDG_CONFIG_HOME");
-        String home = Objects.requireNonNullElse(environment.get("HOME"), System.getProperty("user.home"));
-        this.file = (configured == null ? Path.of(home, ".config") : Path.of(configured))
-                .resolve("nokv/accepted-hosts");
+        this.file = environment.userSettings().resolve("accepted-hosts");
         if (!file.isAbsolute()) {
             throw new ConfigException(
                     "cannot locate the list of accepted hosts; set HOME or XDG_CONFIG_HOME to an absolute path");

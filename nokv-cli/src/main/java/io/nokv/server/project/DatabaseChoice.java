@@ -101,9 +101,12 @@ public record DatabaseChoice(Source source, String reason, @Nullable Path config
                     null);
         }
         Project project = Project.find(here, environment);
-        return project != null
-                ? ofProject(project)
-                : new DatabaseChoice(Source.DEFAULT, "the default outside a project", null, null, null);
+        if (project != null) {
+            return ofProject(project);
+        }
+        ServerUrl login = isClient ? new StoredLogins(environment).defaultUrl() : null;
+        return new DatabaseChoice(Source.DEFAULT, login == null ? "the default outside a project" : "your latest nokv login",
+                null, null, login);
     }
 
     /** Returns the configuration file of the working directory, unless it is a project's. Messages show it by its name alone. */

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,16 @@ public record ServerUrl(String text, List<String> servers, @Nullable String moun
 
     private static ConfigException invalid(String origin, String remedy) {
         return new ConfigException("invalid URL in " + origin + ": " + remedy);
+    }
+
+    /** Returns this URL without a CA file. It then requires full verification, because a weaker mode is safe only with a private CA. */
+    public ServerUrl withoutRoot() {
+        Map<String, String> rest = new TreeMap<>(parameters);
+        rest.remove("sslrootcert");
+        rest.compute("sslmode", (_, mode) -> "disable".equals(mode) ? mode : "verify-full");
+        return new ServerUrl(text.split("\\?", 2)[0] + rest.entrySet().stream()
+                .map(one -> one.getKey() + "=" + one.getValue()).collect(Collectors.joining("&", "?", "")),
+                servers, mount, rest, null);
     }
 
     /** Returns the text that a user accepts. It changes with the URL, and with the certificates that the URL trusts. */

@@ -28,7 +28,7 @@ public record CapturedRun(int code, String out, String err) {
         return run(environment, false, "", arguments);
     }
 
-    private static CapturedRun run(Environment environment, boolean typed, String input, String... arguments) {
+    static CapturedRun run(Environment environment, boolean typed, String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         try (PrintStream outStream = new PrintStream(out, false, StandardCharsets.UTF_8);

@@ -49,6 +49,11 @@ public record UserShell(Path directory, Map<String, String> variables) {
         return run(line.split(" ", -1)).expect(0);
     }
 
+    /** Runs a command with a standard input. Its arguments are separated by spaces. */
+    public CapturedRun withInput(String input, String line) {
+        return CapturedRun.run(new Environment(directory, variables), false, input, line.split(" ", -1));
+    }
+
     public void fails(int code, String message, String line) {
         assertContains(message, run(line.split(" ", -1)).expect(code).err());
     }

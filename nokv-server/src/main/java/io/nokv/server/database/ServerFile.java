@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.server.config.TlsSection;
+import io.nokv.server.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -61,7 +62,7 @@ public final class ServerFile implements AutoCloseable {
 
     /** Announces a server until the result is closed. Returns null if it cannot, because a server must start on a full disk. */
     public static synchronized @Nullable ServerFile publish(Path directory, String host, int port, TlsSection tls) {
-        String trusted = tls.authority().isEmpty() ? tls.certificate() : tls.authority();
+        String trusted = CertificateFiles.trustedFile(tls);
         Server server = new Server(idOf(directory), host, port,
                 tls.isOn() ? Path.of(trusted).toAbsolutePath().toString() : "");
         if (server.id().isEmpty()) {

@@ -33,7 +33,7 @@ final class AclCheck {
         return list(from -> {
             Doctor.Answer answer = server.get(
                     "/console/api/acls?mount=" + from.mount() + "&index=" + from.index() + "&inode=" + from.inode());
-            if (List.of(401, 403, 404).contains(answer.status())) {
+            if (answer.status() == 404) {
                 throw NokvException.invalid(answer.body().strip());
             } else if (answer.status() != 200) {
                 throw new IOException(answer.body().strip());
@@ -84,11 +84,11 @@ final class AclCheck {
         return found.isEmpty() ? List.of(Finding.ok(CHECK, "every access ACL agrees with its mode")) : found;
     }
 
-    /** It is no fault if the caller has no login, or if a stopped node lacks some regions. */
+    /** It is no fault if the server has no console, or if a stopped node lacks some regions. */
     private static Finding notChecked(Exception cause) {
         return cause instanceof NokvException e && e.code() == FailureCode.INVALID_ARGUMENT
                 ? Finding.ok(CHECK, "not checked: " + cause.getMessage())
-                : Finding.warning(CHECK, "cannot check the ACLs: " + cause.getMessage(),
+                : Finding.warning(CHECK, "not checked: " + cause.getMessage(),
                         "correct the other findings, and run this command again");
     }
 }

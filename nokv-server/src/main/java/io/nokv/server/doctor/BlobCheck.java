@@ -16,7 +16,7 @@ final class BlobCheck {
         try {
             Doctor.Answer answer = server.get("/console/api/unconfirmed");
             if (List.of(401, 403, 404).contains(answer.status())) {
-                return List.of(Finding.ok(CHECK, "not checked: " + answer.body().strip()));
+                return List.of(answer.notChecked(CHECK));
             } else if (answer.status() != 200) {
                 throw new IOException(answer.body().strip());
             }

@@ -19,7 +19,15 @@ public final class Doctor {
      * @param status of HTTP
      * @param body as text
      */
-    public record Answer(int status, String body) {}
+    public record Answer(int status, String body) {
+        /** Returns the finding for a check that the server has rejected, or that it does not offer. */
+        Finding notChecked(String check) {
+            String message = "not checked: " + body.strip();
+            return status == 404
+                    ? Finding.ok(check, message)
+                    : Finding.warning(check, message, "run this command as an administrator, with --user or after nokv login");
+        }
+    }
 
     /** The HTTP port of a running server; shown as its address. */
     public interface Server {

@@ -61,7 +61,7 @@ public record HistoryReport(boolean setting, List<String> mounts,
         try {
             Doctor.Answer answer = server.get("/console/api/history-kept");
             if (List.of(401, 403, 404).contains(answer.status())) {
-                return List.of(Finding.ok(CHECK, "not checked: " + answer.body().strip()));
+                return List.of(answer.notChecked(CHECK));
             } else if (answer.status() != 200) {
                 throw new IOException(answer.body().strip());
             }

@@ -5,6 +5,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.cli.support.OperatorClient;
 import io.nokv.server.cli.support.ServerOptions;
+import io.nokv.server.cli.support.Servers;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.NokvConfig;
@@ -74,6 +75,10 @@ public final class DoctorCommand implements Callable<Integer> {
                 : null;
         if (announced != null) {
             return announced;
+        }
+        Servers local = address == null ? where.servers() : null;
+        if (local != null) {
+            return new OperatorClient(new HostPort(local.addresses().getFirst().host(), config.http().port()), local);
         }
         String host = config.listen().equals("0.0.0.0") || config.listen().equals("::") ? "localhost" : config.listen();
         return where.httpAt(address == null ? new HostPort(host, config.http().port()) : HostPort.parse(address),

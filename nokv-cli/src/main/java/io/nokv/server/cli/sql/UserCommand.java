@@ -5,17 +5,13 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConnectionArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
+import io.nokv.server.cli.support.Passwords;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.sqlline.ControlCharacters;
-import java.io.ByteArrayOutputStream;
-import java.io.Console;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,7 +19,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -38,7 +33,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "user", description = {
         "Manages users, roles and their privileges.",
         "Until the first user is created, every client has full access to the database."}, footer = {"",
-                "Example: nokv user create ada --superuser"}, subcommands = {UserCommand.Create.class,
+                "Example: nokv user create ada --superuser"}, subcommands = {InviteCommand.class, UserCommand.Create.class,
                         UserCommand.Password.class, UserCommand.Drop.class, UserCommand.Grant.class,
                         UserCommand.Revoke.class, UserCommand.ListUsers.class, AccessKeyCommands.Create.class,
                         AccessKeyCommands.ListKeys.class, AccessKeyCommands.Revoke.class})
@@ -52,7 +47,7 @@ public final class UserCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "missing subcommand; use create, password, drop, grant, revoke, list, create-key, list-keys or revoke-key");
+                "missing subcommand; use invite, create, password, drop, grant, revoke, list, create-key, list-keys or revoke-key");
     }
 
     /** One that speaks SQL with the database. */
@@ -60,7 +55,7 @@ public final class UserCommand implements Runnable {
         final Terminal terminal;
 
         @Mixin
-        private ConnectionArguments where;
+        ConnectionArguments where;
 
         InSql(Terminal terminal) {
             this.terminal = terminal;
@@ -71,6 +66,10 @@ public final class UserCommand implements Runnable {
         /** Returns whether the command only reads. It then shows what a new database would contain, without creating one. */
         boolean onlyReads() {
             return false;
+        }
+
+        String jdbcUrl() {
+            return where.jdbcUrl(null);
         }
 
         final String defaultMount() {
@@ -85,7 +84,7 @@ public final class UserCommand implements Runnable {
                 terminal.err().println("nokv: " + DataDirectory.reasonForNone(where.dataDirectory()));
             }
             String name = UUID.randomUUID().toString();
-            String at = isMissing ? "jdbc:nokv:mem:" + name + ";mount=" + defaultMount() : where.jdbcUrl(null);
+            String at = isMissing ? "jdbc:nokv:mem:" + name + ";mount=" + defaultMount() : jdbcUrl();
             try (SharedDatabases.Lease _ = isMissing
                     ? SharedDatabases.inMemory(name, DatabaseOptions.of(where.config()))
                     : null;
@@ -137,43 +136,16 @@ public final class UserCommand implements Runnable {
             return '"' + text.replace("\"", "\"\"") + '"';
         }
 
-        /**
-         * For SQL, and so that only this process knows it. A person types it twice without seeing it, a program gives it as the first line of
-         * the input.
-         */
+        /** Reads a new password, and returns its SQL clause. */
         final String password() {
-            Console console = terminal.interactiveInput() ? System.console() : null;
-            String password = console == null ? firstLine() : typed(console);
-            if (password.isEmpty()) {
-                throw new CommandFailure(ExitCode.USAGE,
-                        "the password is empty; pass it as the first line of standard input");
-            }
+            return passwordClause(Passwords.read(terminal, true));
+        }
+
+        /** Returns a clause with a verifier, so that the server does not receive the password. */
+        static String passwordClause(String password) {
             byte[] salt = new byte[ScramVerifier.SALT_BYTES];
             new SecureRandom().nextBytes(salt);
             return " PASSWORD '" + ScramVerifier.of(password, salt).encoded() + "'";
-        }
-
-        private static String typed(Console console) {
-            char[] first = console.readPassword("Password: ");
-            char[] second = console.readPassword("Again: ");
-            if (first == null || !Arrays.equals(first, second)) {
-                throw new CommandFailure(ExitCode.USAGE, "the passwords do not match");
-            }
-            return new String(first);
-        }
-
-        private String firstLine() {
-            try {
-                InputStream in = terminal.in();
-                ByteArrayOutputStream line = new ByteArrayOutputStream();
-                for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {
-                    line.write(c);
-                }
-                return line.toString(StandardCharsets.UTF_8).stripTrailing();
-            } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILED,
-                        "cannot get the password: the input cannot be read: " + e.getMessage());
-            }
         }
     }
 

@@ -27,7 +27,7 @@ public final class OperatorClient implements Doctor.Server {
     private final ClientTls settings;
     private final URI address;
 
-    OperatorClient(HostPort at, Servers servers) {
+    public OperatorClient(HostPort at, Servers servers) {
         this.at = at;
         this.login = servers.login();
         this.settings = servers.tls().load();

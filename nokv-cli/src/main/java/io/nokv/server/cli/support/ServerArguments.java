@@ -1,13 +1,17 @@
 package io.nokv.server.cli.support;
 
 import io.nokv.fsmeta.client.NamespaceClientOptions.Login;
-import io.nokv.server.access.PasswordFile;
+import io.nokv.server.access.FirstUser;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.database.ServerFile;
 import io.nokv.server.project.Environment;
+import io.nokv.server.project.ProjectSecrets;
 import io.nokv.server.project.ServerUrl;
+import io.nokv.server.project.StoredLogins;
+import io.nokv.server.tls.CertificateFiles;
 import io.nokv.server.tls.ClientTls;
-import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +33,7 @@ public final class ServerArguments {
             + "configuration, or else Java's trust store.")
     private Path root;
 
-    @Option(names = "--user", paramLabel = "NAME", description = "The user to connect as, if the server has users. Default: NOKV_USER, unless an option gives the server's HOST:PORT.")
+    @Option(names = "--user", paramLabel = "NAME", description = "The user to connect as, if the server has users. Default: NOKV_USER, unless an option gives the server's HOST:PORT, or else the user of nokv login.")
     private String user;
 
     @Option(names = "--password-file", paramLabel = "FILE", description = "A file with the user's password on its first line. Default: the password in the "
@@ -52,7 +56,7 @@ public final class ServerArguments {
 
     /** Returns the servers of an option such as {@code --addr}. */
     public Servers at(List<HostPort> addresses, TlsSection identity, Environment environment) {
-        return new Servers(addresses, new Servers.Tls(mode, root, identity), login(environment, null), Map.of(), "");
+        return named(addresses, new Servers.Tls(mode, root, identity), Map.of(), environment, null);
     }
 
     /** Returns the servers of a URL. The options override its parameters. */
@@ -61,21 +65,63 @@ public final class ServerArguments {
         ClientTls.Mode chosen = mode != null
                 ? mode
                 : urlMode == null || root != null ? null : new ModeConverter().convert(urlMode);
-        return new Servers(named.servers().stream().map(HostPort::parse).toList(),
-                new Servers.Tls(chosen, root != null ? root : named.root(), identity),
-                login(environment, environment.get("NOKV_USER")), named.parameters(), "");
+        return named(named.servers().stream().map(HostPort::parse).toList(),
+                new Servers.Tls(chosen, root != null ? root : named.root(), identity), named.parameters(), environment,
+                environment.get("NOKV_USER"));
+    }
+
+    /** Completes the given settings with those of a stored login. A URL can come from other people, so it cannot weaken that login's TLS. */
+    private Servers named(List<HostPort> addresses, Servers.Tls given, Map<String, String> parameters,
+            Environment environment, String defaultUser) {
+        StoredLogins.Entry stored = given.mode() == ClientTls.Mode.DISABLE || given.identity().isOn()
+                ? null
+                : new StoredLogins(environment).find(addresses.stream().map(HostPort::toString).toList());
+        boolean usesStored = stored != null && allows(stored.login(), environment, defaultUser);
+        Servers.Tls tls = usesStored || (stored != null && given.root() == null && mode == null)
+                ? new Servers.Tls(ClientTls.Mode.VERIFY_FULL, root != null ? root : stored.authority(), given.identity())
+                : given;
+        return new Servers(addresses, tls, usesStored ? stored.login() : login(environment, defaultUser), parameters, "");
+    }
+
+    /** Returns whether the options and variables name no other user, and no password or token. */
+    private boolean allows(Login stored, Environment environment, String defaultUser) {
+        String name = user != null ? user : defaultUser;
+        return tokenFile == null && passwordFile == null && (name == null
+                ? environment.get("NOKV_TOKEN_FILE") == null
+                : name.equals(stored.user()) && environment.get("NOKV_PASSWORD") == null);
     }
 
     /** Returns the server that has a data directory open, or null. Its announcement can turn TLS on, but never off. */
     Servers owning(Path directory, TlsSection identity, Environment environment) {
         ServerFile.Server running = ServerFile.find(directory);
-        return running == null
+        if (running == null) {
+            return null;
+        }
+        Path trusted = running.authority().isEmpty() ? null : Path.of(running.authority());
+        String defaultUser = environment.get("NOKV_USER");
+        // Only --sslcert gives a certificate without an authority that the server could verify.
+        boolean hasOwnCertificate = identity.isOn() && identity.authority().isEmpty()
+                && !Path.of(identity.certificate()).toAbsolutePath().equals(trusted);
+        Login stored = trusted == null || mode == ClientTls.Mode.DISABLE || hasOwnCertificate
                 ? null
-                : new Servers(List.of(HostPort.parse(running.host() + ":" + running.port())),
-                        new Servers.Tls(mode,
-                                root != null || running.authority().isEmpty() ? root : Path.of(running.authority()),
-                                identity),
-                        login(environment, environment.get("NOKV_USER")), Map.of(), running.id());
+                : localLogin(running.port(), trusted, environment);
+        return new Servers(List.of(HostPort.parse(running.host() + ":" + running.port())),
+                new Servers.Tls(mode, root != null ? root : trusted,
+                        trusted != null && CertificateFiles.rejectsOwnCertificate(identity) ? NokvConfig.defaults().tls() : identity),
+                stored != null && allows(stored, environment, defaultUser) ? stored : login(environment, defaultUser),
+                Map.of(), running.id());
+    }
+
+    /** Returns the stored login for a server of this machine, or else the administrator that {@code nokv secure} created, or null. */
+    private static Login localLogin(int port, Path trusted, Environment environment) {
+        StoredLogins.Entry stored = new StoredLogins(environment).findLocal(port, trusted);
+        if (stored != null) {
+            return stored.login();
+        }
+        Path password = new ProjectSecrets(trusted.getParent()).adminPassword();
+        return ProjectSecrets.isAt(trusted.getParent()) && Files.exists(password)
+                ? new Login(FirstUser.NAME, Passwords.read(password))
+                : null;
     }
 
     /** Returns null if the command does not log in. */
@@ -101,11 +147,7 @@ public final class ServerArguments {
                     (user != null ? "--user" : "NOKV_USER")
                             + " needs --password-file FILE or the environment variable NOKV_PASSWORD");
         }
-        try {
-            return PasswordFile.read(passwordFile);
-        } catch (IOException e) {
-            throw new CommandFailure(ExitCode.USAGE, e.getMessage());
-        }
+        return Passwords.read(passwordFile);
     }
 
     static final class ModeConverter implements ITypeConverter<ClientTls.Mode> {

@@ -85,7 +85,7 @@ public record Servers(List<HostPort> addresses, Tls tls, @Nullable Login login, 
      *
      * @param needsLeader whether a cluster without a leader counts as unreachable
      */
-    NamespaceClientOptions connect(Duration deadline, long keepAliveMillis, boolean needsLeader) {
+    public NamespaceClientOptions connect(Duration deadline, long keepAliveMillis, boolean needsLeader) {
         if (!directoryId.isEmpty()) {
             // Another server on this port must not receive the login.
             PortDiscovery.find(this, PortDiscovery.Port.JDBC);

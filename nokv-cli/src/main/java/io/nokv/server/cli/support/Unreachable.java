@@ -32,7 +32,7 @@ public final class Unreachable {
         }
         if (text.contains("unable to find valid certification path")) {
             return "its certificate is signed by an unknown certificate authority; "
-                    + "pass the CA certificate with --sslrootcert";
+                    + "pass the CA certificate with --sslrootcert, or run nokv login";
         }
         if (text.contains("First received frame was not SETTINGS") || text.contains("parsing HTTP/1.1 status line")) {
             return "the port uses a different protocol; " + port;

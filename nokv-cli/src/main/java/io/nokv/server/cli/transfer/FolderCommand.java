@@ -9,6 +9,7 @@ import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.folders.Dataset;
 import io.nokv.server.folders.FolderState;
 import io.nokv.server.folders.FolderTarget;
@@ -18,6 +19,7 @@ import io.nokv.server.folders.Transfers;
 import io.nokv.server.log.Amounts;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Project;
+import io.nokv.server.project.ServerUrl;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.net.URI;
@@ -186,8 +188,11 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
     final @Nullable FolderTarget selectDatabase(Path folder) throws IOException {
         FolderTarget target = state == null ? FolderTarget.read(folder) : null;
         boolean hasOther = where.choice().source() != DatabaseChoice.Source.DEFAULT;
+        ServerUrl login = hasOther ? null : where.choice().url();
         isRedirected = target != null
                 && new RecordedDatabase(folder, where, terminal).select(target.database(), accept);
+        ServerUrl selected = where.choice().url();
+        hasOther |= login != null && (selected == null || !login.servers().containsAll(selected.servers()));
         if (target != null && isRedirected && hasOther) {
             notice("using the database of the folder: " + target.database());
         }
@@ -219,7 +224,7 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
         }
     }
 
-    /** Returns the local directories in which NoKV stores blobs or the folder's state, and whether the folder belongs to a project. */
+    /** Returns the local directories in which NoKV stores blobs or the folder's state, the configured secrets, and whether the folder belongs to a project. */
     static LocalTree.Exclusions exclusions(Path folder, Namespace namespace, NamespaceArguments where,
             @Nullable Path state) {
         List<Path> own = new ArrayList<>(List.of(DefaultBlobStore.beside(where.dataDirectory())));
@@ -232,6 +237,10 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
         if (state != null) {
             own.add(state);
         }
+        NokvConfig config = where.config();
+        Stream.of(config.tls().key(), config.adminPasswordFile(), config.store().passwordFile(),
+                config.avatica().passwordFile(), config.backup().credentialsFile())
+                .filter(file -> !file.isEmpty()).map(Path::of).filter(Files::isRegularFile).forEach(own::add);
         return new LocalTree.Exclusions(own, where.choice().project() != null
                 || Stream.iterate(folder, Objects::nonNull, Path::getParent).anyMatch(Project::isMarked));
     }

@@ -17,11 +17,14 @@ import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ServerUrl;
+import io.nokv.server.project.StoredLogins;
 import io.nokv.server.tls.ClientTls;
 import io.nokv.sqlline.ControlCharacters;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -57,7 +60,15 @@ record RecordedDatabase(Path folder, NamespaceArguments where, Terminal terminal
 
     private boolean selectServer(String recorded, boolean acceptsHosts) {
         ServerUrl url = ServerUrl.parse(recorded, file().toString(), folder);
-        requireAccepted(url.fingerprint(), acceptsHosts);
+        StoredLogins logins = new StoredLogins(terminal.environment());
+        if (logins.find(url.servers()) != null && !"disable".equals(url.parameters().get("sslmode"))) {
+            url = url.withoutRoot();
+        } else {
+            // The CA file may exist only on the machine of the folder's author.
+            url = url.root() == null || Files.isReadable(url.root()) ? url : url.withoutRoot();
+            requireAccepted(url.fingerprint(), acceptsHosts);
+            url = logins.personalUrl(url);
+        }
         where.use(new DatabaseChoice(DatabaseChoice.Source.WORKING_DIRECTORY, reason(), null, null, url), null);
         return true;
     }
@@ -148,14 +159,7 @@ record RecordedDatabase(Path folder, NamespaceArguments where, Terminal terminal
         if (project != null && (servers == null || folder.startsWith(project.directory()))) {
             return "project " + shortened(project.directory().resolve(Project.FILE));
         } else if (servers != null) {
-            String url = url(servers);
-            try {
-                new AcceptedHosts(terminal.environment())
-                        .add(ServerUrl.parse(url, file().toString(), folder).fingerprint());
-            } catch (ConfigException _) {
-                // A job may have no home directory. A later command without an address then asks for the host.
-            }
-            return url;
+            return share(url(servers));
         } else if (config != null && (where.isElsewhere()
                 || (!where.dataGiven()
                         && config.resolveSibling(where.config().data()).normalize().equals(where.dataDirectory())))) {
@@ -163,6 +167,40 @@ record RecordedDatabase(Path folder, NamespaceArguments where, Terminal terminal
         }
         // The URL of an external store may have a password.
         return where.isElsewhere() ? "environment" : "data " + shortened(where.dataDirectory());
+    }
+
+    /** Returns the URL for other users. A personal CA file is recorded in the user's own settings instead. */
+    private String share(String text) {
+        Environment environment = terminal.environment();
+        try {
+            ServerUrl url = ServerUrl.parse(text, file().toString(), folder);
+            Path root = url.root();
+            ServerUrl shared = root == null || isSystemWide(root) ? url : url.withoutRoot();
+            StoredLogins logins = new StoredLogins(environment);
+            if (!logins.personalUrl(shared).equals(url)) {
+                logins.addPersonalUrl(shared, url);
+            }
+            new AcceptedHosts(environment).add(shared.fingerprint());
+            return shared.text();
+        } catch (ConfigException _) {
+            // A job may have no home directory. A later command without an address then asks for the host.
+            return text;
+        }
+    }
+
+    /** Returns whether a file is outside the home directory and readable by all users, as one in /etc is. */
+    private boolean isSystemWide(Path file) {
+        try {
+            for (Path at = file; at != null; at = at.getParent()) {
+                if (!Files.getPosixFilePermissions(at).contains(
+                        at.equals(file) ? PosixFilePermission.OTHERS_READ : PosixFilePermission.OTHERS_EXECUTE)) {
+                    return false;
+                }
+            }
+            return !file.startsWith(terminal.environment().home());
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private Path shortened(Path path) {

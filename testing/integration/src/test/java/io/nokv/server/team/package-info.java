@@ -1,0 +1,2 @@
+/** Tests with several accounts and machines. Start with {@link io.nokv.server.team.TestBedTest}. */
+package io.nokv.server.team;
