@@ -40,6 +40,7 @@ systemd-analyze verify nokv.service nokv-follow@a.service nokv-relay@a.service |
 [ -d /etc/nokv/follow ] && [ -d /etc/nokv/relay ] || fails "the package lacks the directories for the arguments of followers and relays"
 serving "INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), 'kept', 'FILE')" >/dev/null
 [ "$(serving 'SELECT name FROM entries')" = '"kept"' ] || fails "the second start has other data"
+[ -n "$(ls -A /var/lib/nokv-blobs)" ] || fails "the first mount has no blob store"
 
 printf '{ "data": "/var/lib/nokv", "mount": "mine" }\n' >/etc/nokv/nokv.json
 dpkg --install "$1" >/tmp/dpkg.log 2>&1 </dev/null || fails "$(cat /tmp/dpkg.log)"
