@@ -10,6 +10,7 @@ import java.util.Map;
 
 /** A MinIO server in its own process, on a loopback port. Use path-style addressing. */
 public final class Minio implements AutoCloseable {
+    public static final Path PROGRAM = SourceTree.resolve(".nokv-build/minio/bin/minio");
     public static final String ACCESS_KEY = "nokv-test";
     public static final String SECRET_KEY = "nokv-test-secret";
     public static final String REGION = "us-east-1";
@@ -18,11 +19,10 @@ public final class Minio implements AutoCloseable {
     private final ChildProcess process;
 
     private Minio(Path directory, Map<String, String> settings) throws IOException {
-        Path program = SourceTree.resolve(".nokv-build/minio/bin/minio");
-        Tools.require("minio", Files.isExecutable(program));
+        Tools.require("minio", Files.isExecutable(PROGRAM));
         endpoint = URI.create("http://127.0.0.1:" + HeldPorts.reserve());
         Path data = Files.createDirectories(directory.resolve("minio-data"));
-        ProcessBuilder command = new ProcessBuilder(program.toString(), "server", "--quiet", "--address",
+        ProcessBuilder command = new ProcessBuilder(PROGRAM.toString(), "server", "--quiet", "--address",
                 endpoint.getAuthority(),
                 "--certs-dir", directory.resolve("minio-certs").toString(), data.toString());
         // MINIO_CI_CD lets the data be on the root disk.
