@@ -211,6 +211,7 @@ own_command() {
   case ${1:-} in
     test | lint | package | benchmark)
       # These must never reach the developer's own project or server.
+      export AWS_EC2_METADATA_DISABLED=true
       unset NOKV_URL NOKV_USER
       export NOKV_CEILING_DIRECTORIES=$root:${TMPDIR:-/tmp}:/tmp
       # A stored login would make the developer's own server the default of the tests.

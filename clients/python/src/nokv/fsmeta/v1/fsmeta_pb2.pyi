@@ -2266,6 +2266,24 @@ class PipelineResponse(_message.Message):
     replies: _containers.RepeatedCompositeFieldContainer[PipelineReply]
     def __init__(self, replies: _Optional[_Iterable[_Union[PipelineReply, _Mapping]]] = ..., horizon: _Optional[int] = ...) -> None: ...
 
+class ProbeBlobStoreRequest(_message.Message):
+    __slots__ = ["directory_id", "mount"]
+    DIRECTORY_ID_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    directory_id: str
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., directory_id: _Optional[str] = ...) -> None: ...
+
+class ProbeBlobStoreResponse(_message.Message):
+    __slots__ = ["accessible", "challenge", "same_directory"]
+    ACCESSIBLE_FIELD_NUMBER: _ClassVar[int]
+    CHALLENGE_FIELD_NUMBER: _ClassVar[int]
+    SAME_DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    accessible: bool
+    challenge: str
+    same_directory: bool
+    def __init__(self, accessible: bool = ..., same_directory: bool = ..., challenge: _Optional[str] = ...) -> None: ...
+
 class PublishPatchResponse(_message.Message):
     __slots__ = ["commit_version", "done", "edits"]
     COMMIT_VERSION_FIELD_NUMBER: _ClassVar[int]
@@ -2297,6 +2315,31 @@ class QuotaInfo(_message.Message):
     used_bytes: int
     used_inodes: int
     def __init__(self, mount: _Optional[str] = ..., scope: _Optional[int] = ..., limit_bytes: _Optional[int] = ..., limit_inodes: _Optional[int] = ..., used_bytes: _Optional[int] = ..., used_inodes: _Optional[int] = ...) -> None: ...
+
+class ReadBlobsRequest(_message.Message):
+    __slots__ = ["mount", "ranges"]
+    class Range(_message.Message):
+        __slots__ = ["extent", "inode", "version"]
+        EXTENT_FIELD_NUMBER: _ClassVar[int]
+        INODE_FIELD_NUMBER: _ClassVar[int]
+        VERSION_FIELD_NUMBER: _ClassVar[int]
+        extent: Extent
+        inode: int
+        version: int
+        def __init__(self, inode: _Optional[int] = ..., version: _Optional[int] = ..., extent: _Optional[_Union[Extent, _Mapping]] = ...) -> None: ...
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    RANGES_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    ranges: _containers.RepeatedCompositeFieldContainer[ReadBlobsRequest.Range]
+    def __init__(self, mount: _Optional[str] = ..., ranges: _Optional[_Iterable[_Union[ReadBlobsRequest.Range, _Mapping]]] = ...) -> None: ...
+
+class ReadBlobsResponse(_message.Message):
+    __slots__ = ["crc32", "data"]
+    CRC32_FIELD_NUMBER: _ClassVar[int]
+    DATA_FIELD_NUMBER: _ClassVar[int]
+    crc32: int
+    data: bytes
+    def __init__(self, data: _Optional[bytes] = ..., crc32: _Optional[int] = ...) -> None: ...
 
 class ReadChangesRequest(_message.Message):
     __slots__ = ["after_id", "after_version", "last_id", "last_version", "limit", "mount", "path_prefix", "requires_complete", "user"]
@@ -3454,6 +3497,23 @@ class WatchSubtreeResponse(_message.Message):
     progress: WatchSubtreeResponse.Progress
     ready: WatchSubtreeResponse.Ready
     def __init__(self, ready: _Optional[_Union[WatchSubtreeResponse.Ready, _Mapping]] = ..., events: _Optional[_Iterable[_Union[DirectoryEvent, _Mapping]]] = ..., progress: _Optional[_Union[WatchSubtreeResponse.Progress, _Mapping]] = ...) -> None: ...
+
+class WriteBlobsRequest(_message.Message):
+    __slots__ = ["data", "mount", "uploads"]
+    class Upload(_message.Message):
+        __slots__ = ["blob", "data_bytes"]
+        BLOB_FIELD_NUMBER: _ClassVar[int]
+        DATA_BYTES_FIELD_NUMBER: _ClassVar[int]
+        blob: bytes
+        data_bytes: int
+        def __init__(self, blob: _Optional[bytes] = ..., data_bytes: _Optional[int] = ...) -> None: ...
+    DATA_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    UPLOADS_FIELD_NUMBER: _ClassVar[int]
+    data: bytes
+    mount: str
+    uploads: _containers.RepeatedCompositeFieldContainer[WriteBlobsRequest.Upload]
+    def __init__(self, mount: _Optional[str] = ..., uploads: _Optional[_Iterable[_Union[WriteBlobsRequest.Upload, _Mapping]]] = ..., data: _Optional[bytes] = ...) -> None: ...
 
 class WriteContentRequest(_message.Message):
     __slots__ = ["append", "checksum", "compact", "inode", "mount", "mtime_ns", "punch", "replace", "request_id", "truncate", "write"]

@@ -205,6 +205,21 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsResponse.FromString,
                 )
+        self.ReadBlobs = channel.unary_stream(
+                '/nokv.fsmeta.v1.FSMetadata/ReadBlobs',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ReadBlobsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ReadBlobsResponse.FromString,
+                )
+        self.WriteBlobs = channel.stream_unary(
+                '/nokv.fsmeta.v1.FSMetadata/WriteBlobs',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.WriteBlobsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsResponse.FromString,
+                )
+        self.ProbeBlobStore = channel.stream_stream(
+                '/nokv.fsmeta.v1.FSMetadata/ProbeBlobStore',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ProbeBlobStoreRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ProbeBlobStoreResponse.FromString,
+                )
         self.ListReleasedBlobs = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/ListReleasedBlobs',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListReleasedBlobsRequest.SerializeToString,
@@ -911,6 +926,29 @@ class FSMetadataServicer(object):
 
     def AbortUploads(self, request, context):
         """Releases blobs that no file has referred to yet, and ignores the others.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ReadBlobs(self, request, context):
+        """Returns the verified bytes of ranges of files, one range after another. The mount must serve its blobs. Errors: NOT_PERMITTED,
+        BLOB_NOT_FOUND, CORRUPTION, OVERLOADED, UNSUPPORTED if this server cannot access the blob store.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def WriteBlobs(self, request_iterator, context):
+        """Stores the caller's own uploads durably. It can be repeated with the same bytes until a file refers to them. The mount must serve its
+        blobs. Errors: NOT_PERMITTED, BLOB_NOT_FOUND, ALREADY_EXISTS, TOO_LARGE, NO_SPACE, OVERLOADED, UNSUPPORTED as for ReadBlobs.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ProbeBlobStore(self, request_iterator, context):
+        """Lets a client check that its blob store is the server's own, and not a copy. It has one request and one response.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1751,6 +1789,21 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.AbortUploads,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsResponse.SerializeToString,
+            ),
+            'ReadBlobs': grpc.unary_stream_rpc_method_handler(
+                    servicer.ReadBlobs,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ReadBlobsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ReadBlobsResponse.SerializeToString,
+            ),
+            'WriteBlobs': grpc.stream_unary_rpc_method_handler(
+                    servicer.WriteBlobs,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.WriteBlobsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsResponse.SerializeToString,
+            ),
+            'ProbeBlobStore': grpc.stream_stream_rpc_method_handler(
+                    servicer.ProbeBlobStore,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ProbeBlobStoreRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ProbeBlobStoreResponse.SerializeToString,
             ),
             'ListReleasedBlobs': grpc.unary_unary_rpc_method_handler(
                     servicer.ListReleasedBlobs,
@@ -2821,6 +2874,57 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/AbortUploads',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ReadBlobs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/nokv.fsmeta.v1.FSMetadata/ReadBlobs',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ReadBlobsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ReadBlobsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def WriteBlobs(request_iterator,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.stream_unary(request_iterator, target, '/nokv.fsmeta.v1.FSMetadata/WriteBlobs',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.WriteBlobsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ProbeBlobStore(request_iterator,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.stream_stream(request_iterator, target, '/nokv.fsmeta.v1.FSMetadata/ProbeBlobStore',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ProbeBlobStoreRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ProbeBlobStoreResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

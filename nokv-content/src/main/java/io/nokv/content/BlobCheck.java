@@ -255,7 +255,7 @@ public final class BlobCheck {
                 isUnverified |= extent.checksumOffset() == 0;
                 try {
                     if (!reported.contains(extent.blob()) && !intact.contains(extent.at(0))) {
-                        checkExtent(inode, extent.at(0));
+                        checkExtent(inode, page.version(), extent);
                     }
                 } catch (MissingBytesException e) {
                     reported.add(extent.blob());
@@ -323,15 +323,18 @@ public final class BlobCheck {
         }
     }
 
-    private void checkExtent(long inode, Extent extent) throws IOException {
-        BlobStore store = contents.stores().require();
-        BlobReads reads = new BlobReads(store, inode, contents.traffic());
-        if (readsBytes && extent.checksumOffset() > 0) {
-            for (long at = 0; at < extent.length();) {
-                at += reads.read(extent.clip(at, at + Math.min(extent.length() - at, reads.maxReadBytes())))
+    private void checkExtent(long inode, long version, Extent extent) throws IOException {
+        boolean readsAll = readsBytes && extent.checksumOffset() > 0;
+        if (readsAll || contents.usesServer()) {
+            ExtentReads reads = ExtentReads.of(contents, inode, version, new PieceArrays(), null);
+            // The server does not report the size of a blob, so the last byte stands for it.
+            for (long at = readsAll ? extent.offset() : extent.end() - 1; at < extent.end();) {
+                at += reads.read(extent.clip(at, at + Math.min(extent.end() - at, reads.maxReadBytes())), extent)
                         .remaining();
             }
         } else {
+            BlobStore store = contents.stores().require();
+            BlobReads reads = new BlobReads(store, inode, contents.traffic());
             long size = store.size(extent.blob());
             if (size < 0) {
                 throw reads.missing(extent.blob());
@@ -340,7 +343,7 @@ public final class BlobCheck {
                 throw reads.damaged(extent.blob(), "is truncated");
             }
         }
-        intact.add(extent);
+        intact.add(extent.at(0));
         if (intact.size() > MAX_CACHED_RANGES) {
             intact.remove(intact.iterator().next());
         }

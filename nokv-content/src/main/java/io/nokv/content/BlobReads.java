@@ -13,13 +13,13 @@ import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The verified reads of blobs for one file. It caches the checksums and the last small range of a few blobs. Thread-safe. */
-final class BlobReads {
+/** The verified, direct reads of blobs for one file. It caches the checksums and the last small range of a few blobs. Thread-safe. */
+final class BlobReads implements ExtentReads {
     private static final int CACHED_BLOBS = 32;
     private static final int MAX_CACHED_DATA_BYTES = 2 * BLOCK_BYTES;
     /** Checksums are read in units of this size, which cover 64 MiB of data. */
@@ -55,7 +55,25 @@ final class BlobReads {
         this.inode = inode;
     }
 
-    int maxReadBytes() {
+    @Override
+    public ByteBuffer read(Extent part, Extent whole) throws IOException {
+        return read(part);
+    }
+
+    @Override
+    public void readNeighbors(List<Extent> extents, long from, byte[] into) throws IOException {
+        Extent first = extents.get(0);
+        Extent last = extents.get(extents.size() - 1);
+        ByteBuffer range = read(new Extent(0, last.blobOffset() + last.length() - first.blobOffset(),
+                first.blob(), first.blobOffset(), first.checksumOffset()));
+        for (Extent extent : extents) {
+            range.get(range.position() + (int) (extent.blobOffset() - first.blobOffset()), into,
+                    (int) (extent.offset() - from), (int) extent.length());
+        }
+    }
+
+    @Override
+    public int maxReadBytes() {
         return store.maxReadBytes();
     }
 
@@ -85,17 +103,9 @@ final class BlobReads {
         return disk == null ? fetchBlocks(blob, dataEnd, from, to) : readThrough(disk, blob, dataEnd, from, to);
     }
 
-    /** Reads blocks from the disk cache, and fetches the range from the first to the last missing one. */
     private Region readThrough(DiskCache cache, BlobId blob, long dataEnd, long from, long to) throws IOException {
         byte[] bytes = arrays.take(Math.toIntExact(to - from));
-        BitSet missing = cache.read(blob, from, bytes);
-        if (!missing.isEmpty()) {
-            Region fetched = fetchBlocks(blob, dataEnd, from + (long) missing.nextSetBit(0) * BLOCK_BYTES,
-                    Math.min(to, from + (long) missing.length() * BLOCK_BYTES));
-            cache.write(blob, fetched.from, fetched.to, fetched.bytes);
-            System.arraycopy(fetched.bytes, 0, bytes, (int) (fetched.from - from), (int) (fetched.to - fetched.from));
-            arrays.offer(ByteBuffer.wrap(fetched.bytes));
-        }
+        cache.readThrough(blob, from, bytes, arrays, (start, end) -> fetchBlocks(blob, dataEnd, start, end).bytes);
         return new Region(from, to, bytes);
     }
 

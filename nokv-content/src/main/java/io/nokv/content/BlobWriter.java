@@ -3,6 +3,7 @@ package io.nokv.content;
 import io.nokv.content.store.BlobFormat;
 import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Predicate;
 
@@ -120,6 +122,9 @@ final class BlobWriter implements AutoCloseable {
 
     private void makeRoom(int needed) throws IOException {
         int limit = contents.options().blobBytes();
+        if (Math.max(4L * capacity, (long) filled + needed) > ServedBlobs.CALL_BYTES && contents.stores().served() != null) {
+            limit = Math.max(capacity, Math.min(limit, ServedBlobs.CALL_BYTES));
+        }
         int wanted = (int) Math.min(limit, Math.max(Math.max(FIRST_BYTES, 4L * capacity), (long) filled + needed));
         if (wanted == capacity || !resize(wanted)) {
             if (filled > 0 && capacity >= Math.min(limit, SMALL_BYTES)) {
@@ -156,8 +161,11 @@ final class BlobWriter implements AutoCloseable {
         if (inFlight.size() >= MAX_IN_FLIGHT) {
             awaitOldest();
         }
-        BlobStore store = contents.stores().forWriting();
-        BlobId blob = contents.leases().begin(near);
+        Stores stores = contents.stores();
+        String address = stores.storage().blobStore();
+        ServedBlobs served = stores.served();
+        BlobStore store = served == null ? stores.forWriting() : null;
+        BlobId blob = contents.leases().begin(near, address);
         leased.add(blob);
         long blobOffset = 0;
         for (Run run : runs) {
@@ -169,7 +177,16 @@ final class BlobWriter implements AutoCloseable {
         Transfer<BlobId> transfer = new Transfer<>(() -> {
             int length = BlobFormat.seal(blob, bytes, dataBytes);
             contents.traffic().countWrite(length);
-            store.write(blob, bytes, length, isSyncedLater);
+            BlobTransfers.Write write = new BlobTransfers.Write(blob, dataBytes, bytes, length);
+            if (served != null) {
+                served.write(write);
+                return blob;
+            }
+            try {
+                Objects.requireNonNull(store).write(blob, bytes, length, isSyncedLater);
+            } catch (IOException e) {
+                stores.servedAfter(e).write(write);
+            }
             return blob;
         });
         inFlight.add(new Upload(transfer, ByteBuffer.wrap(bytes), capacity));
@@ -188,7 +205,7 @@ final class BlobWriter implements AutoCloseable {
         inFlight.remove();
         bufferBytes -= oldest.capacity;
         memory.release(memory.bytes() - Math.max(admittedBytes, bufferBytes));
-        if (oldest.capacity == contents.options().blobBytes()) {
+        if (oldest.capacity == contents.options().blobBytes() || oldest.capacity == ServedBlobs.CALL_BYTES) {
             contents.uploadArrays().offer(oldest.bytes);
         }
     }

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One pass that moves a file's bytes out of blobs that are mostly overwritten, and merges many small blobs. It skips ranges that another client writes
@@ -52,13 +53,13 @@ final class Compaction {
         if (first.content().extents().isEmpty()) {
             return false;
         }
-        BlobStore store = contents.stores().require();
+        BlobStore store = contents.stores().served() == null ? contents.stores().require() : null;
         Set<BlobId> victims = victims(store, first);
         if (victims.isEmpty()) {
             return false;
         }
         ExtentPages pages = new ExtentPages(contents, inode, 0, Long.MAX_VALUE, first);
-        BlobReads reads = new BlobReads(store, inode, contents.traffic());
+        ExtentReads reads = ExtentReads.of(contents, inode, first.version(), new PieceArrays(), null);
         boolean continuesRun = false;
         long bytes = 0;
         int count = 0;
@@ -83,7 +84,7 @@ final class Compaction {
         return hasChanged;
     }
 
-    private Set<BlobId> victims(BlobStore store, ContentPage first) throws IOException {
+    private Set<BlobId> victims(@Nullable BlobStore store, ContentPage first) throws IOException {
         Map<BlobId, Use> uses = new HashMap<>();
         ExtentPages pages = new ExtentPages(contents, inode, 0, Long.MAX_VALUE, first);
         for (Extent extent = pages.atOrAfter(0); extent != null; extent = pages.atOrAfter(extent.end())) {
@@ -95,7 +96,7 @@ final class Compaction {
         long garbage = 0;
         for (Map.Entry<BlobId, Use> blob : uses.entrySet()) {
             long live = blob.getValue().liveBytes;
-            long size = blob.getValue().size > 0 ? blob.getValue().size : store.size(blob.getKey());
+            long size = blob.getValue().size > 0 || store == null ? blob.getValue().size : store.size(blob.getKey());
             if (size - live >= live) {
                 sparse.add(blob.getKey());
                 garbage += size - live;
@@ -110,7 +111,7 @@ final class Compaction {
         return victims;
     }
 
-    private void rewrite(BlobReads reads) throws IOException {
+    private void rewrite(ExtentReads reads) throws IOException {
         if (batch.isEmpty()) {
             return;
         }
@@ -119,7 +120,7 @@ final class Compaction {
                 for (Extent extent : run) {
                     for (long at = extent.offset(); at < extent.end();) {
                         ByteBuffer bytes = reads
-                                .read(extent.clip(at, at + Math.min(extent.end() - at, reads.maxReadBytes())));
+                                .read(extent.clip(at, at + Math.min(extent.end() - at, reads.maxReadBytes())), extent);
                         writer.write(at, bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
                         at += bytes.remaining();
                     }

@@ -128,6 +128,25 @@ public final class DiskCache implements AutoCloseable {
         }
     }
 
+    /** A reader of verified blocks of one blob. */
+    interface BlockSource {
+        /** Returns an array that starts with the bytes between two offsets. */
+        byte[] fetch(long from, long to) throws IOException;
+    }
+
+    /** Fills an array with blocks from the cache, and fetches the range from the first to the last missing one. */
+    void readThrough(BlobId blob, long from, byte[] into, PieceArrays arrays, BlockSource source) throws IOException {
+        BitSet missing = read(blob, from, into);
+        if (!missing.isEmpty()) {
+            int start = missing.nextSetBit(0) * BLOCK_BYTES;
+            int end = Math.min(into.length, missing.length() * BLOCK_BYTES);
+            byte[] fetched = source.fetch(from + start, from + end);
+            write(blob, from + start, from + end, fetched);
+            System.arraycopy(fetched, 0, into, start, end - start);
+            arrays.offer(ByteBuffer.wrap(fetched));
+        }
+    }
+
     @Override
     public void close() throws IOException {
         directory.close();

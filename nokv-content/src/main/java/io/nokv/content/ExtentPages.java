@@ -26,6 +26,10 @@ final class ExtentPages {
         this.pageFrom = from;
     }
 
+    long version() {
+        return first.version();
+    }
+
     /** Returns the same extents with a cached page of their own. It does not wait for a page that is being loaded. */
     ExtentPages duplicate() {
         return new ExtentPages(contents, inode, firstFrom, end, first);

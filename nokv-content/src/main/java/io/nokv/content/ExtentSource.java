@@ -1,7 +1,6 @@
 package io.nokv.content;
 
 import io.nokv.content.store.BlobFormat;
-import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ final class ExtentSource implements ByteSource {
     private final long inode;
     private final ExtentPages extents;
     private final PieceArrays arrays = new PieceArrays();
-    private volatile @Nullable BlobReads blobs;
+    private volatile @Nullable ExtentReads blobs;
 
     ExtentSource(MountContents contents, long inode, ExtentPages extents) {
         this.contents = contents;
@@ -31,7 +30,7 @@ final class ExtentSource implements ByteSource {
             return new Piece(from, extent == null ? to : Math.min(to, extent.offset()), null);
         }
         Extent wanted = extent.clip(from, to);
-        BlobReads reads = blobs();
+        ExtentReads reads = blobs();
         if (wanted.end() < to && wanted.length() < LARGE_EXTENT_BYTES) {
             ScatteredRead scattered = gather(wanted, from + Math.min(to - from, MAX_SCATTERED_BYTES));
             if (scattered.end() > wanted.end()) {
@@ -41,7 +40,7 @@ final class ExtentSource implements ByteSource {
         // The rest of the last block is read anyway, and the next piece then starts at a block.
         long rest = Math.floorMod(-(wanted.blobOffset() + wanted.length()), BlobFormat.BLOCK_BYTES);
         Extent piece = extent.clip(from, wanted.end() + Math.min(rest, extent.end() - wanted.end()));
-        return new Piece(from, piece.end(), () -> reads.read(piece),
+        return new Piece(from, piece.end(), () -> reads.read(piece, extent),
                 (contents.cache() == null ? 1 : 2) * piece.length());
     }
 
@@ -60,15 +59,10 @@ final class ExtentSource implements ByteSource {
         return new ExtentSource(contents, inode, extents.duplicate());
     }
 
-    private synchronized BlobReads blobs() throws IOException {
-        BlobReads reads = blobs;
+    private synchronized ExtentReads blobs() throws IOException {
+        ExtentReads reads = blobs;
         if (reads == null) {
-            Stores stores = contents.stores();
-            BlobStore store = stores.find();
-            if (store == null) {
-                throw new MissingBytesException(MissingBytesException.Kind.MISSING, inode, stores.noStore());
-            }
-            reads = new BlobReads(store, inode, contents.traffic(), arrays, contents.cache());
+            reads = ExtentReads.of(contents, inode, extents.version(), arrays, contents.cache());
             blobs = reads;
         }
         return reads;
@@ -81,7 +75,7 @@ final class ExtentSource implements ByteSource {
 
     @Override
     public int maxPieceBytes() {
-        BlobReads reads = blobs;
+        ExtentReads reads = blobs;
         return reads == null ? ContentOptions.MAX_BLOB_BYTES : reads.maxReadBytes();
     }
 }

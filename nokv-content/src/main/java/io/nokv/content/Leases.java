@@ -32,10 +32,20 @@ final class Leases implements AutoCloseable {
     private long fetchedAtMillis;
     /** The size of the last batch. It starts small, because each unused id passes through the release queue. */
     private int batch;
+    private String store = "";
 
     Leases(Contents contents, String mount) {
         this.contents = contents;
         this.mount = mount;
+    }
+
+    /** Begins an upload to the store with this address. A move to another store aborts the prefetched ids. */
+    synchronized BlobId begin(long near, String address) {
+        if (!address.equals(store)) {
+            store = address;
+            prefetched.clear();
+        }
+        return begin(near);
     }
 
     /** @param near the inode that will use the blob, or 0 */

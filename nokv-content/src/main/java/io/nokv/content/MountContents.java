@@ -251,9 +251,23 @@ public final class MountContents implements AutoCloseable {
         shared.background.repeat(action, interval, task);
     }
 
-    /** Returns the file system of the blob store, or null unless the store is a directory. */
+    /** Returns the file system of the blob store, or null unless the store is a directory that this client uses directly. */
     public @Nullable FileStore fileStore() throws IOException {
-        return shared.stores.find() instanceof DirectoryStore store ? Files.getFileStore(store.root()) : null;
+        return !usesServer() && shared.stores.find() instanceof DirectoryStore store ? Files.getFileStore(store.root()) : null;
+    }
+
+    /** Returns whether this client reads and writes blobs through the server. */
+    public boolean usesServer() throws IOException {
+        return shared.stores.served() != null;
+    }
+
+    /**
+     * Returns the blob store for direct access.
+     *
+     * @throws IOException if the mount has none, or if it may be a copy of the server's directory
+     */
+    public BlobStore directStore() throws IOException {
+        return shared.stores.require();
     }
 
     public Namespace namespace() {

@@ -33,9 +33,9 @@ final class ReleaseConsumer {
         this.grace = grace;
     }
 
-    /** Processes the queue unless it is empty. An idle poll sends no request to the store. */
+    /** Processes the queue unless it is empty. An idle poll sends no request to the store. A server that carries the bytes also deletes them. */
     void poll() throws IOException {
-        if (!contents.released(mount, null, 1).isEmpty()) {
+        if (!contents.released(mount, null, 1).isEmpty() && stores.served() == null) {
             drain();
         }
     }

@@ -61,14 +61,14 @@ final class ScatteredRead {
         return to;
     }
 
-    ByteSource.Piece toPiece(BlobReads blobs, Executor executor) {
+    ByteSource.Piece toPiece(ExtentReads blobs, Executor executor) {
         return new ByteSource.Piece(from, to, () -> read(blobs, executor), to - from + fetchedBytes);
     }
 
-    private ByteBuffer read(BlobReads blobs, Executor executor) throws IOException {
+    private ByteBuffer read(ExtentReads blobs, Executor executor) throws IOException {
         byte[] bytes = new byte[Math.toIntExact(to - from)];
         List<Transfer<byte[]>> transfers = requests.stream().map(extents -> new Transfer<>(() -> {
-            fetch(blobs, extents, bytes);
+            blobs.readNeighbors(extents, from, bytes);
             return bytes;
         })).toList();
         transfers.stream().skip(1).forEach(executor::execute);
@@ -80,16 +80,5 @@ final class ScatteredRead {
             transfers.forEach(transfer -> transfer.cancel(false));
         }
         return ByteBuffer.wrap(bytes);
-    }
-
-    private void fetch(BlobReads blobs, List<Extent> extents, byte[] into) throws IOException {
-        Extent first = extents.get(0);
-        Extent last = extents.get(extents.size() - 1);
-        ByteBuffer range = blobs.read(new Extent(0, last.blobOffset() + last.length() - first.blobOffset(),
-                first.blob(), first.blobOffset(), first.checksumOffset()));
-        for (Extent extent : extents) {
-            range.get(range.position() + (int) (extent.blobOffset() - first.blobOffset()), into,
-                    (int) (extent.offset() - from), (int) extent.length());
-        }
     }
 }

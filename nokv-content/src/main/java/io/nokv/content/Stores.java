@@ -6,7 +6,9 @@ import io.nokv.content.s3.S3SettingsException;
 import io.nokv.content.store.BlobStore;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.content.store.S3Store;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -26,13 +28,22 @@ final class Stores implements AutoCloseable {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String CONTENTS = "contents";
 
-    private record Settings(MountStorage storage, long readAtNanos) {}
+    private record Settings(MountStorage storage, boolean isServed, long readAtNanos) {
+        Settings(Mount mount, long readAtNanos) {
+            this(mount.storage(), mount.has(MountOption.SERVE_BLOBS), readAtNanos);
+        }
+    }
 
-    private record Selected(MountStorage storage, BlobStore store) {}
+    /** @param route null if the database is in this process */
+    private record Selected(MountStorage storage, boolean isServed, BlobStore store, @Nullable BlobRoute route) {}
 
     private final Namespace namespace;
     private final String mount;
     private final S3Settings s3;
+    /** Null if the database is in this process, like {@link #served}. */
+    private final @Nullable BlobTransfers server;
+    private final @Nullable ServedBlobs served;
+    private final boolean prefersServer;
     /** The store within {@link ContentOptions#blobDirectory}. */
     private final @Nullable DirectoryStore given;
     private final LegacyFiles legacy;
@@ -47,7 +58,10 @@ final class Stores implements AutoCloseable {
         this.namespace = namespace;
         this.mount = mount;
         this.s3 = options.s3();
-        this.settings = new Settings(described.storage(), System.nanoTime());
+        this.settings = new Settings(described, System.nanoTime());
+        this.server = namespace.contents().transfers();
+        this.served = server == null ? null : new ServedBlobs(server, mount);
+        this.prefersServer = options.prefersServer();
         Path directory = options.blobDirectory();
         if (directory == null) {
             given = null;
@@ -115,19 +129,46 @@ final class Stores implements AutoCloseable {
     /** Returns the latest settings. */
     MountStorage refresh() {
         long now = System.nanoTime();
-        MountStorage storage = namespace.mount(mount).storage();
-        settings = new Settings(storage, now);
-        return storage;
+        Settings latest = new Settings(namespace.mount(mount), now);
+        settings = latest;
+        return latest.storage;
     }
 
-    /** Returns the blob store, or null if neither the mount nor the options name one. */
+    /** Returns the store for direct access, or null if neither the mount nor the options name one. Fails if it may be a copy of the server's. */
     @Nullable
     BlobStore find() throws IOException {
+        Selected recorded = recorded();
+        if (recorded != null && recorded.route != null) {
+            recorded.route.requireProof();
+        }
+        return recorded == null ? given : recorded.store;
+    }
+
+    /** Returns the access through the server, or null if the bytes of files use {@link #find}. */
+    @Nullable
+    ServedBlobs served() throws IOException {
+        if (prefersServer && served != null) {
+            return served;
+        }
+        Selected recorded = recorded();
+        return recorded != null && recorded.route != null && recorded.route.usesServer() ? served : null;
+    }
+
+    /** Returns the access through the server that replaces a forbidden direct one, or throws that failure. */
+    ServedBlobs servedAfter(IOException failure) throws IOException {
+        Selected recorded = settings.isServed ? recorded() : null;
+        if (served == null || recorded == null || recorded.route == null || !recorded.route.switchesAfter(failure)) {
+            throw failure;
+        }
+        return served;
+    }
+
+    private @Nullable Selected recorded() throws IOException {
         MountStorage storage = storage();
         if (storage.blobStore().isEmpty() && given == null) {
             storage = refresh();
         }
-        return storage.blobStore().isEmpty() ? given : select(storage);
+        return storage.blobStore().isEmpty() ? null : select(storage, settings.isServed);
     }
 
     BlobStore require() throws IOException {
@@ -142,14 +183,17 @@ final class Stores implements AutoCloseable {
         return "mount " + mount + " has no blob store; an administrator can set one with nokv mount set-storage";
     }
 
-    private synchronized BlobStore select(MountStorage storage) throws IOException {
-        if (selected == null || !selected.storage.equals(storage)) {
+    private synchronized Selected select(MountStorage storage, boolean isServed) throws IOException {
+        if (selected == null || !selected.storage.equals(storage) || selected.isServed != isServed) {
             String url = storage.blobStore();
             requireSameAsGiven(url);
-            selected = new Selected(storage,
-                    url.startsWith("s3://") ? new S3Store(client(storage), url) : new DirectoryStore(directory(url)));
+            BlobStore store = url.startsWith("s3://") ? new S3Store(client(storage), url) : new DirectoryStore(directory(url));
+            selected = new Selected(storage, isServed, store, server == null
+                    ? null
+                    : new BlobRoute(server, mount, store, isServed,
+                            url.contains(DirectoryProof.PROJECT_SUFFIX) && DirectoryProof.isOfProject(url, owner())));
         }
-        return selected.store;
+        return selected;
     }
 
     private static Path directory(String url) {

@@ -1,5 +1,8 @@
 package io.nokv.server.cli;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -19,6 +22,7 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.ReadOnlyDatabases;
 import io.nokv.server.project.ServerUrl;
 import io.nokv.sqlline.ControlCharacters;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -94,6 +98,9 @@ final class StatusCommand implements Callable<Integer> {
         String mount = where.config().mount();
         MountStorage storage = namespace.mount(mount).storage();
         facts.put("blob_store", storage.blobStore().isEmpty() ? "none" : storage.blobStore());
+        if (!storage.blobStore().isEmpty()) {
+            facts.put("blob_access", blobAccess(namespace, mount));
+        }
         facts.put("inline_bytes", Integer.toString(storage.inlineBytes()));
         if (!namespace.contents().ownership(mount).confirmed()) {
             facts.put("blob_deletion", "suspended in this copy; see nokv mount confirm-blobs");
@@ -110,6 +117,19 @@ final class StatusCommand implements Callable<Integer> {
                 facts.put("upgrade", "pending; nokv upgrade activates format " + format.newest()
                         + ", which earlier releases cannot open");
             }
+        }
+    }
+
+    private static String blobAccess(Namespace namespace, String mount) {
+        try (MountContents contents = MountContents.open(namespace, mount,
+                ContentOptions.DEFAULT.withS3(S3Settings.DEFAULT.withRetryMillis(0)))) {
+            if (contents.usesServer()) {
+                return "through the server";
+            }
+            contents.directStore();
+            return "direct";
+        } catch (IOException e) {
+            return "none: " + e.getMessage();
         }
     }
 

@@ -40,6 +40,7 @@ public enum Capability {
     RESTORE_DESCRIPTIONS(7, "describing the target of a restore"),
     SESSION_DIRECTORIES(7, "a session with a directory"),
 
+    BLOB_TRANSFERS(8, "a transfer of blobs through the server", "ReadBlobs", "WriteBlobs", "ProbeBlobStore"),
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
     MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
     ;

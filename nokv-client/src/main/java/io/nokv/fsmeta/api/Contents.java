@@ -53,6 +53,11 @@ public interface Contents {
      */
     long renewUploads(String mount, List<BlobId> blobs, long leaseMillis);
 
+    /** Returns the transfers of blobs through the server, or null if the database is in this process. */
+    default @Nullable BlobTransfers transfers() {
+        return null;
+    }
+
     /** Releases the blobs that no file has used yet, and ignores the others. */
     void abortUploads(String mount, List<BlobId> blobs);
 

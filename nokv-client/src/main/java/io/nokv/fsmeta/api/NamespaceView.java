@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.api;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 
@@ -242,6 +244,21 @@ public interface NamespaceView extends AutoCloseable {
      */
     default long estimateEntries(String mount, long directory, int maxDepth, long enough) {
         return enough;
+    }
+
+    /** Returns whether a mount has {@link MountOption#SERVE_BLOBS}. */
+    default boolean servesBlobs(String mount) {
+        return mount(mount).has(MountOption.SERVE_BLOBS);
+    }
+
+    /** Returns the uses of those blobs that have not been released. Only for administrators. */
+    default Map<BlobId, BlobUse> blobUses(String mount, Collection<BlobId> blobs) {
+        throw NamespaceException.notImplemented(this, "blobUses");
+    }
+
+    /** Returns the retained versions at which a file most likely had a blob that it has lost since. Only for administrators. */
+    default List<Long> versionsWithBlob(String mount, BlobId blob) {
+        throw NamespaceException.notImplemented(this, "versionsWithBlob");
     }
 
     /** See {@link Contents#read}. */

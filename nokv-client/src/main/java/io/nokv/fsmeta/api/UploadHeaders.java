@@ -4,6 +4,11 @@ import java.util.regex.Pattern;
 
 /** The extended attributes in which the S3 gateway and imports store the headers of an upload. */
 public final class UploadHeaders {
+    /** The directory in a mount's root that has a private directory of parts for each multipart upload. */
+    public static final String MULTIPART_DIRECTORY = ".s3-uploads";
+    /** The attribute of such a private directory that has the path of the upload's object. */
+    public static final XattrName MULTIPART_TARGET = XattrName.of("s3.upload");
+
     /** The content encoding, the checksum, the sizes of the parts, and the metadata in which S3 tools record the times and digests of the uploaded bytes. */
     private static final Pattern OF_BYTES = Pattern.compile("(user\\.)?s3\\.(content-encoding|checksum|parts)|user\\.("
             + "(file-)?[acm]time|btime|goog-reserved-file-[am]time|src_last_modified_millis|(s3cmd|mc)-attrs"

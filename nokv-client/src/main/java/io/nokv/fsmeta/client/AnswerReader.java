@@ -10,6 +10,7 @@ import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,9 @@ final class AnswerReader<R> extends ClientCall.Listener<R> {
 
     /** Answers, then {@link #END} or a {@link NamespaceException}. */
     private final BlockingQueue<Object> inbox = new LinkedBlockingQueue<>();
+    /** Released when the call takes more requests, or has ended. */
+    private final Semaphore changed = new Semaphore(0);
+    private volatile boolean isClosed;
     private Object end;
 
     private AnswerReader(ClientCall<?, R> call, String what) {
@@ -88,6 +92,26 @@ final class AnswerReader<R> extends ClientCall.Listener<R> {
                         : new NamespaceException(WireErrors.nearest(status),
                                 what + " was interrupted: " + status.getCode()
                                         + (status.getDescription() == null ? "" : ": " + status.getDescription())));
+        isClosed = true;
+        changed.release();
+    }
+
+    @Override
+    public void onReady() {
+        changed.release();
+    }
+
+    /** Waits until the call takes another request. Returns false if it has ended. */
+    boolean awaitReady() {
+        try {
+            while (!isClosed && !call.isReady()) {
+                changed.acquire();
+            }
+            return !isClosed;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NamespaceException(Reason.CANCELLED, "interrupted while sending " + what, e);
+        }
     }
 
     /** Null at the end. */

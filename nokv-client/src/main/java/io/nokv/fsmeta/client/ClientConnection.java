@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.nokv.base.thread.VirtualThreads;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -46,6 +47,7 @@ final class ClientConnection {
     private final Transport transport;
     private final RetryScheduler retries;
     private final WatchLines watches;
+    private final TransferChannels transfers;
     /** Null if all calls go to the configured servers. */
     private final @Nullable LeaderRouter router;
     private final NamespaceClientOptions options;
@@ -78,6 +80,8 @@ final class ClientConnection {
         transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
         retries.through(transport);
         watches = new WatchLines(retries);
+        transfers = new TransferChannels(options.host(), (server, transferLoop) -> channelTo(server, options.credentials(), new ServerFailover(1))
+                .eventLoopGroup(transferLoop).maxInboundMessageSize(2 * BlobTransfers.MAX_MESSAGE_BYTES).intercept(all).build());
     }
 
     /** Creates a view of {@code shared} whose calls follow another policy. */
@@ -88,6 +92,7 @@ final class ClientConnection {
         transport = shared.transport;
         retries = shared.retries;
         watches = shared.watches;
+        transfers = shared.transfers;
         router = shared.router;
         options = shared.options;
         idSalt = shared.idSalt;
@@ -223,6 +228,15 @@ final class ClientConnection {
         };
     }
 
+    TransferChannels transfers() {
+        return transfers;
+    }
+
+    /** Returns for how long a failed transfer is retried. */
+    long retryNanos() {
+        return policy.isStopped() || closed.get() ? 0 : policy.deadlineNanos(options);
+    }
+
     Namespace.Watch watch(WatchSubtreeRequest.Builder request) {
         return StreamWatch.open(watches, streams(), request.setProgressNotify(true).build(),
                 policy.deadlineNanos(options));
@@ -247,6 +261,7 @@ final class ClientConnection {
 
     /** Releases the event loop last, because the channel needs it to end its calls. */
     private void giveLoopBack() {
+        transfers.close(CLOSE_SECONDS);
         try {
             channel.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Contents;
@@ -98,6 +99,11 @@ final class RemoteContents implements Contents {
     public long renewUploads(String mount, List<BlobId> blobs, long leaseMillis) {
         return connection.call(Rpc.RENEW_UPLOADS, RenewUploadsRequest.newBuilder().setMount(mount)
                 .addAllBlobs(WireContents.blobBytes(blobs)).setLeaseMs(leaseMillis).build()).getExpiresAtMs();
+    }
+
+    @Override
+    public BlobTransfers transfers() {
+        return new RemoteBlobs(connection);
     }
 
     @Override

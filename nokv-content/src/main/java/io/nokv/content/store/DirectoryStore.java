@@ -158,6 +158,17 @@ public final class DirectoryStore implements BlobStore {
         }
     }
 
+    /** Completes and syncs a blob that has a prefix of these bytes, because an earlier write may have been interrupted. */
+    public void rewrite(BlobId blob, byte[] bytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(prepare(blob), StandardOpenOption.WRITE)) {
+            for (int done = 0; done < bytes.length;) {
+                done += channel.write(ByteBuffer.wrap(bytes, done, Math.min(bytes.length - done, TRANSFER_BYTES)));
+            }
+            channel.force(false);
+        }
+        force(shard(blob));
+    }
+
     /** Makes a durable blob without checksums from a file that no longer changes: a hard link if possible, and otherwise a copy. */
     public void link(BlobId blob, Path existing) throws IOException {
         Path file = prepare(blob);

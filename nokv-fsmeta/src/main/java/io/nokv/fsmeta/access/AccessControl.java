@@ -12,6 +12,7 @@ public final class AccessControl {
     private final LocalNamespace all;
     private final boolean open;
     final JournalCommits.Cache largeCommits = new JournalCommits.Cache();
+    private final ExtentSearch.Cache blobFiles = new ExtentSearch.Cache();
     private final GrantHistory.Cache grantHistories = new GrantHistory.Cache();
     private final ListableHistory.Cache listableHistories = new ListableHistory.Cache();
 
@@ -62,6 +63,15 @@ public final class AccessControl {
     /** Returns the actions that {@code user}, in the form of {@link #as}, may attempt. */
     public PermittedActions permitted(String user) {
         return new PermittedActions(all, new Rights(this, all.users(), user));
+    }
+
+    /** Returns the rights of {@code user}, in the form of {@link #as}, to the blobs that the server carries. */
+    public BlobRights blobRights(String user) {
+        return blobRights(new Rights(this, all.users(), user));
+    }
+
+    BlobRights blobRights(Rights rights) {
+        return new BlobRights(all, rights, blobFiles);
     }
 
     Actor actorOf(Rights rights) {

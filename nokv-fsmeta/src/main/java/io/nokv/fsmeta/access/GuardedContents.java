@@ -21,10 +21,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@link Contents} for one user. A blob id cannot be guessed and only the readers of a file see it, so knowing it is the right to refer to it.
- * Thread-safe.
- */
+/** The {@link Contents} for one user. {@link BlobRights} decides which blobs the user may refer to. Thread-safe. */
 final class GuardedContents implements Contents {
     private final LocalNamespace guarded;
     private final LocalNamespace all;
@@ -67,7 +64,7 @@ final class GuardedContents implements Contents {
     @Override
     public Uploads beginUploads(String mount, long near, int count, long leaseMillis) {
         rights.requireWrite(mount);
-        return all.contents().beginUploads(mount, near, count, leaseMillis);
+        return rights.asActor(() -> all.contents().beginUploads(mount, near, count, leaseMillis));
     }
 
     @Override

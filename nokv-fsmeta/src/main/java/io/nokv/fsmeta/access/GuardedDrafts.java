@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
@@ -93,6 +94,12 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     public void stagePatch(String mount, Patch patch, int batch, List<PatchEdit> edits) {
         rights.requireWrite(mount);
         guard.requireWrite(mount, patch.directory());
+        if (!rights.isUnrestricted()) {
+            try (NamespaceView view = CallGuard.latest(all)) {
+                rights.blobs().requireExtents(view, mount, 0,
+                        edits.stream().flatMap(edit -> edit.content().extents().stream()).toList());
+            }
+        }
         guard.change(List.of(mount), () -> {
             all.drafts().stagePatch(mount, patch, batch, edits);
             return true;

@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobUse;
 import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
@@ -26,6 +28,7 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -320,6 +323,20 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         SubtreeView part = part(mount);
         Rows<InodeXattr> found = all.findXattrs(mount, attribute, values);
         return part == null || found == null ? found : part.of(found);
+    }
+
+    @Override
+    public Map<BlobId, BlobUse> blobUses(String mount, Collection<BlobId> blobs) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("read the uses of blobs");
+        return all.blobUses(mount, blobs);
+    }
+
+    @Override
+    public List<Long> versionsWithBlob(String mount, BlobId blob) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("read the uses of blobs");
+        return all.versionsWithBlob(mount, blob);
     }
 
     @Override

@@ -101,6 +101,10 @@ final class Rights {
         return access.listableHistory(key, tick);
     }
 
+    BlobRights blobs() {
+        return access.blobRights(this);
+    }
+
     JournalCommits.Cache largeCommits() {
         return access.largeCommits;
     }

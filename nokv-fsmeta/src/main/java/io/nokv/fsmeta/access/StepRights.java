@@ -140,6 +140,11 @@ final class StepRights implements StepGuard {
                 rights.requireRead(mount);
                 rights.requireAdministrator("choose an inode number");
             }
+            case Mutation.WriteContent write -> {
+                long file = resolve.applyAsLong(write.inode());
+                requireWrite(view, mount, file);
+                rights.blobs().requireExtents(view, mount, file, BlobRights.newExtents(write.change()));
+            }
             case Mutation _ -> inodesOf(step).forEach(inode -> requireWrite(view, mount, resolve.applyAsLong(inode)));
         }
     }

@@ -2,6 +2,8 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobUse;
 import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
@@ -15,6 +17,7 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalView;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OpenFile;
@@ -33,6 +36,7 @@ import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.change.OpenFiles;
 import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.column.ColumnReader;
+import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.ContentReads;
 import io.nokv.fsmeta.exec.content.ContentScan;
 import io.nokv.fsmeta.exec.index.ColumnIndexScan;
@@ -58,7 +62,9 @@ import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.txn.History.Retention;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.View;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -338,6 +344,21 @@ class ExecutorView implements NamespaceView {
     @Override
     public final Rows<InodeXattr> findXattrs(String mount, XattrName attribute, XattrValues values) {
         return call(() -> XattrIndexScan.open(reads(mount), attribute, values));
+    }
+
+    @Override
+    public final boolean servesBlobs(String mount) {
+        return call(() -> sources.mounts().has(reads(mount), MountOption.SERVE_BLOBS));
+    }
+
+    @Override
+    public final Map<BlobId, BlobUse> blobUses(String mount, Collection<BlobId> blobs) {
+        return call(() -> BlobReferences.uses(reads(mount), blobs));
+    }
+
+    @Override
+    public final List<Long> versionsWithBlob(String mount, BlobId blob) {
+        return call(() -> BlobReferences.versionsWith(reads(mount), blob, sources.runner().history().retainedFrom()));
     }
 
     @Override

@@ -1,13 +1,15 @@
 package io.nokv.fsmeta.grpc;
 
 import io.grpc.ServerCall;
+import io.nokv.base.net.Watchdog;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** A stream in which the server speaks first and then responds to one request at a time, on a thread of its own and no faster than the client reads. */
+/** A stream in which the server receives one request at a time and sends responses, on a thread of its own and no faster than the client reads. */
 final class DialogueStream<Q, R> extends FlowControlledStream<Q, R> {
     /** The server's side of one stream. */
     interface Dialogue<Q, R> {
@@ -19,6 +21,13 @@ final class DialogueStream<Q, R> extends FlowControlledStream<Q, R> {
     interface Client<Q, R> {
         /** Waits until the client takes more. Throws if the stream has ended. */
         void send(R response);
+
+        /** Waits for the next request. Returns null after the last one, and throws if the stream has ended. */
+        @Nullable
+        Q receive() throws InterruptedException;
+
+        /** Creates a watchdog that fails the call. */
+        Watchdog newWatchdog();
 
         /** Passes each request to {@code handler}, until the stream ends. */
         void serve(Consumer<Q> handler) throws InterruptedException;
@@ -75,14 +84,22 @@ final class DialogueStream<Q, R> extends FlowControlledStream<Q, R> {
         }
 
         @Override
+        public @Nullable Q receive() throws InterruptedException {
+            call.request(1);
+            Optional<Q> request = requests.take();
+            requireOpen();
+            return request.orElse(null);
+        }
+
+        @Override
+        public Watchdog newWatchdog() {
+            return new Watchdog(DialogueStream.this::stall);
+        }
+
+        @Override
         public void serve(Consumer<Q> handler) throws InterruptedException {
-            while (true) {
-                call.request(1);
-                Optional<Q> request = requests.take();
-                if (request.isEmpty()) {
-                    return;
-                }
-                handler.accept(request.get());
+            for (Q request = receive(); request != null; request = receive()) {
+                handler.accept(request);
             }
         }
     }

@@ -3,6 +3,8 @@ package io.nokv.fsmeta.grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.nokv.base.net.Watchdog;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.Failures.Failure;
 import io.nokv.fsmeta.grpc.wire.Rpc;
@@ -30,6 +32,7 @@ abstract class FlowControlledStream<Q, R> extends ServerCall.Listener<Q> impleme
     /** Released at every change of the call's readiness. */
     private final Semaphore changed = new Semaphore(0);
     private volatile boolean draining;
+    private volatile boolean stalled;
     private boolean hasSent;
 
     FlowControlledStream(Context context, ServerCall<Q, R> call) {
@@ -69,6 +72,9 @@ abstract class FlowControlledStream<Q, R> extends ServerCall.Listener<Q> impleme
 
     /** Ends the work if the client has left or the server is draining. */
     final void requireOpen() {
+        if (stalled) {
+            throw new NamespaceException(Reason.TIMEOUT, "the client has made no progress for " + Watchdog.timeoutMillis() + " ms");
+        }
         if (draining || call.isCancelled()) {
             throw new StreamEndedException();
         }
@@ -87,6 +93,12 @@ abstract class FlowControlledStream<Q, R> extends ServerCall.Listener<Q> impleme
     @Override
     public final void drain() {
         draining = true;
+        onCancel();
+    }
+
+    /** Fails the call because its client makes no progress. */
+    final void stall() {
+        stalled = true;
         onCancel();
     }
 

@@ -141,7 +141,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
             Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
             ServerCredentials credentials, SlowCalls slow) {
         return start(namespaces, admissions, authenticator, options, credentials, slow, () -> true,
-                ServerMemory.unlimited(), null, _ -> {});
+                ServerMemory.unlimited(), null, _ -> {}, _ -> null);
     }
 
     /**
@@ -151,11 +151,13 @@ public final class FsmetaGrpcServer implements AutoCloseable {
      * @param memory the budget to which large requests and responses are charged
      * @param hints null unless this is the main port of a cluster's node
      * @param extension adds further services and interceptors
+     * @param blobs returns the blob transfers of a user, or null for none
      */
     public static FsmetaGrpcServer start(Function<String, Namespace> namespaces,
             Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
             ServerCredentials credentials, SlowCalls slow, BooleanSupplier isReady, ServerMemory memory,
-            @Nullable LeaderHints hints, Consumer<ServerBuilder<?>> extension) {
+            @Nullable LeaderHints hints, Consumer<ServerBuilder<?>> extension,
+            Function<String, @Nullable BlobService> blobs) {
         RpcMetrics metrics = new RpcMetrics(new SystemClock());
         StreamRegistry streams = new StreamRegistry();
         HealthReporter health = new HealthReporter(isReady);
@@ -168,7 +170,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         EventLoopGroup workers = LegacyJavaClients.newEventLoops(Runtime.getRuntime().availableProcessors(),
                 new LoopThreads("nokv-grpc"));
         ServerServiceDefinition service = service(namespaces, admissions, authenticator, options, metrics, streams,
-                threads, answers, slow);
+                threads, answers, slow, blobs);
         NettyServerBuilder builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(options.host(), options.port()), credentials)
                 .bossEventLoopGroup(acceptor)
@@ -221,7 +223,8 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     /** Takes each call to the handler of its user. */
     private static ServerServiceDefinition service(Function<String, Namespace> namespaces,
             Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
-            RpcMetrics metrics, StreamRegistry streams, CallThreads threads, AnswerMemory answers, SlowCalls slow) {
+            RpcMetrics metrics, StreamRegistry streams, CallThreads threads, AnswerMemory answers, SlowCalls slow,
+            Function<String, @Nullable BlobService> blobs) {
         Failures failures = new Failures(new SystemEntropy());
 
         Map<String, ServerServiceDefinition> users = new ConcurrentHashMap<>();
@@ -233,7 +236,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 return known != null
                         ? known
                         : users.computeIfAbsent(user, name -> service(namespaces.apply(name), options, metrics, streams,
-                                threads, failures, answers, slow, admissions.apply(name)));
+                                threads, failures, answers, slow, admissions.apply(name), blobs.apply(name)));
             }, threads, failures);
         }
         return service.build();
@@ -256,7 +259,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     /** All calls for one user. */
     private static ServerServiceDefinition service(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics,
             StreamRegistry streams, CallThreads threads, Failures failures, AnswerMemory answers, SlowCalls slow,
-            Admission admission) {
+            Admission admission, @Nullable BlobService blobs) {
         Calls calls = new Calls(namespace, options, metrics, failures, slow, admission);
         ServerServiceDefinition.Builder service = ServerServiceDefinition
                 .builder(FSMetadataGrpc.getServiceDescriptor());
@@ -302,6 +305,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 Rpc.CHECK_DATABASE, new DatabaseChecks(namespace), metrics.recorder(Rpc.CHECK_DATABASE), failures,
                 streams, threads);
         service.addMethod(Rpc.CHECK_DATABASE.method(), fsck::start);
+        new BlobCalls(blobs, admission, metrics, failures, streams, threads).addTo(service);
         CopyDialogues copies = new CopyDialogues(namespace);
         DialogueStream.Method<CopyDatabaseRequest, CopyDatabaseResponse> files = new DialogueStream.Method<>(
                 Rpc.COPY_DATABASE, copies::files, metrics.recorder(Rpc.COPY_DATABASE), failures, streams, threads);

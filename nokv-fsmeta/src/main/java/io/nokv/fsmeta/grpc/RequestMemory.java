@@ -71,7 +71,16 @@ final class RequestMemory extends ServerStreamTracer.Factory {
 
     /** Whether a connection may be left unread; if so {@link #readAgain} must follow. */
     boolean leaveUnread() {
-        if (WINDOW_BYTES <= maxBytes - arriving.addAndGet(WINDOW_BYTES)) {
+        return leaveUnread(WINDOW_BYTES);
+    }
+
+    /** Works like {@link #leaveUnread()} for an upload of blobs, which leaves half of the memory to other requests. */
+    boolean leaveUploadUnread() {
+        return leaveUnread(maxBytes / 2);
+    }
+
+    private boolean leaveUnread(long freeBytes) {
+        if (freeBytes <= maxBytes - arriving.addAndGet(WINDOW_BYTES)) {
             return true;
         }
         readAgain();

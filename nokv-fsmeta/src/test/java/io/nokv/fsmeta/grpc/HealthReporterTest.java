@@ -30,7 +30,7 @@ class HealthReporterTest {
         RecordingNamespace namespace = new RecordingNamespace();
         FsmetaGrpcServer server = FsmetaGrpcServer.start(_ -> namespace, _ -> Admission.ALL, Authenticator.NONE,
                 GrpcServerOptions.defaults().toBuilder().port(0).build(), InsecureServerCredentials.create(),
-                SlowCalls.NONE, ready::get, ServerMemory.unlimited(), null, _ -> {});
+                SlowCalls.NONE, ready::get, ServerMemory.unlimited(), null, _ -> {}, _ -> null);
         ManagedChannel channel = Grpc
                 .newChannelBuilderForAddress("127.0.0.1", server.port(), InsecureChannelCredentials.create()).build();
         try {

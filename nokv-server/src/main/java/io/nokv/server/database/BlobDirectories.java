@@ -1,5 +1,6 @@
 package io.nokv.server.database;
 
+import io.nokv.content.DirectoryProof;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.ContentSearch;
 import io.nokv.fsmeta.api.Namespace;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The blob stores that NoKV creates for mounts. Each is named after its mount's owner mark. */
 public final class BlobDirectories {
-    static final String SUFFIX = "-blobs";
+    static final String SUFFIX = DirectoryProof.PROJECT_SUFFIX;
 
     private BlobDirectories() {}
 
@@ -73,6 +74,6 @@ public final class BlobDirectories {
 
     /** Returns whether a store has the path that it gets beside a data directory. */
     public static boolean isLocal(String store, String owner) {
-        return store.startsWith("/") && store.endsWith(SUFFIX + "/" + owner);
+        return DirectoryProof.isOfProject(store, owner);
     }
 }

@@ -1,11 +1,10 @@
 package io.nokv.server.supervisor;
 
-import io.nokv.base.format.FormatFeature;
-import io.nokv.server.metrics.Metric;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerBuilder;
 import io.nokv.base.error.Closer;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.TimeLimit;
@@ -22,6 +21,7 @@ import io.nokv.server.access.Logins;
 import io.nokv.server.access.UserQuotas;
 import io.nokv.server.avatica.AvaticaAddOn;
 import io.nokv.server.avatica.AvaticaListener;
+import io.nokv.server.blobs.BlobServer;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.PostgresSection;
@@ -32,6 +32,7 @@ import io.nokv.server.http.OperatorEndpoint.Readiness;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.log.SlowOperations;
 import io.nokv.server.metrics.Exposition;
+import io.nokv.server.metrics.Metric;
 import io.nokv.server.metrics.MountMetrics;
 import io.nokv.server.metrics.StatementMetrics;
 import io.nokv.server.tls.ServerTls;
@@ -73,8 +74,9 @@ public final class ClientServers {
     private Authenticator logins;
     private Authenticator httpLogins;
     private UserQuotas quotas;
-    /** Null in a dedicated store, as the next three. */
+    /** Null in a dedicated store, as the next four. */
     private ConsoleClients.DataAccess consoleData;
+    private BlobServer blobs;
     private FsmetaGrpcServer grpc;
     private AvaticaEndpoint jdbc;
     private PostgresEndpoint postgres;
@@ -152,6 +154,7 @@ public final class ClientServers {
                 .maxLargeRequestsBytes(Math.max(heap / 8, 2L * config.grpc().maxMessageBytes()))
                 .maxAnswersBytes(heap / 8)
                 .maxCallsPerConnection(config.grpc().maxCallsPerConnection()).build();
+        blobs = new BlobServer(database.namespace(), access, database.ports().memory().requests());
         grpc = FsmetaGrpcServer.start(access::as, quotas::of,
                 logged("gRPC",
                         new AccessKeyLogins(logins, database.namespace().users(),
@@ -160,7 +163,7 @@ public final class ClientServers {
                 grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls(),
                 () -> readiness.reasonNotReady() == null, database.ports().memory(), database.leaderHints(),
-                grpcExtension);
+                grpcExtension, blobs::as);
 
         EndpointOptions defaults = EndpointOptions.defaults();
         EndpointOptions jdbcOptions = defaults.withAddress(new InetSocketAddress(host, config.jdbc().port()))
@@ -324,6 +327,9 @@ public final class ClientServers {
         try (Closer steps = new Closer()) {
             if (slow != null) {
                 steps.register(slow);
+            }
+            if (blobs != null) {
+                steps.register(blobs);
             }
             if (grpc != null) {
                 steps.register(() -> grpc.close(drain));

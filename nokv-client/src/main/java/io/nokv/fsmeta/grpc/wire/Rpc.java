@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc.wire;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
@@ -545,6 +546,12 @@ public final class Rpc<Q, R> {
     public static final Rpc<CopyClusterRequest, CopyClusterResponse> COPY_CLUSTER = new Rpc<>(
             FSMetadataGrpc.getCopyClusterMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
+    public static final Rpc<ReadBlobsRequest, ReadBlobsResponse> READ_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getReadBlobsMethod(), Kind.STREAM, BlobTransfers.MAX_ITEMS, null, null, null, null, null, null);
+    public static final Rpc<WriteBlobsRequest, BlobsResponse> WRITE_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getWriteBlobsMethod(), Kind.STREAM, BlobTransfers.MAX_ITEMS, null, null, null, null, null, null);
+    public static final Rpc<ProbeBlobStoreRequest, ProbeBlobStoreResponse> PROBE_BLOB_STORE = new Rpc<>(
+            FSMetadataGrpc.getProbeBlobStoreMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
     public static final Rpc<CheckDatabaseRequest, CheckDatabaseResponse> CHECK_DATABASE = new Rpc<>(
             FSMetadataGrpc.getCheckDatabaseMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -560,6 +567,7 @@ public final class Rpc<Q, R> {
             BATCH_LOOKUP,
             BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, WRITE_CONTENT, GET_CONTENT,
             BATCH_GET_CONTENT, BEGIN_UPLOADS, RENEW_UPLOADS, ABORT_UPLOADS, LIST_RELEASED_BLOBS, ACKNOWLEDGE_BLOBS,
+            READ_BLOBS, WRITE_BLOBS, PROBE_BLOB_STORE,
             GET_BLOB_STATES, MEASURE_RETAINED_BLOBS, SET_MOUNT_STORAGE, SET_MOUNT_OPTION,
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,

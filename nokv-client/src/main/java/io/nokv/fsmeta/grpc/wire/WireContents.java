@@ -25,6 +25,7 @@ import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /** The conversion of contents and blob ids to messages and back. */
@@ -47,17 +48,24 @@ public final class WireContents {
         return bytes.stream().map(WireContents::blob).toList();
     }
 
-    private static List<io.nokv.proto.fsmeta.v1.Extent> messages(List<Extent> extents) {
+    public static List<io.nokv.proto.fsmeta.v1.Extent> messages(List<Extent> extents) {
         return extents.stream().map(e -> io.nokv.proto.fsmeta.v1.Extent.newBuilder().setOffset(e.offset())
                 .setLength(e.length()).setBlob(blob(e.blob())).setBlobOffset(e.blobOffset())
                 .setChecksumOffset(e.checksumOffset()).build()).toList();
     }
 
-    private static List<Extent> extents(List<io.nokv.proto.fsmeta.v1.Extent> messages) {
+    public static List<Extent> extents(List<io.nokv.proto.fsmeta.v1.Extent> messages) {
         return messages.stream()
                 .map(e -> new Extent(e.getOffset(), e.getLength(), blob(e.getBlob()), e.getBlobOffset(),
                         e.getChecksumOffset()))
                 .toList();
+    }
+
+    /** Returns the checksum of a message with bytes of a blob. */
+    public static int crc32(byte[] bytes, int offset, int length) {
+        CRC32 crc = new CRC32();
+        crc.update(bytes, offset, length);
+        return (int) crc.getValue();
     }
 
     public static io.nokv.proto.fsmeta.v1.Content content(ContentPage page) {

@@ -3,8 +3,10 @@ package io.nokv.fsmeta.exec.content;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobUse;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -58,11 +60,16 @@ public final class BlobReferences {
         long nowMillis = UploadLeases.nowMillis(expiry, txn);
         for (BlobId blob : gained) {
             BlobRecord record = require(records, blob, nowMillis);
-            CounterRecord.Delta more = CounterRecord.Delta.add(BlobRecord.REFERENCES, net.getOrDefault(blob, 0L));
+            List<CounterRecord.Delta> deltas = new ArrayList<>();
+            deltas.add(CounterRecord.Delta.add(BlobRecord.REFERENCES, net.getOrDefault(blob, 0L)));
+            if (record.isUpload()) {
+                deltas.add(CounterRecord.Delta.set(BlobRecord.FIRST_USE, txn.version() + 1));
+            }
+            if (record.origin() != null) {
+                deltas.add(CounterRecord.Delta.set(record.isUpload() ? BlobRecord.FIRST_FILE : BlobRecord.LAST_FILE, inode));
+            }
             // The delta fails if the collector deletes the row first. Each concurrent first use has read below the commits of all the others.
-            txn.add(ContentKeys.blob(mount, blob), record.isUpload()
-                    ? List.of(more, CounterRecord.Delta.set(BlobRecord.FIRST_USE, txn.version() + 1))
-                    : List.of(more));
+            txn.add(ContentKeys.blob(mount, blob), deltas);
         }
         List<DropRecord> drops = new ArrayList<>(droppedRanges);
         net.entrySet().stream().filter(e -> e.getValue() < 0).gather(Gatherers.windowFixed(MAX_DROPPED_BLOBS))
@@ -75,6 +82,20 @@ public final class BlobReferences {
             long anchor = anchors.of(mount, ContentKeys.content(mount, inode));
             txn.put(ContentKeys.drop(mount, anchor, txn.version(), newUniqueNumber()), drop.encode());
         }
+    }
+
+    /** Implements {@link NamespaceView#blobUses}. A first use above the view's version is that of the view's own transaction. */
+    public static Map<BlobId, BlobUse> uses(NamespaceReads reads, Collection<BlobId> blobs) {
+        Map<BlobId, BlobUse> uses = new TreeMap<>();
+        read(reads.view, reads.mount, blobs).forEach((blob, record) -> uses.put(blob, new BlobUse(
+                record.isUpload() || record.firstUse() > reads.view.version(), record.firstUse(), record.origin())));
+        return uses;
+    }
+
+    /** Returns the version of the latest change of a blob's references, and the start of the retention window. */
+    public static List<Long> versionsWith(NamespaceReads reads, BlobId blob, long retainedFrom) {
+        return Stream.of(reads.view.versionOf(ContentKeys.blob(reads.mount, blob)), retainedFrom)
+                .filter(version -> version > 0 && version >= retainedFrom).toList();
     }
 
     /** Reads the rows of blobs in one batch. Those without a row are left out. */
@@ -106,7 +127,7 @@ public final class BlobReferences {
         return record;
     }
 
-    static NamespaceException notFound(BlobId blob) {
+    public static NamespaceException notFound(BlobId blob) {
         return new NamespaceException(Reason.BLOB_NOT_FOUND,
                 "cannot use blob " + blob
                         + ": it has been released, its upload lease has expired, or it belongs to another mount; "

@@ -3,6 +3,9 @@ package io.nokv.fsmeta.exec.content;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobUse;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
@@ -58,11 +61,12 @@ public final class UploadLeases {
             txn.addsData();
             horizons.ensure(txn, mount);
             Anchors.Use used = anchors.in(txn);
+            BlobRecord upload = newUpload(txn, mount, name, end, CallContext.current().actorId());
             List<BlobId> blobs = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 blobs.add(
                         ContentKeys.newBlob(group, ports.entropy().nextSecretLong(), ports.entropy().nextSecretLong()));
-                insert(txn, used, mount, blobs.getLast(), end);
+                insert(txn, used, mount, blobs.getLast(), upload);
             }
             used.prepareCommit();
             return new Uploads(blobs, end);
@@ -89,7 +93,7 @@ public final class UploadLeases {
                 if (queued.get(i) != null) {
                     throw BlobReferences.notFound(blob);
                 } else if (record == null) {
-                    insert(txn, used, mount, blob, end);
+                    insert(txn, used, mount, blob, newUpload(txn, mount, name, end, BlobUse.Origin.ADOPTED));
                 } else {
                     extend(txn, mount, blob, record, end);
                 }
@@ -136,10 +140,15 @@ public final class UploadLeases {
         return mount;
     }
 
-    private static void insert(Txn txn, Anchors.Use anchors, long mount, BlobId blob, long end) {
+    private BlobRecord newUpload(Txn txn, long mount, String name, long end, long creator) {
+        boolean isServed = mounts.settings(txn, mount, name, false).record().has(MountOption.SERVE_BLOBS);
+        return new BlobRecord(0, 0, 0, end, isServed ? new BlobUse.Origin(creator, 0, 0) : null);
+    }
+
+    private static void insert(Txn txn, Anchors.Use anchors, long mount, BlobId blob, BlobRecord upload) {
         byte[] key = ContentKeys.blob(mount, blob);
-        txn.insert(key, new BlobRecord(0, 0, 0, end).encode());
-        txn.put(ContentKeys.upload(mount, anchors.of(mount, key), end, blob), MarkerRecord.encode(RowKind.UPLOAD));
+        txn.insert(key, upload.encode());
+        txn.put(ContentKeys.upload(mount, anchors.of(mount, key), upload.leaseEndMillis(), blob), MarkerRecord.encode(RowKind.UPLOAD));
     }
 
     private static void extend(Txn txn, long mount, BlobId blob, BlobRecord record, long end) {

@@ -166,6 +166,11 @@ public final class Mounts {
         return reclaiming && state.record.purged() ? state : active(state, name);
     }
 
+    /** Returns whether a mount has an option. It uses the cached settings, and so usually reads no row. */
+    public boolean has(NamespaceReads reads, MountOption option) {
+        return settings.state(reads.view, reads.mount, reads.mountName).record.has(option);
+    }
+
     private State active(State state, String name) {
         if (state.record.state() == Mount.State.RETIRED) {
             counters.mountRejects.increment();

@@ -99,6 +99,7 @@ final class RandomRequests {
             entry("ListReleasedBlobsRequest.after", _ -> ""), entry("offset", Arguments::small),
             entry("length", Arguments::small), entry("blob_offset", Arguments::small),
             entry("truncate", Arguments::small), entry("location", Arguments::value), entry("data", Arguments::value),
+            entry("data_bytes", Arguments::small), entry("directory_id", _ -> ""),
             entry("checksum_offset", _ -> 0), entry("version_id", _ -> ""), entry("etag", _ -> ""),
             entry("blob_store", _ -> "/blobs"), entry("location_prefixes", _ -> "s3://bucket/"),
             entry("s3_endpoint", _ -> ""), entry("s3_region", _ -> ""), entry("inline_bytes", _ -> 0),

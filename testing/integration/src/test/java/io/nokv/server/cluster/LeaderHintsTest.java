@@ -78,7 +78,7 @@ class LeaderHintsTest {
             Namespace namespace = t.namespace();
             this.grpc = FsmetaGrpcServer.start(_ -> namespace, _ -> admission(), this,
                     GrpcServerOptions.defaults().toBuilder().port(0).build(), InsecureServerCredentials.create(),
-                    SlowCalls.NONE, () -> true, ServerMemory.unlimited(), this, _ -> {});
+                    SlowCalls.NONE, () -> true, ServerMemory.unlimited(), this, _ -> {}, _ -> null);
             opened.add(() -> grpc.close(Duration.ZERO));
         }
 
