@@ -60,6 +60,11 @@ class LookupTest(Case):
         CLIENT.put(path, Content.of_extents([Extent(0, 9, old, 0, 9)]))
         CLIENT.punch(path, 0, 3)
         self.assertEqual((Extent(3, 6, old, 3, 9),), CLIENT.stat(path, content=True).content.extents)
+        self.assertEqual(("none", "", ""), CLIENT.blob_move())
+        _, uploading, token = CLIENT.list_blobs()
+        while token and new not in uploading:
+            _, uploading, token = CLIENT.list_blobs(token)
+        self.assertIn(new, uploading)
         self.assertEqual(["referenced", "uploading", "unknown"], CLIENT.blob_states([old, new, "ab" * 16]))
         self.assertLessEqual(set(CLIENT.retained_bytes()), {"trash", "history", "snapshots", "backups"})
         CLIENT.compact(path, [Extent(3, 6, old, 3, 9)], [Extent(3, 6, new)])

@@ -11,7 +11,7 @@ from nokv._calls import Calls, millis
 from nokv._connection import Repeat
 from nokv.errors import NokvError
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
-from nokv.model import PathLike, decode, encode
+from nokv.model import PathLike, decode, encode, enum_name
 
 # Readers and writers notice a change of a mount's storage within this time.
 _MOUNT_CACHE_SECONDS = 5.0
@@ -152,6 +152,16 @@ class AdminCalls(Calls):
     def finalize_upgrade(self) -> int:
         """Activates the newest format and returns it, as `nokv upgrade` does. Earlier releases then reject the database."""
         return self._call("FinalizeUpgrade", pb.FinalizeUpgradeRequest(), pb.StorageFormatInfo).active
+
+    def list_blobs(self, token: str = "") -> tuple[list[str], list[str], str]:
+        """Returns a page of the referenced blobs and of the uploads, and the next token, which is empty at the end."""
+        page = self._call("ListBlobs", pb.ListBlobsRequest(mount=self.mount, token=token), pb.ListBlobsResponse)
+        return [blob.hex() for blob in page.referenced], [blob.hex() for blob in page.uploading], page.next
+
+    def blob_move(self) -> tuple[str, str, str]:
+        """Returns the phase, the source and the target of the latest `nokv blobs move`."""
+        move = self._call("MoveBlobs", pb.MoveBlobsRequest(mount=self.mount), pb.BlobMoveInfo)
+        return enum_name(pb.BlobMoveInfo.Phase, move.phase), move.source.url, move.target.url
 
     def mounts(self) -> list[Mount]:
         return [Mount.parse(mount) for mount in self._call("ListMounts", pb.ListMountsRequest(), pb.ListMountsResponse).mounts]

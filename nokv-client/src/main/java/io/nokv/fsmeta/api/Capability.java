@@ -41,6 +41,7 @@ public enum Capability {
     SESSION_DIRECTORIES(7, "a session with a directory"),
 
     BLOB_TRANSFERS(8, "a transfer of blobs through the server", "ReadBlobs", "WriteBlobs", "ProbeBlobStore"),
+    BLOB_MOVES(8, "listing or moving blobs", "ListBlobs", "MoveBlobs"),
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
     MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
     ;

@@ -135,4 +135,20 @@ public interface Contents {
         throw new NamespaceException(Reason.UNSUPPORTED,
                 "this implementation of Contents does not support blob ownership");
     }
+
+    /** Returns a page of the mount's blobs at the latest version. The first token is empty. Only for administrators. */
+    default BlobPage listBlobs(String mount, String token) {
+        throw NamespaceException.notImplemented(this, "listBlobs");
+    }
+
+    /**
+     * Records a phase of a move for the mount and for those that share its store. The caller copies the bytes. Only for administrators.
+     *
+     * @param phase NONE only reads the state
+     * @param sequence that of the state which the caller has read
+     * @throws NamespaceException INVALID_ARGUMENT if the state has changed since, or the phase cannot follow it
+     */
+    default BlobMove moveBlobs(String mount, BlobMove.Phase phase, long sequence, BlobMove.Store target) {
+        throw NamespaceException.notImplemented(this, "moveBlobs");
+    }
 }

@@ -3,7 +3,9 @@ package io.nokv.fsmeta.client;
 import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobOwnership;
+import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.ContentDirPage;
@@ -20,6 +22,7 @@ import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContents;
 import io.nokv.fsmeta.grpc.wire.WireHolds;
+import io.nokv.fsmeta.grpc.wire.WireMoves;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
 import io.nokv.proto.fsmeta.v1.BatchGetContentResponse;
@@ -33,9 +36,12 @@ import io.nokv.proto.fsmeta.v1.FinishHoldRequest;
 import io.nokv.proto.fsmeta.v1.GetBlobOwnershipRequest;
 import io.nokv.proto.fsmeta.v1.GetContentRequest;
 import io.nokv.proto.fsmeta.v1.GetContentResponse;
+import io.nokv.proto.fsmeta.v1.ListBlobsRequest;
+import io.nokv.proto.fsmeta.v1.ListBlobsResponse;
 import io.nokv.proto.fsmeta.v1.ListHoldsRequest;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsRequest;
+import io.nokv.proto.fsmeta.v1.MoveBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
 import io.nokv.proto.fsmeta.v1.SetBlobOwnershipRequest;
@@ -206,5 +212,19 @@ final class RemoteContents implements Contents {
 
     private static BlobOwnership ownership(BlobOwnershipInfo info) {
         return new BlobOwnership(info.getOwner(), info.getConfirmed());
+    }
+
+    @Override
+    public BlobPage listBlobs(String mount, String token) {
+        ListBlobsResponse page = connection.call(Rpc.LIST_BLOBS,
+                ListBlobsRequest.newBuilder().setMount(mount).setToken(token).build());
+        return new BlobPage(WireContents.blobs(page.getReferencedList()), WireContents.blobs(page.getUploadingList()),
+                page.getNext());
+    }
+
+    @Override
+    public BlobMove moveBlobs(String mount, BlobMove.Phase phase, long sequence, BlobMove.Store target) {
+        return WireMoves.move(connection.call(Rpc.MOVE_BLOBS, MoveBlobsRequest.newBuilder().setMount(mount)
+                .setPhase(WireMoves.phase(phase)).setSequence(sequence).setTarget(WireMoves.store(target)).build()));
     }
 }

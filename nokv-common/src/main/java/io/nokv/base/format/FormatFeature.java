@@ -108,6 +108,8 @@ public enum FormatFeature {
 
     /** An earlier release would not enforce it. */
     MOUNT_OPTIONS(8, "an option of a mount"),
+    /** An earlier release would ignore the fence. */
+    BLOB_MOVES(8, "moving blobs"),
     ;
 
     private final int format;

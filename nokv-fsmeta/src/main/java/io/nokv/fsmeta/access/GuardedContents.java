@@ -2,7 +2,9 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobOwnership;
+import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
@@ -174,5 +176,19 @@ final class GuardedContents implements Contents {
                     "cannot access the blob release queue of mount " + mount
                             + "; log in as a user who has write access to the whole mount and no POSIX uid");
         }
+    }
+
+    @Override
+    public BlobPage listBlobs(String mount, String token) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("list blobs");
+        return all.contents().listBlobs(mount, token);
+    }
+
+    @Override
+    public BlobMove moveBlobs(String mount, BlobMove.Phase phase, long sequence, BlobMove.Store target) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("move blobs");
+        return all.contents().moveBlobs(mount, phase, sequence, target);
     }
 }

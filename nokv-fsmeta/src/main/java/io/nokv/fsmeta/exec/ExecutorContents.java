@@ -4,7 +4,9 @@ import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobOwnership;
+import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ContentDirPage;
@@ -18,10 +20,12 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
+import io.nokv.fsmeta.exec.content.BlobMoves;
 import io.nokv.fsmeta.exec.content.BlobOwners;
 import io.nokv.fsmeta.exec.content.ContentReads;
 import io.nokv.fsmeta.exec.content.ReleaseQueue;
 import io.nokv.fsmeta.exec.content.RetainedBlobs;
+import io.nokv.fsmeta.exec.content.StoredBlobs;
 import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.fsmeta.txn.View;
@@ -176,6 +180,23 @@ final class ExecutorContents implements Contents {
         return changing.pass(() -> {
             parts.runner.require(FormatFeature.SHARED_BLOBS);
             return parts.attempts.run(txn -> BlobOwners.share(txn, parts.mounts.reads(txn, mount), owner)).value();
+        });
+    }
+
+    @Override
+    public BlobPage listBlobs(String mount, String token) {
+        return reading.pass(() -> StoredBlobs.page(parts.mounts.reads(parts.runner.latest(), mount), token));
+    }
+
+    @Override
+    public BlobMove moveBlobs(String mount, BlobMove.Phase phase, long sequence, BlobMove.Store target) {
+        if (phase == BlobMove.Phase.NONE) {
+            return reading.pass(() -> BlobMoves.of(parts.mounts.reads(parts.runner.latest(), mount)));
+        }
+        return changing.pass(() -> {
+            parts.runner.require(FormatFeature.BLOB_MOVES);
+            return parts.attempts
+                    .run(txn -> BlobMoves.advance(txn, parts.mounts.reads(txn, mount), phase, sequence, target)).value();
         });
     }
 }

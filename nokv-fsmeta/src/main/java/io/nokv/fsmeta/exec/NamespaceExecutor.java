@@ -2,6 +2,8 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Journals;
@@ -12,6 +14,7 @@ import io.nokv.fsmeta.api.TableCodec;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.api.VersionLeases;
 import io.nokv.fsmeta.exec.auth.UserTable;
+import io.nokv.fsmeta.exec.content.BlobFence;
 import io.nokv.fsmeta.exec.content.BlobOwners;
 import io.nokv.fsmeta.exec.journal.JournalService;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -21,6 +24,7 @@ import io.nokv.fsmeta.record.MountDefaultsRecord;
 import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -139,6 +143,11 @@ public final class NamespaceExecutor
      */
     public void createBlobStoresWith(BinaryOperator<String> factory) {
         parts.mounts.createBlobStoresWith(factory);
+    }
+
+    /** See {@link BlobFence#findBlobsWith}. */
+    public void findBlobsWith(BiPredicate<BlobMove.Store, BlobId> test) {
+        parts.changeSets.blobFence.findBlobsWith(test);
     }
 
     /** Records that the database comes from format 6 or earlier. Call it before any client is served. Idempotent. */

@@ -192,7 +192,7 @@ final class NamespaceParts {
         DraftTable.startSweeping(runner, attempts, changeSets.horizons, led);
         storedHolds = new StoredHolds(runner, mounts, journalWorker, restores, reclaimer);
         horizons = changeSets.horizons;
-        uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons);
+        uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons, changeSets.blobFence);
         patches = new PatchTable(runner, transactions, commitLabels, uploads);
         publisher = new PatchPublisher(runner, ports, mounts, transactions, commitLabels);
         historyMarks = new HistoryMarks(runner, ports, attempts, mounts);

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc;
 
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobOwnership;
+import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Entry;
@@ -13,12 +14,14 @@ import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContents;
 import io.nokv.fsmeta.grpc.wire.WireHolds;
+import io.nokv.fsmeta.grpc.wire.WireMoves;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
 import io.nokv.proto.fsmeta.v1.BatchGetContentResponse;
 import io.nokv.proto.fsmeta.v1.BeginHoldRequest;
 import io.nokv.proto.fsmeta.v1.BeginUploadsRequest;
+import io.nokv.proto.fsmeta.v1.BlobMoveInfo;
 import io.nokv.proto.fsmeta.v1.BlobOwnershipInfo;
 import io.nokv.proto.fsmeta.v1.BlobsRequest;
 import io.nokv.proto.fsmeta.v1.BlobsResponse;
@@ -30,12 +33,15 @@ import io.nokv.proto.fsmeta.v1.GetBlobStatesResponse;
 import io.nokv.proto.fsmeta.v1.GetContentRequest;
 import io.nokv.proto.fsmeta.v1.GetContentResponse;
 import io.nokv.proto.fsmeta.v1.HoldInfo;
+import io.nokv.proto.fsmeta.v1.ListBlobsRequest;
+import io.nokv.proto.fsmeta.v1.ListBlobsResponse;
 import io.nokv.proto.fsmeta.v1.ListHoldsResponse;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsResponse;
 import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.MeasureRetainedBlobsResponse;
 import io.nokv.proto.fsmeta.v1.MountInfo;
+import io.nokv.proto.fsmeta.v1.MoveBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
@@ -74,6 +80,8 @@ final class ContentCalls {
         binder.bind(Rpc.ACKNOWLEDGE_BLOBS, this::acknowledge);
         binder.bind(Rpc.GET_BLOB_OWNERSHIP, this::ownership);
         binder.bind(Rpc.SET_BLOB_OWNERSHIP, this::setOwnership);
+        binder.bind(Rpc.LIST_BLOBS, this::listBlobs);
+        binder.bind(Rpc.MOVE_BLOBS, this::moveBlobs);
         binder.bind(Rpc.GET_BLOB_STATES, this::states);
         binder.bind(Rpc.MEASURE_RETAINED_BLOBS, this::measureRetained);
         binder.bind(Rpc.SET_MOUNT_STORAGE, this::setStorage);
@@ -181,6 +189,17 @@ final class ContentCalls {
     BlobsResponse acknowledge(BlobsRequest q) {
         namespace.contents().acknowledge(WireRequests.mount(q.getMount()), WireContents.blobs(q.getBlobsList()));
         return BlobsResponse.getDefaultInstance();
+    }
+
+    ListBlobsResponse listBlobs(ListBlobsRequest q) {
+        BlobPage page = namespace.contents().listBlobs(WireRequests.mount(q.getMount()), q.getToken());
+        return ListBlobsResponse.newBuilder().addAllReferenced(WireContents.blobBytes(page.referenced()))
+                .addAllUploading(WireContents.blobBytes(page.uploading())).setNext(page.next()).build();
+    }
+
+    BlobMoveInfo moveBlobs(MoveBlobsRequest q) {
+        return WireMoves.move(namespace.contents().moveBlobs(WireRequests.mount(q.getMount()),
+                WireMoves.phase(q.getPhase()), q.getSequence(), WireMoves.store(q.getTarget())));
     }
 
     GetBlobStatesResponse states(BlobsRequest q) {

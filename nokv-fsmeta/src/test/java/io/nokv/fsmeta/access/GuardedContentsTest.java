@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -97,6 +98,9 @@ class GuardedContentsTest {
         assertEquals(List.of(BlobState.UNKNOWN), ada.blobStates(MOUNT, blobs));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.setStorage(MOUNT, MountStorage.NONE)));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.setOption(MOUNT, MountOption.SERVE_BLOBS, true)));
+        assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.listBlobs(MOUNT, "")));
+        assertEquals(Reason.NOT_PERMITTED,
+                refusal(() -> ada.moveBlobs(MOUNT, BlobMove.Phase.COPYING, 0, new BlobMove.Store("/new", "", ""))));
         assertEquals(Reason.NOT_PERMITTED, refusal(() -> ada.adoptBlobs(MOUNT, blobs, 0)));
     }
 }

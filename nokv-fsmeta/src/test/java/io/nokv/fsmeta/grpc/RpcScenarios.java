@@ -14,7 +14,9 @@ import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobOwnership;
+import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
@@ -224,6 +226,12 @@ final class RpcScenarios {
         all.add(scenario(Rpc.MEASURE_RETAINED_BLOBS, call("measureRetained", MOUNT),
                 Stream.of(RetainedBytes.Cause.values()).map(cause -> new RetainedBytes(cause, 7, 8, true)).toList(),
                 c -> c.contents().measureRetained(MOUNT)));
+        all.add(scenario(Rpc.LIST_BLOBS, call("listBlobs", MOUNT, "ab"), new BlobPage(blobs, blobs.subList(0, 1), "cd"),
+                c -> c.contents().listBlobs(MOUNT, "ab")));
+        BlobMove.Store bucket = new BlobMove.Store("s3://b/p", "http://localhost", "r");
+        all.add(scenario(Rpc.MOVE_BLOBS, call("moveBlobs", MOUNT, BlobMove.Phase.FENCED, 7L, bucket),
+                new BlobMove(BlobMove.Phase.FENCED, 8, new BlobMove.Store("/old", "", ""), bucket, true),
+                c -> c.contents().moveBlobs(MOUNT, BlobMove.Phase.FENCED, 7, bucket)));
         all.add(scenario(Rpc.GET_BLOB_STATES, call("blobStates", MOUNT, blobs), List.of(BlobState.values()),
                 c -> c.contents().blobStates(MOUNT, blobs)));
         MountStorage storage = new MountStorage("s3://b/p", List.of("s3://c/", "file:///d"), "http://localhost", "r");

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.content.StoredBlobs;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.server.blobs.MountBlobs;
 import io.nokv.server.database.BackupCatalog;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
@@ -97,8 +98,8 @@ public final class HeldBlobCheck {
             List<BlobId> named = new ArrayList<>();
             try (MountContents contents = MountContents.open(namespace, mount.name(),
                     ContentOptions.DEFAULT.withS3(s3))) {
-                StoredBlobs.forEachPage(store, mount.mount(), blobs -> {
-                    check(contents, blobs, named);
+                MountBlobs.forEachPage(namespace, mount.name(), page -> {
+                    check(contents, page.referenced(), named);
                     betweenPages.run();
                 });
             } catch (IOException | UncheckedIOException e) {

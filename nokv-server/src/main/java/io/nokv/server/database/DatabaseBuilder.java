@@ -18,6 +18,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.lsm.Engine;
+import io.nokv.server.blobs.OpenStore;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.posix.ThreadPriority;
 import java.nio.file.Path;
@@ -140,6 +141,7 @@ final class DatabaseBuilder {
             executor.recordMigration();
         }
         LocalNamespace served = forClients.apply(executor);
+        executor.findBlobsWith(OpenStore::isInDirectory);
         executor.createBlobStoresWith((place, owner) -> BlobDirectories.create(dataDirectory, place, owner));
         if (executor.mountNames().isEmpty()) {
             SharedLayers.initialize(executor, options);

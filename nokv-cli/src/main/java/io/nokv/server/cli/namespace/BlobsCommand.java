@@ -31,9 +31,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code nokv blobs}: the maintenance of a mount's blob store. */
-@Command(name = "blobs", description = "Claims, cleans and checks the blob store of a mount.", footer = {"",
+@Command(name = "blobs", description = "Claims, cleans, checks and moves the blob store of a mount.", footer = {"",
         "Example: nokv blobs check --mount datasets"}, subcommands = {BlobsCommand.Claim.class,
-                BlobsCommand.Collect.class, BlobsCommand.Check.class})
+                BlobsCommand.Collect.class, BlobsCommand.Check.class, BlobMoveCommand.Move.class,
+                BlobMoveCommand.DeleteSource.class})
 public final class BlobsCommand implements Runnable {
     @Mixin
     @SuppressWarnings("UnusedVariable") // Picocli reads it.
@@ -41,7 +42,7 @@ public final class BlobsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandFailure(ExitCode.USAGE, "missing subcommand; use claim, collect or check");
+        throw new CommandFailure(ExitCode.USAGE, "missing subcommand; use claim, collect, check, move or delete-source");
     }
 
     /** A command that reaches the blob store. */

@@ -229,6 +229,14 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getGetBlobStatesMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.GET_BLOB_STATES,
             PipelineCall.Builder::setGetBlobStates, PipelineCall::getGetBlobStates, ReplyCase.BLOB_STATES,
             PipelineReply.Builder::setBlobStates, PipelineReply::getBlobStates);
+    public static final Rpc<ListBlobsRequest, ListBlobsResponse> LIST_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getListBlobsMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.LIST_BLOBS,
+            PipelineCall.Builder::setListBlobs, PipelineCall::getListBlobs, ReplyCase.BLOB_PAGE,
+            PipelineReply.Builder::setBlobPage, PipelineReply::getBlobPage);
+    public static final Rpc<MoveBlobsRequest, BlobMoveInfo> MOVE_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getMoveBlobsMethod(), Kind.IDEMPOTENT, 1, CallCase.MOVE_BLOBS,
+            PipelineCall.Builder::setMoveBlobs, PipelineCall::getMoveBlobs, ReplyCase.BLOB_MOVE,
+            PipelineReply.Builder::setBlobMove, PipelineReply::getBlobMove);
     public static final Rpc<MeasureRetainedBlobsRequest, MeasureRetainedBlobsResponse> MEASURE_RETAINED_BLOBS = new Rpc<>(
             FSMetadataGrpc.getMeasureRetainedBlobsMethod(), Kind.READ, 1, CallCase.MEASURE_RETAINED_BLOBS,
             PipelineCall.Builder::setMeasureRetainedBlobs, PipelineCall::getMeasureRetainedBlobs,
@@ -570,7 +578,7 @@ public final class Rpc<Q, R> {
             READ_BLOBS, WRITE_BLOBS, PROBE_BLOB_STORE,
             GET_BLOB_STATES, MEASURE_RETAINED_BLOBS, SET_MOUNT_STORAGE, SET_MOUNT_OPTION,
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
-            BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
+            LIST_BLOBS, MOVE_BLOBS, BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
             CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES, FIND_IDENTITIES,

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.exec.column.ColumnCache;
+import io.nokv.fsmeta.exec.content.BlobFence;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.Anchors;
@@ -51,6 +52,7 @@ public final class ChangeSets {
     public final Anchors anchors;
     public final Horizons horizons;
     final BlobReferences blobs;
+    public final BlobFence blobFence;
     final Attachments attachments;
     final FirstNames firstNames = new FirstNames();
 
@@ -84,7 +86,8 @@ public final class ChangeSets {
         this.anchors = new Anchors(runner);
         this.attachments = new Attachments(runner);
         this.horizons = new Horizons(runner);
-        this.blobs = new BlobReferences(ports, expiry);
+        this.blobFence = new BlobFence(mounts);
+        this.blobs = new BlobReferences(ports, expiry, blobFence);
         this.isRestoring = isRestoring;
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.content;
 
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -60,6 +61,7 @@ public final class BlobOwners {
 
     /** Closes the release queue of a mount until {@link #confirm}. */
     public static void suspend(Txn txn, long mount) {
+        BlobMoves.forget(txn, mount);
         txn.put(ContentKeys.owner(mount), read(txn, mount).withConfirmed(false).encode());
     }
 
@@ -96,10 +98,10 @@ public final class BlobOwners {
                 sharers.add(other.mount());
                 confirmed |= record.confirmed();
                 txn.put(ContentKeys.owner(other.mount()), new BlobOwnerRecord(record.owner(), record.confirmed(),
-                        Stream.concat(record.sharers().stream(), Stream.of(reads.mount)).toList()).encode());
+                        Stream.concat(record.sharers().stream(), Stream.of(reads.mount)).toList(), record.move()).encode());
             }
         }
-        txn.put(ContentKeys.owner(reads.mount), new BlobOwnerRecord(owner, confirmed, sharers).encode());
+        txn.put(ContentKeys.owner(reads.mount), new BlobOwnerRecord(owner, confirmed, sharers, BlobMove.NONE).encode());
         // Orders two mounts that join the same owner at once.
         txn.put(Keys.mountFence(), txn.get(Keys.mountFence()));
         return new BlobOwnership(owner, confirmed);

@@ -33,8 +33,10 @@ public final class BlobReferences {
 
     private final Ports ports;
     private final ExpiryClock expiry;
+    private final BlobFence fence;
 
-    public BlobReferences(Ports ports, ExpiryClock expiry) {
+    public BlobReferences(Ports ports, ExpiryClock expiry, BlobFence fence) {
+        this.fence = fence;
         this.ports = ports;
         this.expiry = expiry;
     }
@@ -63,6 +65,7 @@ public final class BlobReferences {
             List<CounterRecord.Delta> deltas = new ArrayList<>();
             deltas.add(CounterRecord.Delta.add(BlobRecord.REFERENCES, net.getOrDefault(blob, 0L)));
             if (record.isUpload()) {
+                fence.checkFirstUse(txn, mount, blob);
                 deltas.add(CounterRecord.Delta.set(BlobRecord.FIRST_USE, txn.version() + 1));
             }
             if (record.origin() != null) {

@@ -36,9 +36,11 @@ public final class UploadLeases {
     private final Mounts mounts;
     private final Anchors anchors;
     private final Horizons horizons;
+    private final BlobFence fence;
 
     public UploadLeases(Ports ports, ExpiryClock expiry, Attempts attempts, Mounts mounts, Anchors anchors,
-            Horizons horizons) {
+            Horizons horizons, BlobFence fence) {
+        this.fence = fence;
         this.ports = ports;
         this.expiry = expiry;
         this.attempts = attempts;
@@ -55,8 +57,9 @@ public final class UploadLeases {
         }
         long group = Math.max(Inodes.group(near), Inodes.ROOT_GROUP);
         long lease = requireLease(leaseMillis);
-        return attempts.run(txn -> {
+        return mounts.change(name, txn -> {
             long mount = activeMount(txn, name);
+            fence.checkLease(txn, mount, name);
             long end = expiry.startMillis(txn) + lease;
             txn.addsData();
             horizons.ensure(txn, mount);
@@ -77,8 +80,9 @@ public final class UploadLeases {
         requireCount(blobs.size());
         long lease = requireLease(leaseMillis);
         List<BlobId> distinct = blobs.stream().distinct().toList();
-        return attempts.run(txn -> {
+        return mounts.change(name, txn -> {
             long mount = activeMount(txn, name);
+            fence.checkLease(txn, mount, name);
             long end = expiry.startMillis(txn) + lease;
             txn.addsData();
             horizons.ensure(txn, mount);
@@ -133,7 +137,7 @@ public final class UploadLeases {
         });
     }
 
-    /** The commit does not depend on the mount's state: an upload that races with the retirement expires like any other. */
+    /** Returns the number of a mount that is not retired. */
     private long activeMount(Txn txn, String name) {
         long mount = mounts.number(txn, name);
         mounts.settings(txn, mount, name, false);

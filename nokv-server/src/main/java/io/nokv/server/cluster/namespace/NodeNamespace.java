@@ -29,6 +29,7 @@ import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Engine;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.backup.ConfiguredDestination;
+import io.nokv.server.blobs.OpenStore;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
@@ -90,6 +91,7 @@ public final class NodeNamespace implements AutoCloseable {
         ExecutorOptions options = DatabaseOptions.of(config).namespace();
         Consumer<NamespaceExecutor> prepare = opened -> {
             opened.copyWith(copies);
+            opened.findBlobsWith(OpenStore::isInDirectory);
             opened.createBlobStoresWith((place, owner) -> BlobDirectories.create(null, place, owner));
             opened.keepUsersWhile(cutOff);
             if (MigrationFile.isMigrated(ports.vfs())) {

@@ -3,6 +3,7 @@ package io.nokv.server.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.CommitLabel;
@@ -282,6 +283,8 @@ class ReasonsTest {
             note("SetBlobOwnership", () -> contents.shareBlobs(mount, "other-1"));
             note("ListReleasedBlobs", () -> contents.released(mount, null, 1));
             note("MeasureRetainedBlobs", () -> contents.measureRetained(mount));
+            note("ListBlobs", () -> contents.listBlobs(mount, ""));
+            note("MoveBlobs", () -> contents.moveBlobs(mount, BlobMove.Phase.DONE, 7, BlobMove.Store.NONE));
             note("GetBlobStates", () -> contents.blobStates(mount, aborted));
             note("SetMountStorage", () -> contents.setStorage(mount, MountStorage.NONE));
             note("SetMountOption", () -> contents.setOption(mount, MountOption.SERVE_BLOBS, false));

@@ -1,0 +1,90 @@
+package io.nokv.server.blobs;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** A copier of blobs out of a mount's store, which verifies their checksums while clients change the mount. Used once. */
+public final class BlobCopier {
+    /** The destination of the copies. */
+    public interface Sink {
+        /** Stores a blob, unless its read fails. Several threads call this. */
+        void write(BlobId blob, BlobBytes bytes);
+
+        /** Receives each stored blob on the copier's own thread, and may wait or fail. */
+        void written(BlobId blob, long bytes);
+
+        default int threads() {
+            return BlobTasks.THREADS;
+        }
+    }
+
+    private static final long MISSING = -1;
+    private static final long UNSEALED = -2;
+
+    private final Namespace namespace;
+    private final String mount;
+    private final OpenStore source;
+    private final Sink sink;
+    private final List<BlobId> lost = new ArrayList<>();
+    /** The blobs that are damaged, or were written without checksums. */
+    private final List<BlobId> unsealed = new ArrayList<>();
+
+    public BlobCopier(Namespace namespace, String mount, OpenStore source, Sink sink) {
+        this.namespace = namespace;
+        this.mount = mount;
+        this.source = source;
+        this.sink = sink;
+    }
+
+    /** Copies the blobs, but may leave some to {@link #finish}. */
+    public void copy(List<BlobId> blobs) {
+        copy(blobs, true);
+    }
+
+    private void copy(List<BlobId> blobs, boolean checksSeal) {
+        BlobTasks.run(blobs, sink.threads(), blob -> copy(blob, checksSeal), (blob, result) -> {
+            if (result >= 0) {
+                sink.written(blob, result);
+            } else {
+                (result == UNSEALED && checksSeal ? unsealed : lost).add(blob);
+            }
+        });
+    }
+
+    private long copy(BlobId blob, boolean checksSeal) {
+        try {
+            BlobBytes bytes = source.find(blob);
+            if (bytes == null) {
+                return MISSING;
+            }
+            sink.write(blob, checksSeal ? new SealedBytes(blob, bytes) : bytes);
+            return bytes.size();
+        } catch (NokvException e) {
+            if (e.code() == FailureCode.CORRUPTION) {
+                return UNSEALED;
+            } else if (e.code() == FailureCode.FILE_NOT_FOUND && source.find(blob) == null) {
+                return MISSING;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the blobs that are left to {@link #finish}, because no checksums prove that they are intact. */
+    List<BlobId> unverified() {
+        return unsealed;
+    }
+
+    /** Completes the copies. Returns the missing and damaged blobs that the mount still needs. */
+    public List<BlobId> finish() {
+        Set<BlobId> damaged = MountBlobs.withChecksums(namespace, mount, unsealed);
+        copy(unsealed.stream().filter(blob -> !damaged.contains(blob)).toList(), false);
+        lost.addAll(damaged);
+        return MountBlobs.inState(namespace, mount, lost, BlobState.REFERENCED);
+    }
+}

@@ -1,0 +1,97 @@
+package io.nokv.server.blobs;
+
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobPage;
+import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.TreeRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+
+/** Queries about all blobs of a mount. They need an administrator. */
+public final class MountBlobs {
+    private static final int BATCH = 1_000;
+
+    private MountBlobs() {}
+
+    public static void forEachPage(Namespace namespace, String mount, Consumer<BlobPage> next) {
+        String token = "";
+        do {
+            BlobPage page = namespace.contents().listBlobs(mount, token);
+            next.accept(page);
+            token = page.next();
+        } while (!token.isEmpty());
+    }
+
+    static List<List<BlobId>> batches(Collection<BlobId> blobs) {
+        return blobs.stream().gather(Gatherers.windowFixed(BATCH)).toList();
+    }
+
+    /** Returns those of the blobs that have a state now. */
+    public static List<BlobId> inState(Namespace namespace, String mount, Collection<BlobId> blobs, BlobState state) {
+        List<BlobId> found = new ArrayList<>();
+        for (List<BlobId> batch : batches(blobs)) {
+            List<BlobState> states = namespace.contents().blobStates(mount, batch);
+            IntStream.range(0, batch.size()).filter(i -> states.get(i) == state).forEach(i -> found.add(batch.get(i)));
+        }
+        return found;
+    }
+
+    /** Aborts the uploads of a page, and returns those that a file has referred to first. */
+    public static List<BlobId> abortUploads(Namespace namespace, String mount, BlobPage page) {
+        batches(page.uploading()).forEach(batch -> namespace.contents().abortUploads(mount, batch));
+        return inState(namespace, mount, page.uploading(), BlobState.REFERENCED);
+    }
+
+    /** Returns those of the blobs that should end with checksums. Only an extent records that, so this searches the files and the snapshots. */
+    static Set<BlobId> withChecksums(Namespace namespace, String mount, Collection<BlobId> blobs) {
+        Set<BlobId> unseen = new HashSet<>(blobs);
+        Set<BlobId> found = new HashSet<>();
+        if (!unseen.isEmpty()) {
+            search(namespace, mount, Namespace.ROOT_INODE, 0, unseen, found);
+            search(namespace, mount, Namespace.TRASH_INODE, 0, unseen, found);
+            namespace.snapshots(mount)
+                    .forEach(one -> search(namespace, mount, one.rootInode(), one.readVersion(), unseen, found));
+        }
+        return found;
+    }
+
+    private static void search(Namespace namespace, String mount, long top, long version, Set<BlobId> unseen,
+            Set<BlobId> found) {
+        try {
+            for (byte[] next = new byte[0]; next != null && !unseen.isEmpty();) {
+                TreePage page = namespace.listSubtree(mount, top, TreeRange.ALL.from(next), List.of(), BATCH, version);
+                List<Long> files = page.items().stream().map(item -> item.entry().inode()).toList();
+                for (int done = 0; done < files.size();) {
+                    for (ContentPage first : namespace.contents().readAll(mount, files.subList(done, files.size()), version)) {
+                        long file = files.get(done++);
+                        for (ContentPage at = first; at != null; at = at.next() == 0
+                                ? null
+                                : namespace.contents().read(mount, file, at.next(), 0, Content.MAX_EXTENTS, at.version())) {
+                            at.content().extents().stream()
+                                    .filter(extent -> unseen.remove(extent.blob()) && extent.checksumOffset() > 0)
+                                    .forEach(extent -> found.add(extent.blob()));
+                        }
+                    }
+                }
+                next = page.next();
+            }
+        } catch (NamespaceException e) {
+            // The mount has no trash, or the snapshot has been retired.
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.VERSION_TOO_OLD) {
+                throw e;
+            }
+        }
+    }
+}
