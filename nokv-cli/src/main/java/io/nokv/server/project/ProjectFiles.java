@@ -30,6 +30,7 @@ public final class ProjectFiles {
             return;
         }
         ObjectNode config = JsonNodeFactory.instance.objectNode();
+        config.putObject("backup").put("blobs", true);
         config.putObject("postgres").put("mode", true);
         config.putObject("newMounts").put("inlineBytes", storage.inlineBytes()).put("blobStores", storage.blobStores())
                 .put("endpoint", storage.endpoint()).put("region", storage.region())

@@ -2,6 +2,7 @@ package io.nokv.server.trees;
 
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.Extent;
@@ -13,7 +14,7 @@ import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.server.backup.BackupMount;
-import io.nokv.server.database.BlobDirectories;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,13 +48,15 @@ final class BlobTransfer {
         this.presence = hasOriginal ? null : new BlobPresence(contents, target.mount, target::warn);
     }
 
-    /** Returns the settings of the backup with the local store that the database has taken along, if it was moved or copied since. */
+    /** Returns the settings of the backup with the store in which the target database has these blobs now. They may have been moved or copied since. */
     private static MountStorage relocated(MountStorage backedUp, Namespace target, String owner) {
-        return !BlobDirectories.isLocal(backedUp.blobStore(), owner)
+        return backedUp.blobStore().isEmpty()
                 ? backedUp
-                : target.mounts().stream().map(mount -> mount.storage().blobStore())
-                        .filter(store -> BlobDirectories.isLocal(store, owner))
-                        .findFirst().map(backedUp::withBlobStore).orElse(backedUp);
+                : target.mounts().stream()
+                        .filter(mount -> !mount.storage().blobStore().isEmpty()
+                                && target.contents().ownership(mount.name()).owner().equals(owner))
+                        .min(Comparator.comparingLong(Mount::registeredAtMillis))
+                        .map(mount -> BlobMove.Store.of(mount.storage()).applyTo(backedUp)).orElse(backedUp);
     }
 
     /** Checks the blobs of a file, and writes nothing. */

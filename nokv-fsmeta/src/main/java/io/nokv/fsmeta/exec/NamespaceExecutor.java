@@ -163,6 +163,11 @@ public final class NamespaceExecutor
         gate.change(() -> parts.restoreCompletion.markCopy(storedVersion));
     }
 
+    /** Gives a copy its own series of backups, as the first write of a client does. */
+    public void diverge() {
+        parts.restoreCompletion.diverge();
+    }
+
     /** Keeps a mount that has had blobs from releasing any until its ownership is confirmed. Returns whether that is a change. */
     public boolean suspendBlobRelease(String mount) {
         NamespaceReads reads = gate.call(() -> parts.mounts.reads(parts.runner.latest(), mount));

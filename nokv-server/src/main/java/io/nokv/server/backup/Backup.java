@@ -26,8 +26,9 @@ import java.util.zip.CRC32C;
  * @param layout of the data directory that it is from
  * @param parts the files of the store, by name
  * @param origin null in the lists of releases before 0.4.0; see {@link BackupDirectory#origin}
+ * @param blobs empty if the backup includes no blobs
  */
-public record Backup(String name, long version, String layout, List<Part> parts, Origin origin) {
+public record Backup(String name, long version, String layout, List<Part> parts, Origin origin, List<IncludedBlobs> blobs) {
     /**
      * The database and the history that a backup contains.
      *
@@ -66,6 +67,23 @@ public record Backup(String name, long version, String layout, List<Part> parts,
 
     public Backup {
         parts = List.copyOf(parts);
+    }
+
+    Backup(String name, long version, String layout, List<Part> parts, Origin origin) {
+        this(name, version, layout, parts, origin, List.of());
+    }
+
+    public boolean includesBlobs() {
+        return !blobs.isEmpty();
+    }
+
+    public long blobCount() {
+        return blobs.stream().mapToLong(IncludedBlobs::count).sum();
+    }
+
+    /** Returns a sentence about each mount of which some blobs could not be included. */
+    public List<String> losses() {
+        return blobs.stream().flatMap(mount -> mount.loss().stream()).toList();
     }
 
     static String nameOf(Instant moment) {
@@ -115,6 +133,11 @@ public record Backup(String name, long version, String layout, List<Part> parts,
             if (origin.sourceVersion != 0) {
                 fields.put("source", Long.toString(origin.sourceVersion));
             }
+            if (includesBlobs()) {
+                // The --keep of an earlier release must not replace this backup by one without blobs.
+                fields.put("database", origin.database + " with blobs").put("realDatabase", origin.database);
+                out.append(",\"blobs\":").append(JSON.createArrayNode().addAll(blobs.stream().map(IncludedBlobs::encode).toList()));
+            }
             origin.tiers.forEach(fields.putArray("tiers")::add);
             out.append(",\"origin\":").append(fields);
         }
@@ -160,14 +183,16 @@ public record Backup(String name, long version, String layout, List<Part> parts,
             JsonNode origin = list.path("origin");
             List<String> tiers = new ArrayList<>();
             origin.path("tiers").forEach(tier -> tiers.add(tier.asText()));
+            List<IncludedBlobs> blobs = new ArrayList<>();
+            list.path("blobs").forEach(mount -> blobs.add(IncludedBlobs.decode(mount)));
             Backup read = new Backup(list.path("name").asText(), Long.parseLong(list.path("version").asText()),
                     list.path("layout").asText(), parts, origin.isMissingNode()
                             ? null
-                            : new Origin(origin.path("database").asText(),
+                            : new Origin(origin.path(blobs.isEmpty() ? "database" : "realDatabase").asText(),
                                     Long.parseLong(origin.path("restore").asText()),
                                     Long.parseLong(origin.path("from").asText()), origin.path("hold").asText(),
                                     origin.path("taken").asLong(), origin.path("scheduled").asBoolean(), tiers,
-                                    origin.path("source").asLong()));
+                                    origin.path("source").asLong()), blobs);
             if (!read.name.equals(name)) {
                 throw damaged(name, "it belongs to a different backup, " + read.name);
             }

@@ -90,6 +90,10 @@ public final class BackupDirectory implements AutoCloseable {
         return didTrust;
     }
 
+    BlobArchive blobs() {
+        return new BlobArchive(files);
+    }
+
     DamageMarks marks() {
         return marks;
     }
@@ -247,7 +251,7 @@ public final class BackupDirectory implements AutoCloseable {
                 ? listed
                 : new Backup(name, listed.version(),
                         "nokv " + format + (listed.hasRows() ? RowBackups.LAYOUT_SUFFIX : ""),
-                        listed.parts(), listed.origin());
+                        listed.parts(), listed.origin(), listed.blobs());
     }
 
     /** Returns the format in the {@link FormatStamp} that the command of an earlier release has copied, or an earlier format if there is none. */
@@ -290,6 +294,11 @@ public final class BackupDirectory implements AutoCloseable {
     public interface Describer {
         /** Returns the origin of a backup whose parts are all stored. */
         Backup.Origin describe(Backup draft);
+
+        /** Stores the blobs of the backup durably. It is called before {@link #describe}. */
+        default List<IncludedBlobs> includeBlobs(Backup draft) {
+            return List.of();
+        }
     }
 
     /**
@@ -335,7 +344,8 @@ public final class BackupDirectory implements AutoCloseable {
             millis = read(before.getLast()).created().toEpochMilli() + 1;
         }
         Backup draft = new Backup(Backup.nameOf(Instant.ofEpochMilli(millis)), version, layout, parts, null);
-        Backup backup = new Backup(draft.name(), version, layout, parts, describer.describe(draft));
+        List<IncludedBlobs> blobs = describer.includeBlobs(draft);
+        Backup backup = new Backup(draft.name(), version, layout, parts, describer.describe(draft), blobs);
         VfsIo.replace(files, "", backup.name() + Backup.SUFFIX, backup.encode());
         return backup;
     }
@@ -513,13 +523,19 @@ public final class BackupDirectory implements AutoCloseable {
         files.syncDir("");
     }
 
-    /** Removes the parts that no backup has. It fails before it removes any if a list is unreadable. */
+    /** Removes the parts and blobs that no backup has. It fails before it removes any if a list is unreadable. */
     void removeUnusedParts() {
         Set<String> needed = new HashSet<>();
-        names().forEach(name -> read(name).parts().forEach(part -> needed.add(part.file())));
+        Set<Part> blobIndex = new HashSet<>();
+        for (String name : names()) {
+            Backup backup = read(name);
+            backup.parts().forEach(part -> needed.add(part.file()));
+            backup.blobs().forEach(mount -> blobIndex.addAll(mount.index()));
+        }
         files.list(PARTS).stream().filter(name -> !needed.contains(name))
                 .forEach(name -> files.delete(PARTS + "/" + name));
         marks.retain(needed);
+        blobs().retain(blobIndex);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.nokv.server.backup;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
+import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCopy;
@@ -42,8 +43,17 @@ public final class BackupJob {
      *
      * @param destination the {@linkplain BackupLocation#canonical canonical} address of the location
      * @param holdMillis the lifetime of the hold; 0 for none
+     * @param blobs the credentials for blob stores in buckets; null to omit the blobs
      */
-    public record Options(String destination, Retention retention, long holdMillis) {
+    public record Options(String destination, Retention retention, long holdMillis, @Nullable S3Settings blobs) {
+        public Options(String destination, Retention retention, long holdMillis) {
+            this(destination, retention, holdMillis, null);
+        }
+
+        public Options withBlobs(@Nullable S3Settings credentials) {
+            return new Options(destination, retention, holdMillis, credentials);
+        }
+
         /** Creates the settings of a manual backup, which keeps the newest {@code keep} backups, or all if that is 0. */
         public Options(String destination, int keep, long holdMillis) {
             this(destination, Retention.manual(keep), holdMillis);
@@ -57,7 +67,10 @@ public final class BackupJob {
      * @param sharesBlobs whether another database, which does not see the hold, may release blobs of the backup
      */
     public record Result(BackupDirectory.Added added, @Nullable BackupHold hold, boolean sharesBlobs, int removed,
-            List<String> warnings) {}
+            List<String> warnings, NewBlobs newBlobs) {}
+
+    /** The blobs that the location lacked before the job. */
+    public record NewBlobs(long count, long bytes) {}
 
     private final Namespace namespace;
     private final BackupDirectory backups;
@@ -66,6 +79,7 @@ public final class BackupJob {
     private final List<String> warnings = new ArrayList<>();
     /** Whether the list of the backup may have been written. */
     private boolean mayBeComplete;
+    private NewBlobs newBlobs = new NewBlobs(0, 0);
 
     private BackupJob(Namespace namespace, BackupDirectory backups, Options options) {
         this.namespace = namespace;
@@ -120,11 +134,11 @@ public final class BackupJob {
                 ? null
                 : namespace.contents().finishHold(holdId, backup.name(), backup.version());
         List<String> shared = hold == null ? List.of() : mountsWithSharedBlobs();
-        shared.forEach(
+        shared.stream().filter(_ -> !backup.includesBlobs()).forEach(
                 mount -> warnings.add("this database is a copy, so its original can still delete the blobs of mount "
                         + mount + "; back up the original, or run nokv mount confirm-blobs if it is gone"));
         if (options.retention.keep() == 0) {
-            return new Result(added, hold, !shared.isEmpty(), 0, warnings);
+            return new Result(added, hold, !shared.isEmpty(), 0, warnings, newBlobs);
         }
         Pruning pruning = Pruning.run(backups, backup, options.retention, hold == null ? liveHolds() : Set.of());
         warnings.addAll(pruning.warnings());
@@ -134,7 +148,7 @@ public final class BackupJob {
         } catch (NamespaceException e) {
             warnings.add("cannot drop the holds of the deleted backups: " + e.getMessage());
         }
-        return new Result(added, hold, !shared.isEmpty(), pruning.removed().size(), warnings);
+        return new Result(added, hold, !shared.isEmpty(), pruning.removed().size(), warnings, newBlobs);
     }
 
     private List<String> mountsWithSharedBlobs() {
@@ -255,10 +269,23 @@ public final class BackupJob {
     }
 
     /** Call this when the version of the backup has just been chosen. Only a backup with a hold joins tiers, because only it can be restored much later. */
-    private BackupDirectory.Describer describer(String holdId, Clock clock) {
+    private BackupDirectory.Describer describer(String holdId, Clock clock, LongConsumer fetched) {
         long takenAtMillis = clock.wallMillis();
         Retention retention = options.retention;
-        return draft -> {
+        return new BackupDirectory.Describer() {
+          @Override
+          public List<IncludedBlobs> includeBlobs(Backup draft) {
+            if (options.blobs == null) {
+                return List.of();
+            }
+            BlobBackup blobs = new BlobBackup(namespace, backups, options.blobs, fetched);
+            List<IncludedBlobs> included = blobs.run(draft, holdId);
+            newBlobs = blobs.copied();
+            return included;
+          }
+
+          @Override
+          public Backup.Origin describe(Backup draft) {
             Backup.Origin stored = originOf(draft);
             List<String> tiers = holdId.isEmpty() || retention.tiers().isEmpty()
                     ? List.of()
@@ -267,6 +294,7 @@ public final class BackupJob {
             mayBeComplete = true;
             return new Backup.Origin(stored.database(), stored.restoreId(), stored.fromVersion(), holdId, takenAtMillis,
                     retention.isScheduled(), tiers, stored.sourceVersion());
+          }
         };
     }
 
@@ -294,11 +322,11 @@ public final class BackupJob {
                 throw e;
             }
             try (DatabaseCopy files = namespace.copyDatabase()) {
-                return backups.add(files, clock, fetched, describer(holdId, clock));
+                return backups.add(files, clock, fetched, describer(holdId, clock, fetched));
             }
         }
         try (rows) {
-            return new RowBackups(backups).add(rows, clock, fetched, describer(holdId, clock));
+            return new RowBackups(backups).add(rows, clock, fetched, describer(holdId, clock, fetched));
         }
     }
 }

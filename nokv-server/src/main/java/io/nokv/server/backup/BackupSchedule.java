@@ -1,5 +1,6 @@
 package io.nokv.server.backup;
 
+import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.BackupHold;
@@ -245,7 +246,7 @@ public final class BackupSchedule implements AutoCloseable {
                 PrivateTmp.requireOutside(Path.of(location.canonical()));
             }
             result = BackupJob.run(namespace, backups.trustingParts(),
-                    new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis()),
+                    new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis(), config.blobs() ? config.s3() : null),
                     clock, progress());
             expired = config.holdMillis() == 0
                     ? Optional.empty()
@@ -273,6 +274,10 @@ public final class BackupSchedule implements AutoCloseable {
         warnings.stream().filter(warning -> !lastWarnings.contains(warning))
                 .forEach(warning -> LOG.log(Level.WARNING, warning));
         lastWarnings = warnings;
+        List<String> losses = result.added().backup().losses();
+        if (!losses.isEmpty()) {
+            throw new NokvException(FailureCode.CORRUPTION, String.join("; ", losses));
+        }
     }
 
     /** Connects for one backup, so that each reads the credentials again. */

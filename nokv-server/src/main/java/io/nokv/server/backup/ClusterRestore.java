@@ -28,7 +28,7 @@ public final class ClusterRestore {
      *
      * @throws NokvException INVALID_ARGUMENT if the configuration names no members, or the directory is not empty
      */
-    public static Share run(BackupReader backup, String directoryLayout, Path directory, NokvConfig config) {
+    public static Share run(BackupReader backup, String directoryLayout, Path directory, NokvConfig config, Runnable restoreBlobs) {
         ClusterSection section = config.cluster();
         SortedMap<Long, String> members = section.membersById();
         long node = section.node();
@@ -44,7 +44,10 @@ public final class ClusterRestore {
         }
         RestoreLayout layout = RestoreLayout.of(backup, members);
         DirectoryRestore.asNode(directory, directoryLayout, DatabaseOptions.of(config),
-                engine -> layout.fill(node, engine),
+                engine -> {
+                    restoreBlobs.run();
+                    layout.fill(node, engine);
+                },
                 layout.identityOf(node, new SystemEntropy())::write);
         return new Share(layout.cluster(), layout.regionsOf(node).size(), layout.regions().size());
     }

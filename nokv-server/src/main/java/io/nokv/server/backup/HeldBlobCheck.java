@@ -1,23 +1,22 @@
 package io.nokv.server.backup;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.system.SystemClock;
-import io.nokv.content.ContentOptions;
-import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.exec.content.StoredBlobs;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.server.blobs.BlobTasks;
 import io.nokv.server.blobs.MountBlobs;
+import io.nokv.server.blobs.OpenStore;
 import io.nokv.server.database.BackupCatalog;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +28,7 @@ import java.util.stream.Collectors;
  */
 public final class HeldBlobCheck {
     private static final int MAX_NAMED = 10;
+    private static final int THREADS = 16;
 
     private final S3Settings s3;
     private final List<String> damages = new ArrayList<>();
@@ -45,12 +45,12 @@ public final class HeldBlobCheck {
         return missing;
     }
 
-    /** Returns a sentence about each mount that lacks blobs. */
+    /** Returns a sentence about each mount whose store lacks blobs or is unreachable. */
     public List<String> damages() {
         return damages;
     }
 
-    /** Returns a sentence about each mount whose store could not be checked. */
+    /** Returns a sentence about each check that was skipped. */
     public List<String> warnings() {
         return warnings;
     }
@@ -91,19 +91,28 @@ public final class HeldBlobCheck {
     /** Checks the blobs of a database while clients change it. {@code betweenPages} may wait or fail. */
     void run(Namespace namespace, TxnRunner store, Runnable betweenPages) {
         for (Mounts.Registered mount : Mounts.registered(store.latest())) {
-            if (!StoredBlobs.mayExist(store.latest(), mount.mount())) {
+            if (!MountBlobs.hasAny(namespace, mount.name())) {
                 continue;
             }
             long before = missing;
             List<BlobId> named = new ArrayList<>();
-            try (MountContents contents = MountContents.open(namespace, mount.name(),
-                    ContentOptions.DEFAULT.withS3(s3))) {
+            BlobMove.Store recorded = BlobMove.Store.of(namespace.mount(mount.name()).storage());
+            if (recorded.url().isEmpty()) {
+                warnings.add("cannot check the blobs of mount " + mount.name() + ": it records no blob store");
+                continue;
+            }
+            String owner = namespace.contents().ownership(mount.name()).owner();
+            try (OpenStore blobs = new OpenStore(OpenStore.forwarded(recorded, owner, s3), s3)) {
+                blobs.requireOwner(owner);
                 MountBlobs.forEachPage(namespace, mount.name(), page -> {
-                    check(contents, page.referenced(), named);
+                    check(namespace, mount.name(), blobs, page.referenced(), named);
                     betweenPages.run();
                 });
-            } catch (IOException | UncheckedIOException e) {
-                warnings.add("cannot check the blobs of mount " + mount.name() + ": " + e.getMessage());
+            } catch (NokvException e) {
+                damages.add("cannot check the blobs of mount " + mount.name() + ": " + e.getMessage());
+                missing = before;
+                MountBlobs.forEachPage(namespace, mount.name(), page -> missing += page.referenced().size());
+                continue;
             }
             if (missing > before) {
                 damages.add("the blob store of mount " + mount.name() + " lacks " + (missing - before)
@@ -113,24 +122,16 @@ public final class HeldBlobCheck {
         }
     }
 
-    private void check(MountContents contents, List<BlobId> blobs, List<BlobId> named) {
-        List<BlobId> absent;
-        try {
-            absent = blobs.isEmpty() ? blobs : contents.missingBlobs(blobs);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
-        }
-        // A blob may have been released and deleted since it was listed.
-        List<BlobState> states = absent.isEmpty()
-                ? List.of()
-                : contents.namespace().contents().blobStates(contents.mount(), absent);
-        for (int i = 0; i < absent.size(); i++) {
-            if (states.get(i) == BlobState.REFERENCED) {
-                missing++;
-                if (named.size() < MAX_NAMED) {
-                    named.add(absent.get(i));
-                }
+    private void check(Namespace namespace, String mount, OpenStore store, List<BlobId> blobs, List<BlobId> named) {
+        List<BlobId> absent = new ArrayList<>();
+        BlobTasks.run(blobs, THREADS, blob -> store.find(blob) == null, (blob, isAbsent) -> {
+            if (isAbsent) {
+                absent.add(blob);
             }
-        }
+        });
+        // A blob may have been released and deleted since it was listed.
+        List<BlobId> needed = MountBlobs.inState(namespace, mount, absent, BlobState.REFERENCED);
+        missing += needed.size();
+        needed.stream().limit(MAX_NAMED - named.size()).forEach(named::add);
     }
 }

@@ -32,6 +32,8 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
                 warnings);
         spare(old, backup -> heldIds.contains(backup.origin().hold()),
                 "they hold their blobs, and the new backup does not", warnings);
+        spare(old, backup -> backup.includesBlobs() && !newest.includesBlobs(),
+                "they include their blobs, and the new backup does not", warnings);
         backups.remove(old.stream().map(BackupInventory.Entry::name).toList());
         try {
             backups.removeUnusedParts();

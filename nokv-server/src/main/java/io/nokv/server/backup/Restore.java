@@ -4,6 +4,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.SystemClock;
+import io.nokv.content.s3.S3Settings;
 import io.nokv.kv.backup.BackupReader;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.lsm.Engine;
@@ -14,6 +15,7 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.DirectoryRestore;
 import io.nokv.server.database.MigrationFile;
 import io.nokv.server.database.ReadOnlyDatabases;
+import io.nokv.server.database.Relocation;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -27,20 +29,31 @@ public final class Restore {
      * anew. Returns the database, open.
      */
     public static Database whole(BackupDirectory backups, RestorePoint point, Path directory, DatabaseOptions options) {
+        return whole(backups, point, directory, options, new BlobRestore(BlobRestore.Target.LOCAL, S3Settings.DEFAULT));
+    }
+
+    /** Restores the database, and lets {@code blobs} restore the included blobs. */
+    public static Database whole(BackupDirectory backups, RestorePoint point, Path directory, DatabaseOptions options, BlobRestore blobs) {
         Backup backup = point.backup();
         requireWhole(backups, backup);
         if (backup.hasRows()) {
-            DirectoryRestore.fromRows(directory, backup.directoryLayout(), options, rows(backups, point)::restore);
+            DirectoryRestore.fromRows(directory, backup.directoryLayout(), options, engine -> {
+                blobs.run(backups, backup, directory);
+                rows(backups, point).restore(engine);
+            });
         } else {
             DirectoryRestore.fromFiles(directory, backup.layout(), point.version(), options,
-                    files -> backups.copyStore(backup, files, DataDirectory.ENGINE), engine -> rewind(point, engine));
+                    files -> {
+                        blobs.run(backups, backup, directory);
+                        backups.copyStore(backup, files, DataDirectory.ENGINE);
+                    }, engine -> rewind(point, engine));
         }
         return Database.open(directory, options);
     }
 
     /** As {@link #whole}, but makes {@code directory} that of the node which {@code config} describes, with only its share of the rows. */
     public static ClusterRestore.Share asNode(BackupDirectory backups, RestorePoint point, Path directory,
-            NokvConfig config) {
+            NokvConfig config, BlobRestore blobs) {
         Backup backup = point.backup();
         if (!backup.hasRows()) {
             throw NokvException.invalid("backup " + backup.name()
@@ -48,7 +61,7 @@ public final class Restore {
                     + "restore it without --as-node, and then join the other nodes to that server");
         }
         requireWhole(backups, backup);
-        return ClusterRestore.run(rows(backups, point), backup.directoryLayout(), directory, config);
+        return ClusterRestore.run(rows(backups, point), backup.directoryLayout(), directory, config, () -> blobs.run(backups, backup, directory));
     }
 
     /**
@@ -66,6 +79,7 @@ public final class Restore {
         if (MigrationFile.isEarlier(backup.directoryLayout())) {
             database.recordMigration();
         }
+        Relocation.followMoves(database.executor());
         database.serveAsBackup();
         return database;
     }

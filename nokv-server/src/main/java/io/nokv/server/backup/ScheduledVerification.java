@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * nor forgets its findings.
  *
  * @param atMillis the start of the verification
+ * @param damagedLists the backups whose list is damaged, or names a blob that is missing or damaged
  */
 record ScheduledVerification(long atMillis, long damagedLists, long missingBlobs) {
     private static final System.Logger LOG = System.getLogger(ScheduledVerification.class.getName());
@@ -54,7 +55,7 @@ record ScheduledVerification(long atMillis, long damagedLists, long missingBlobs
         blobs.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         LOG.log(Level.INFO, "verified the backups in " + config.destination() + ": " + damaged.size() + " of "
                 + files.backups().size() + " are damaged");
-        return new ScheduledVerification(startMillis, damaged.stream().filter(one -> one.size() == null).count(),
+        return new ScheduledVerification(startMillis, damaged.stream().filter(one -> one.size() == null || one.lacksBlobs()).count(),
                 blobs.missing()).write(backups);
     }
 }

@@ -26,18 +26,20 @@ public record Verification(List<Result> backups, List<String> warnings) {
      * @param size null if its list is damaged
      * @param damages a sentence about each damaged file
      */
-    public record Result(String name, @Nullable Size size, List<String> damages) {}
+    public record Result(String name, @Nullable Size size, List<String> damages, boolean lacksBlobs) {}
 
     /** Verifies all backups. {@code read} receives the size of each piece that is read, and may wait or fail. */
     public static Verification run(BackupDirectory backups, LongConsumer read) {
         Verification verification = new Verification(new ArrayList<>(), new ArrayList<>());
         Map<Part, Optional<String>> checked = new HashMap<>();
+        BlobVerification blobs = new BlobVerification(backups.blobs(), read,
+                blob -> verification.mark(backups, () -> backups.blobs().markDamaged(blob)));
         for (String name : backups.names()) {
             try {
-                verification.verify(backups, backups.read(name), checked, read);
+                verification.verify(backups, backups.read(name), checked, blobs, read);
             } catch (NokvException e) {
                 if (e.code() == FailureCode.CORRUPTION) {
-                    verification.backups.add(new Result(name, null, List.of(String.valueOf(e.getMessage()))));
+                    verification.backups.add(new Result(name, null, List.of(String.valueOf(e.getMessage())), false));
                 } else if (backups.names().contains(name)) {
                     throw e;
                 }
@@ -47,7 +49,7 @@ public record Verification(List<Result> backups, List<String> warnings) {
     }
 
     private void verify(BackupDirectory location, Backup backup, Map<Part, Optional<String>> checked,
-            LongConsumer read) {
+            BlobVerification blobs, LongConsumer read) {
         List<String> damages = new ArrayList<>();
         for (Part part : backup.parts()) {
             Optional<String> damage = checked.get(part);
@@ -57,25 +59,27 @@ public record Verification(List<Result> backups, List<String> warnings) {
                     return; // The backup was pruned.
                 }
                 checked.put(part, damage);
-                mark(location, part, damage.orElse(null));
+                Optional<String> found = damage;
+                mark(location, () -> found.ifPresentOrElse(text -> location.marks().add(part, text),
+                        () -> location.marks().remove(part)));
             }
             damage.ifPresent(damages::add);
         }
+        boolean lacksBlobs = damages.addAll(backup.blobs().stream().flatMap(mount -> blobs.damages(mount).stream()).toList());
+        if (lacksBlobs && !location.names().contains(backup.name())) {
+            return;
+        }
         backups.add(
-                new Result(backup.name(), new Size(backup.version(), backup.parts().size(), backup.bytes()), damages));
+                new Result(backup.name(), new Size(backup.version(), backup.parts().size(), backup.bytes()), damages, lacksBlobs));
     }
 
     /** A tar file takes no marks, because each backup to it reads the parts that it reuses. */
-    private void mark(BackupDirectory location, Part part, @Nullable String damage) {
+    private void mark(BackupDirectory location, Runnable change) {
         if (!location.isShareable() || !warnings.isEmpty()) {
             return;
         }
         try {
-            if (damage == null) {
-                location.marks().remove(part);
-            } else {
-                location.marks().add(part, damage);
-            }
+            change.run();
         } catch (NokvException e) {
             warnings.add("cannot record the damaged files, so the next backup may not replace them; "
                     + "repeat the verification with the permission to write: " + e.getMessage());

@@ -34,6 +34,15 @@ public final class MountBlobs {
         } while (!token.isEmpty());
     }
 
+    /** Returns whether the mount needs any blob. */
+    public static boolean hasAny(Namespace namespace, String mount) {
+        BlobPage page = namespace.contents().listBlobs(mount, "");
+        while (page.referenced().isEmpty() && !page.next().isEmpty()) {
+            page = namespace.contents().listBlobs(mount, page.next());
+        }
+        return !page.referenced().isEmpty();
+    }
+
     static List<List<BlobId>> batches(Collection<BlobId> blobs) {
         return blobs.stream().gather(Gatherers.windowFixed(BATCH)).toList();
     }

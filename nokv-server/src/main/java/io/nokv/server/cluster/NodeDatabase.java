@@ -416,7 +416,7 @@ final class NodeDatabase implements OpenDatabase {
         @Override
         public AutoCloseable openNamespace(LongSupplier catchUp) {
             namespace.start(SharedLayers.copiesOfNode(engine, ports, catchUp), runtime.regions()::isCutOffFromRoot,
-                    engine);
+                    engine, directory);
             return namespace;
         }
 

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * @param verifyIntervalMillis The time between two verifications. Each reads all backups, and sends one request per blob.
  * @param caBundle A PEM file with private certificate authorities of the S3 service.
  * @param requesterPays Whether to accept the charges of a bucket with Requester Pays.
+ * @param blobs Whether backups include the blobs. It is also the default of {@code nokv backup}.
  */
 public record BackupSection(String destination, Long intervalMillis, Integer keep, Long holdMillis, Long rateBytes,
         String endpoint, String region, String credentialsFile, String profile, Integer hourly, Integer daily,
-        Integer monthly, Long verifyIntervalMillis, String caBundle, Boolean requesterPays) {
+        Integer monthly, Long verifyIntervalMillis, String caBundle, Boolean requesterPays, Boolean blobs) {
     private static final long DAY_MILLIS = 86_400_000;
     /** Half the default retention, so that the histories of successive backups overlap. */
     static final Bounds INTERVAL_MILLIS = new Bounds("backup.intervalMillis", 1_800_000, 1_000,
@@ -50,7 +51,7 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
             @Nullable Long holdMillis, @Nullable Long rateBytes, @Nullable String endpoint, @Nullable String region,
             @Nullable String credentialsFile, @Nullable String profile) {
         this(destination, intervalMillis, keep, holdMillis, rateBytes, endpoint, region, credentialsFile, profile, null,
-                null, null, null, null, null);
+                null, null, null, null, null, null);
     }
 
     public BackupSection(@Nullable String destination, @Nullable Long intervalMillis, @Nullable Integer keep,
@@ -58,7 +59,8 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
             @Nullable String credentialsFile, @Nullable String profile, @Nullable Integer hourly,
             @Nullable Integer daily,
             @Nullable Integer monthly, @Nullable Long verifyIntervalMillis, @Nullable String caBundle,
-            @Nullable Boolean requesterPays) {
+            @Nullable Boolean requesterPays, @Nullable Boolean blobs) {
+        this.blobs = Boolean.TRUE.equals(blobs);
         this.destination = destination == null ? "" : checkedDestination(destination);
         this.intervalMillis = INTERVAL_MILLIS.of(intervalMillis);
         this.keep = KEEP.of(keep);

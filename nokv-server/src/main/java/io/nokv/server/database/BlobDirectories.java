@@ -43,6 +43,14 @@ public final class BlobDirectories {
         return place.isEmpty() ? "" : createDirectory(Path.of(place), owner, false);
     }
 
+    /** Returns the path of a store beside an existing data directory. */
+    public static Path localStore(Path data, String owner) {
+        if (!owner.matches("\\w[\\w.-]*")) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the owner " + owner + " of blobs names no directory");
+        }
+        return beside(realPath(data)).resolve(owner);
+    }
+
     /** Resolves symlinks, which can later lead to a copy of the database and its store. */
     private static Path realPath(Path data) {
         try {

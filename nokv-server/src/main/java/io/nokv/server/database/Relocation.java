@@ -7,6 +7,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.recovery.RestoreCompletion;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.server.blobs.OpenStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * {@code a/nokv-data-blobs/m-1}. If {@code b/nokv-data-blobs/m-1} has the mount's owner mark and its blobs, the mount switches to it. Otherwise it keeps the
  * recorded store, and its release queue is closed. The directory's new location is recorded last, so a crash repeats these steps.
  */
-final class Relocation {
+public final class Relocation {
     /** The inode number and the path that the directory had at its last opening. */
     private static final String FILE = "nokv.location";
     private static final System.Logger LOG = System.getLogger(Relocation.class.getName());
@@ -47,10 +49,26 @@ final class Relocation {
     }
 
     static void run(NamespaceExecutor namespace, Path data, long storedVersion) {
+        run(namespace, data, storedVersion, true);
+    }
+
+    /**
+     * Adapts the directory of a node. A copy of a cluster's only node starts its own series of backups at once, because its stored version is unknown.
+     *
+     * @param isAlone whether the cluster has no other member
+     */
+    public static void runOnNode(NamespaceExecutor namespace, Path data, boolean isAlone) {
+        if (run(namespace, data, 0, isAlone)) {
+            namespace.diverge();
+        }
+    }
+
+    /** Returns whether the database was found to be a copy. */
+    private static boolean run(NamespaceExecutor namespace, Path data, long storedVersion, boolean isAlone) {
         try {
-            RestoreCompletion.asHousekeeping(() -> {
-                new Relocation(namespace, data.toRealPath(), storedVersion).run();
-                return true;
+            return RestoreCompletion.asHousekeeping(() -> {
+                RestoredStores.apply(namespace, data, isAlone);
+                return new Relocation(namespace, data.toRealPath(), storedVersion).adapt(isAlone);
             });
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR,
@@ -63,15 +81,24 @@ final class Relocation {
         return Files.getAttribute(directory, "unix:ino") + " " + directory.toRealPath();
     }
 
-    private void run() throws IOException {
+    private boolean adapt(boolean isAlone) throws IOException {
         String location = locationOf(data);
         String recorded = Files.exists(data.resolve(FILE))
                 ? new String(Files.readAllBytes(data.resolve(FILE)), UTF_8)
                 : null;
         if (location.equals(recorded)) {
-            return;
+            return false;
         }
         List<Mount> mounts = namespace.mounts();
+        if (!isAlone) {
+            // A member whose disk was replaced is no copy. A copy of the whole cluster leaves the original behind.
+            if (recorded != null && isOtherDatabase(Path.of(recorded.substring(recorded.indexOf(' ') + 1)))) {
+                mounts.forEach(this::suspend);
+            }
+            followMoves(namespace);
+            record(location);
+            return false;
+        }
         boolean isCopy = recorded == null ? usesStoreOfAnother(mounts) : isCopyOf(recorded, location);
         for (Mount mount : mounts) {
             boolean hasOwnStore = switchToLocalStore(mount, recorded);
@@ -79,8 +106,22 @@ final class Relocation {
                 suspend(mount);
             }
         }
+        followMoves(namespace);
         if (!isCopy || tryMarkCopy()) {
             record(location);
+        }
+        return isCopy;
+    }
+
+    /** Switches each mount whose directory the original has deleted after a move to the target of that move. */
+    public static void followMoves(NamespaceExecutor namespace) {
+        for (Mount mount : namespace.mounts()) {
+            BlobMove.Store recorded = BlobMove.Store.of(mount.storage());
+            BlobMove.Store current = recorded.url().isEmpty() ? recorded : OpenStore.forwarded(recorded, namespace.contents().ownership(mount.name()).owner(), null);
+            if (!current.equals(recorded)) {
+                namespace.suspendBlobRelease(mount.name());
+                namespace.contents().setStorage(mount.name(), current.applyTo(mount.storage()));
+            }
         }
     }
 

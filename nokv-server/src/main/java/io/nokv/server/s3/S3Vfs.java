@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +28,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * The objects below a prefix as the files of a backup location. One new file at a time is written in order, under its final name with {@code .tmp}
- * appended; its rename publishes the object. Once the location is locked, every change checks the {@link S3Lease}. Reads are thread-safe; one thread
- * writes.
+ * The objects below a prefix as the files of a backup location. A new file is written in order, under its final name with {@code .tmp}
+ * appended; its rename publishes the object. Once the location is locked, every change checks the {@link S3Lease}. Several threads can
+ * read and write different files.
  */
 final class S3Vfs implements Vfs {
     private static final String UNFINISHED = ".tmp";
@@ -45,7 +47,7 @@ final class S3Vfs implements Vfs {
     private volatile @Nullable S3Lease lease;
     /** The last object that was found. Callers check, measure and open a file in a row. */
     private volatile @Nullable Head lastHead;
-    private @Nullable NewFile pending;
+    private final Map<String, NewFile> pending = new ConcurrentHashMap<>();
 
     /** @param root a prefix that is empty or ends with a slash */
     S3Vfs(S3Client client, S3Retries retries, S3Address root, Duration leaseLength) {
@@ -148,37 +150,38 @@ final class S3Vfs implements Vfs {
             return new StoredFile(address(path), size(path));
         }
         Invariant.check(mode == Mode.CREATE_NEW && path.endsWith(UNFINISHED), "objects are written once, and renamed");
-        discardPending();
+        discardPending(path);
         String target = path.substring(0, path.length() - UNFINISHED.length());
-        pending = new NewFile(path, new S3Upload(client, retries, address(target), this::requireLease));
-        return pending;
+        NewFile file = new NewFile(path, new S3Upload(client, retries, address(target), this::requireLease));
+        pending.put(path, file);
+        return file;
     }
 
-    private void discardPending() {
-        if (pending != null) {
-            pending.upload.abort();
-            pending = null;
+    private void discardPending(String path) {
+        NewFile file = pending.remove(path);
+        if (file != null) {
+            file.upload.abort();
         }
     }
 
     @Override
     public void rename(String from, String to) {
-        NewFile file = pending;
-        if (file == null || !file.path.equals(from) || !from.equals(to + UNFINISHED)) {
-            throw new IllegalStateException("only the newest file can be renamed, to its final name: " + from);
+        NewFile file = pending.get(from);
+        if (file == null || !from.equals(to + UNFINISHED)) {
+            throw new IllegalStateException("only a new file can be renamed, to its final name: " + from);
         }
         lastHead = null;
         translated(() -> {
             file.upload.commit();
             return to;
         });
-        pending = null;
+        pending.remove(from);
     }
 
     @Override
     public void delete(String path) {
-        if (pending != null && pending.path.equals(path)) {
-            discardPending();
+        if (pending.containsKey(path)) {
+            discardPending(path);
             return;
         }
         lastHead = null;
@@ -196,7 +199,7 @@ final class S3Vfs implements Vfs {
         lastHead = null;
         return () -> {
             try (held) {
-                discardPending();
+                pending.keySet().forEach(this::discardPending);
             }
         };
     }

@@ -24,8 +24,11 @@ import io.nokv.server.cli.support.Times;
 import io.nokv.server.database.BlobDirectories;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -64,12 +67,19 @@ public final class BackupCommand implements Callable<Integer> {
             + "0 for no hold. Default: 30d.")
     private long holdMillis = BackupJob.DEFAULT_HOLD_MILLIS;
 
+    @Option(names = "--blobs", description = "Includes the blobs, and copies those that the destination lacks. It needs direct access to the blob stores. Exits with 1 if some "
+            + "are missing or damaged there. Default: \"backup.blobs\" of the configuration, which is on in new projects.")
+    private boolean withBlobs;
+
+    @Option(names = "--no-blobs", description = "Omits the blobs. With --verify, it does not contact the blob stores.")
+    private boolean withoutBlobs;
+
     @Option(names = "--list", description = "Lists the existing backups, their databases and the times that they cover, instead of creating one. Exits with 1 if "
             + "a backup's NAME.json is unreadable.")
     private boolean list;
 
-    @Option(names = "--verify", description = "Verifies every byte of the existing backups, and that their held blobs exist, instead of creating one. It marks "
-            + "damaged files, which the next backup replaces. Exits with 1 if a backup is damaged, a held blob is missing, or no "
+    @Option(names = "--verify", description = "Verifies every byte of the existing backups, and that the held blobs of those without blobs exist, instead of creating one. It marks "
+            + "damaged files, which the next backup replaces. Exits with 1 if a backup is damaged, a held blob is missing or unreachable, or no "
             + "backup is complete.")
     private boolean verify;
 
@@ -94,14 +104,38 @@ public final class BackupCommand implements Callable<Integer> {
         if (rate != null && rate < 1) {
             throw new CommandFailure(ExitCode.USAGE, "--rate must be at least 1, not " + rate);
         }
-        s3.requireBucketIfGiven(directory);
+        if (withBlobs && withoutBlobs) {
+            throw new CommandFailure(ExitCode.USAGE, "specify either --blobs or --no-blobs");
+        }
+        if (!verify && (list || !includesBlobs())) {
+            s3.requireBucketIfGiven(directory);
+        }
         try (S3Arguments _ = s3) {
             BackupLocation location = new BackupLocation(directory);
             return list || verify ? look(location) : add(location);
         }
     }
 
+    private boolean includesBlobs() {
+        return withBlobs || (!withoutBlobs && where.config().backup().blobs());
+    }
+
+    /** A new tar file is private, like all new files in a backup directory. */
+    private static void requirePrivate(Path archive) {
+        try {
+            if (Files.exists(archive) && !PosixFilePermissions.toString(Files.getPosixFilePermissions(archive)).matches("...-..-..")) {
+                throw new CommandFailure(ExitCode.FAILED, "cannot add blobs to " + archive
+                        + ", because other users can read it; run chmod 600 on it, or use --no-blobs");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private int add(BackupLocation location) {
+        if (includesBlobs() && location.isArchive()) {
+            requirePrivate(Path.of(directory));
+        }
         if (keep != null && location.isArchive()) {
             throw new CommandFailure(ExitCode.USAGE,
                     "--keep requires a directory, because backups cannot be deleted from a tar file; "
@@ -113,18 +147,22 @@ public final class BackupCommand implements Callable<Integer> {
         try (OpenNamespace open = where.openExistingOrNode();
                 BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
             BackupJob.Result result = BackupJob.run(open.namespace(), backups,
-                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0),
+                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0).withBlobs(includesBlobs() ? s3.settings() : null),
                     new SystemClock(), new Pace(rate)::took);
             print(result);
-            if (!canHold && holdMillis != 0) {
+            if (!canHold && holdMillis != 0 && !includesBlobs()) {
                 terminal.err().println("warning: a backup of a stopped node holds no blobs, so the bytes of its "
                         + "files can be deleted by the cluster; back up a running node instead");
             }
             result.warnings().forEach(this::warn);
             Path blobs = BlobDirectories.beside(where.dataDirectory());
-            if (where.choice().project() != null && where.choice().url() == null && Files.isDirectory(blobs)) {
+            if (!includesBlobs() && where.choice().project() != null && where.choice().url() == null && Files.isDirectory(blobs)) {
                 terminal.err().println(
-                        "note: a backup contains no blobs; to keep the bytes of the files, also copy " + blobs);
+                        "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy " + blobs);
+            }
+            List<String> losses = result.added().backup().losses();
+            if (!losses.isEmpty()) {
+                throw new CommandFailure(ExitCode.FAILED, String.join("; ", losses));
             }
         } catch (NamespaceException e) {
             if (where.address() == null || e.reason() != Reason.IO_ERROR && e.reason() != Reason.CLOSED) {
@@ -145,15 +183,19 @@ public final class BackupCommand implements Callable<Integer> {
         Backup backup = added.backup();
         if (json) {
             Table table = new Table("name", "version", "files", "bytes", "new_files", "new_bytes", "removed_backups",
-                    "held_until");
+                    "held_until", "blobs", "new_blobs", "new_blob_bytes");
             table.row(backup.name(), backup.version(), backup.parts().size(), backup.bytes(), added.newParts(),
-                    added.newBytes(), removed, heldUntil);
+                    added.newBytes(), removed, heldUntil, backup.includesBlobs() ? backup.blobCount() : null, result.newBlobs().count(), result.newBlobs().bytes());
             table.print(terminal.out(), true);
             return;
         }
         terminal.out()
                 .println(String.format(Locale.ROOT, "backup %s: %,d bytes in %,d files (new: %,d bytes in %,d files)",
                         backup.name(), backup.bytes(), backup.parts().size(), added.newBytes(), added.newParts()));
+        if (backup.includesBlobs()) {
+            terminal.out().println(String.format(Locale.ROOT, "it includes %,d blobs (new: %,d bytes in %,d blobs)",
+                    backup.blobCount(), result.newBlobs().bytes(), result.newBlobs().count()));
+        }
         if (added.directBytes() > 0) {
             terminal.out()
                     .println(String.format(Locale.ROOT, "the nodes wrote %,d bytes directly", added.directBytes()));
@@ -173,7 +215,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private int list(BackupDirectory backups) {
-        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database", "kind");
+        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database", "kind", "blobs");
         BackupInventory inventory = BackupInventory.read(backups);
         boolean isMistimed = false;
         for (BackupInventory.Entry entry : inventory.entries()) {
@@ -182,12 +224,12 @@ public final class BackupCommand implements Callable<Integer> {
             table.row(entry.name(), entry.version(), entry.files(), entry.bytes(),
                     coverage == null ? null : coverage.from().toString(),
                     coverage == null ? null : coverage.to().toString(), entry.origin().databaseId(),
-                    kind(entry.origin()));
+                    kind(entry.origin()), entry.includesBlobs() ? "included" : null);
         }
         if (isMistimed) {
             warn(RestorePoint.MISTIMED);
         }
-        inventory.unreadable().keySet().forEach(name -> table.row(name, null, null, null, null, null, null, null));
+        inventory.unreadable().keySet().forEach(name -> table.row(name, null, null, null, null, null, null, null, null));
         table.print(terminal.out(), json);
         inventory.unreadable()
                 .forEach((name, error) -> terminal.err().println("cannot read backup " + name + ": " + error));
@@ -216,7 +258,7 @@ public final class BackupCommand implements Callable<Integer> {
         verification.backups().forEach(backup -> damages.put(backup.name(), backup.damages()));
         BackupInventory inventory = BackupInventory.read(backups);
         for (BackupInventory.Entry newest : inventory.newestOfEachDatabase(
-                entry -> !entry.origin().hold().isEmpty() && List.of().equals(damages.get(entry.name())))) {
+                entry -> !withoutBlobs && !entry.includesBlobs() && !entry.origin().hold().isEmpty() && List.of().equals(damages.get(entry.name())))) {
             HeldBlobCheck blobs = new HeldBlobCheck(s3.settings());
             blobs.run(backups, inventory, backups.read(newest.name()), DatabaseOptions.of(where.config()));
             blobs.warnings().forEach(this::warn);

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.exec.recovery.GraceNotice;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupLocation;
+import io.nokv.server.backup.BlobRestore;
 import io.nokv.server.backup.ClusterRestore;
 import io.nokv.server.backup.Restore;
 import io.nokv.server.backup.RestorePoint;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Parameters;
         "By default, it restores the whole database into a new data directory. With --mount, "
                 + "--path or --table, it restores only that part into an existing database or a running "
                 + "server, under an unused name.",
-        "The whole backup is verified first. If it is damaged, nothing is restored."}, footer = {"",
+        "The backup of the database is verified first. If it is damaged, nothing is restored."}, footer = {"",
                 "Example: nokv restore /backup/nokv --data /var/lib/nokv",
                 "         nokv restore /backup/nokv --path /datasets/a --to /datasets/a-of-monday --addr 127.0.0.1:8090"})
 public final class RestoreCommand implements Callable<Integer> {
@@ -54,6 +55,10 @@ public final class RestoreCommand implements Callable<Integer> {
             + "node. It needs a backup of a running cluster or a PostgreSQL store.")
     private boolean asNode;
 
+    @Option(names = "--blobs", paramLabel = "local|recorded|none", description = "Where a whole restore writes the blobs that the backup includes: beside the data directory, into the "
+            + "stores that the mounts record, or nowhere. Default: local, or recorded with --as-node. Exits with 1 if some are damaged.")
+    private String blobTarget;
+
     @Mixin
     private S3Arguments s3;
 
@@ -66,7 +71,11 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        s3.requireBucketIfGiven(directory);
+        BlobRestore.Target blobStores = blobStores();
+        if (blobStores != BlobRestore.Target.RECORDED) {
+            s3.requireBucketIfGiven(directory);
+        }
+        BlobRestore blobs = new BlobRestore(blobStores, s3.settings());
         part.validate(asNode, where.namesServer());
         BackupMoment wanted = BackupMoment.parse(part.isPartial() ? null : asOf);
         try (S3Arguments _ = s3;
@@ -86,18 +95,18 @@ public final class RestoreCommand implements Callable<Integer> {
                         + ": the directory is not empty, and a server has it open; stop the server and move the directory away, or specify another one with --data");
             }
             if (asNode) {
-                ClusterRestore.Share share = Restore.asNode(backups, point, target, where.config());
+                ClusterRestore.Share share = Restore.asNode(backups, point, target, where.config(), blobs);
                 terminal.out().println(String.format(Locale.ROOT,
                         "restored %s as node %d of the cluster %s, with %,d of the %,d regions of the backup "
                                 + "from %s. Start it once all members are restored",
                         target, where.config().cluster().node(), share.cluster(), share.replicas(), share.regions(),
                         moment));
                 terminal.out().println(GraceNotice.ofStoppedCluster());
-                return ExitCode.OK;
+                return report(blobs);
             }
             // The server that will use the directory may keep trash and history for longer than this command's configuration.
             try (Database database = Restore.whole(backups, point, target,
-                    DatabaseOptions.of(where.config()).keepingTrash())) {
+                    DatabaseOptions.of(where.config()).keepingTrash(), blobs)) {
                 terminal.out()
                         .println(String.format(Locale.ROOT, "restored %s from the backup of %s: %,d bytes, %,d mounts",
                                 target, moment, backup.bytes(), database.namespace().mounts().size()));
@@ -108,7 +117,27 @@ public final class RestoreCommand implements Callable<Integer> {
                 }
             }
         }
-        return ExitCode.OK;
+        return report(blobs);
+    }
+
+    private BlobRestore.Target blobStores() {
+        if (blobTarget == null) {
+            return asNode ? BlobRestore.Target.RECORDED : BlobRestore.Target.LOCAL;
+        }
+        if (part.isPartial()) {
+            throw new CommandFailure(ExitCode.USAGE, "--blobs applies only to a restore of the whole database");
+        }
+        if (!blobTarget.matches(asNode ? "recorded|none" : "local|recorded|none")) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--blobs must be " + (asNode ? "" : "local, ") + "recorded or none, not " + blobTarget);
+        }
+        return BlobRestore.Target.valueOf(blobTarget.toUpperCase(Locale.ROOT));
+    }
+
+    private int report(BlobRestore blobs) {
+        blobs.notices().forEach(notice -> terminal.out().println(ControlCharacters.escape(notice)));
+        blobs.damages().forEach(damage -> terminal.err().println("the restore is incomplete: " + damage));
+        return blobs.damages().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private void warn(String warning) {

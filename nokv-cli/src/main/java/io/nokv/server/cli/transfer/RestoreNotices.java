@@ -36,7 +36,7 @@ final class RestoreNotices {
         try (MountContents contents = MountContents.open(namespace, mount, ContentOptions.DEFAULT)) {
             BlobSample.problem(contents)
                     .ifPresent(problem -> terminal.err().println("warning: mount " + mount + ": " + problem
-                            + "; a backup contains no blobs, so copy them to " + ControlCharacters.escape(store)
+                            + "; if the backup has no blobs, copy them to " + ControlCharacters.escape(store)
                             + ", or record their place with nokv mount set-storage"));
         } catch (IOException e) {
             terminal.err().println("warning: cannot check the blobs of mount " + mount + ": " + e.getMessage());

@@ -36,7 +36,9 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.BlobDirectories;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.MigrationFile;
+import io.nokv.server.database.Relocation;
 import io.nokv.server.database.SharedLayers;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,7 +84,7 @@ public final class NodeNamespace implements AutoCloseable {
      * @param cutOff whether the root's leader is out of reach, so that the users must count as they were last read
      * @param engine stores the replicas of this node, unless it is a gateway
      */
-    public void start(Supplier<DatabaseCopy> copies, BooleanSupplier cutOff, Engine engine) {
+    public void start(Supplier<DatabaseCopy> copies, BooleanSupplier cutOff, Engine engine, Path directory) {
         Router.Endpoint<byte[], byte[]> rowLocks = kv.router().endpoint(ROW_LOCKS, this::serveRowLocks);
         byte[] lockLeader = VersionedKey.escapedBeginning(RowLocks.leaderKey());
         if (config.backup().isOn()) {
@@ -108,6 +110,9 @@ public final class NodeNamespace implements AutoCloseable {
                     opened.rowLocks().connect(
                             request -> rowLocks.call(lockLeader, request, Patience.ofClient(ports, nodes::isIsolated)));
                     found(opened);
+                    if (!config.cluster().isGateway()) {
+                        Relocation.runOnNode(opened, directory, membership.size() == 1);
+                    }
                 }));
         readOnly.start(new ClusterTxnRunner(kv.store(), true), options,
                 prepare.andThen(opened -> NodeColumns.share(executor.get(), opened)));

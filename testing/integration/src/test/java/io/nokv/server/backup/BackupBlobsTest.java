@@ -151,7 +151,8 @@ final class BackupBlobsTest {
         String report = CapturedRun.of(verify).expect(1).out();
         assertTrue(report.contains("lacks 1 of the held blobs, such as " + files.get(1).getFileName()), report);
         Files.move(blobs, directory.resolve("away"));
-        assertTrue(CapturedRun.of(verify).expect(0).err().contains("cannot check the blobs of mount default"));
+        assertTrue(CapturedRun.of(verify).expect(1).out().contains("cannot check the blobs of mount default"));
+        CapturedRun.of("backup", directory.resolve("backups").toString(), "--verify", "--no-blobs").expect(0);
     }
 
     @Test

@@ -1,0 +1,61 @@
+package io.nokv.server.database;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsIo;
+import io.nokv.fsmeta.api.BlobMove.Store;
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.server.blobs.MountBlobs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The file in which a restore names the blob stores that it has filled. The next opening switches the mounts to them, and deletes the file. */
+public final class RestoredStores {
+    private static final String FILE = "nokv.restored-stores";
+
+    private RestoredStores() {}
+
+    /** Replaces the file. {@code stores} has the store of each mount. */
+    public static void write(Path data, Map<String, Store> stores) {
+        Vfs files = new RealVfs(data);
+        if (!stores.isEmpty()) {
+            StringBuilder lines = new StringBuilder();
+            stores.forEach((mount, store) -> {
+                store.applyTo(MountStorage.NONE).validate();
+                lines.append(String.join("\t", mount, store.url(), store.endpoint(), store.region())).append('\n');
+            });
+            VfsIo.replace(files, "", FILE, lines.toString().getBytes(UTF_8));
+        } else if (files.exists(FILE)) {
+            files.delete(FILE);
+            files.syncDir("");
+        }
+    }
+
+    /** @param isAlone false for a node whose cluster may already serve clients */
+    static void apply(Namespace namespace, Path data, boolean isAlone) throws IOException {
+        if (!Files.exists(data.resolve(FILE))) {
+            return;
+        }
+        Map<String, Store> stores = new HashMap<>();
+        Files.readAllLines(data.resolve(FILE)).stream().map(line -> line.split("\t", -1))
+                .forEach(fields -> stores.put(fields[0], new Store(fields[1], fields[2], fields[3])));
+        for (Mount mount : isAlone ? namespace.mounts() : List.<Mount>of()) {
+            Store store = stores.get(mount.name());
+            if (store != null) {
+                namespace.contents().setStorage(mount.name(), store.applyTo(mount.storage()));
+                // A backup has no bytes of uploads, so a resumed push must not commit them.
+                MountBlobs.forEachPage(namespace, mount.name(),
+                        page -> MountBlobs.abortUploads(namespace, mount.name(), page));
+            }
+        }
+        write(data, Map.of());
+    }
+}
