@@ -274,14 +274,14 @@ class ProjectCopiesTest {
     @Test
     void aBackupWithoutAServerHoldsItsBlobsAndARestoreReportsLostOnes() throws IOException {
         pushTwoVersions(true);
-        assertContains("also copy " + original.file("nokv-data-blobs"), original.ok("backup ./backups").err());
+        assertContains("also copy " + original.file("nokv-data-blobs"), original.ok("backup ./backups --no-blobs").err());
         retireFirst(original);
         assertCollects(0, original);
         Directories.delete(original.file("nokv-data"));
         assertEquals("", original.ok("restore ./backups").err());
         assertFirstIsReadable(original);
         Directories.delete(original.file("nokv-data-blobs"));
-        assertContains("a backup contains no blobs", home.ok("restore ./original/backups").err());
+        assertContains("if the backup has no blobs", home.ok("restore ./original/backups").err());
     }
 
     @Test

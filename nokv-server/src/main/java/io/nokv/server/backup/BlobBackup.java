@@ -17,6 +17,7 @@ import io.nokv.server.blobs.OpenStore;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.DirectoryRestore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -70,10 +71,11 @@ final class BlobBackup implements BlobCopier.Sink {
             }
         }
         DirectoryRestore.checkLayout(draft.directoryLayout());
+        DatabaseOptions defaults = DatabaseOptions.defaults();
+        DatabaseOptions keepingHistory = new DatabaseOptions(defaults.engine(),
+                defaults.transactions().withRetentionMillis(Duration.ofDays(3_650).toMillis()), Long.MAX_VALUE, defaults.mount());
         try (Database copy = Restore.openScratchCopy(backups, new RestorePoint(draft, null, List.of()),
-                DatabaseOptions.defaults(), new StoppedClock(draft.created().toEpochMilli(), new SystemClock()))) {
-            // The copy must release nothing, although its retention may be shorter than that of the database.
-            copy.namespace().contents().beginHold("listing", "listing", BackupJob.DEFAULT_HOLD_MILLIS);
+                keepingHistory, new StoppedClock(draft.created().toEpochMilli(), new SystemClock()))) {
             return copyAll(copy.namespace());
         }
     }

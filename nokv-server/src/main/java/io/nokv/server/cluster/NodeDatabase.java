@@ -128,7 +128,7 @@ final class NodeDatabase implements OpenDatabase {
                 runtime.format()::requiredProtocol);
         this.namespace = new NodeNamespace(runtime.kv(), config, runtime.membership(), nodes,
                 ports.withClock(runtime.checkedClock()), runtime.regions().gateways());
-        this.service = new ClusterService(runtime, namespace, this::describe, nodes, ports.scheduler());
+        this.service = new ClusterService(runtime, namespace, this::describe, nodes, ports.scheduler(), directory);
         this.rootEvents = new RootEventsService(runtime, engine, nodes, ports);
         this.topology = new ClusterTopology(service, rootEvents, runtime.membership()::addresses, nodes);
         this.whole = openSql(namespace.forClients(), ports,

@@ -43,6 +43,11 @@ public final class BlobDirectories {
         return place.isEmpty() ? "" : createDirectory(Path.of(place), owner, false);
     }
 
+    /** Returns whether a store is one of those beside a data directory. */
+    public static boolean isBeside(Path data, Path store) {
+        return Files.isDirectory(data) && store.startsWith(beside(realPath(data)));
+    }
+
     /** Returns the path of a store beside an existing data directory. */
     public static Path localStore(Path data, String owner) {
         if (!owner.matches("\\w[\\w.-]*")) {

@@ -11,6 +11,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.cluster.admin.BlobPlacement;
 import io.nokv.server.cluster.admin.ClusterSummary;
 import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.sqlline.ControlCharacters;
@@ -81,6 +82,11 @@ final class ClusterStatus extends MemberCommands.OnMembers {
                 LockSupport.parkNanos(POLL_NANOS);
             }
             print(terminal.out(), all, voters, regions, members.getMembersList(), json);
+            if (summary.isAvailable()) {
+                Map<Long, Node> answers = all;
+                addresses.keySet().removeIf(id -> answers.get(id) == null || !answers.get(id).getProblem().isEmpty());
+                BlobPlacement.findings(nodes, addresses).forEach((json ? terminal.err() : terminal.out())::println);
+            }
             if (!json) {
                 MemberCommands.printNotes(members, terminal);
             }

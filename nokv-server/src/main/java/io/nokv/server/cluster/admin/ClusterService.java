@@ -50,6 +50,7 @@ import io.nokv.proto.cluster.v1.TransferLeaderRequest;
 import io.nokv.proto.cluster.v1.TransferLeaderResponse;
 import io.nokv.server.cluster.namespace.NodeNamespace;
 import io.nokv.server.cluster.transport.Nodes;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -66,13 +67,15 @@ public final class ClusterService extends ClusterNodeImplBase {
     private final Supplier<Node> description;
     private final Membership membership;
     private final Nodes nodes;
+    private final Path directory;
     private final Scheduler scheduler;
     private final CoordinatorCalls calls;
     private final RangeCalls ranges;
 
     /** @param description returns null until the node's ports are open, and does not wait */
     public ClusterService(NodeRuntime host, NodeNamespace namespace, Supplier<Node> description, Nodes nodes,
-            Scheduler scheduler) {
+            Scheduler scheduler, Path directory) {
+        this.directory = directory;
         this.host = host;
         this.namespace = namespace;
         this.description = description;
@@ -88,6 +91,10 @@ public final class ClusterService extends ClusterNodeImplBase {
         Node node = description.get();
         if (node == null) {
             out.onError(Status.UNAVAILABLE.withDescription("this node is starting").asRuntimeException());
+            return;
+        }
+        if (request.getWithBlobStores()) {
+            answer(out, () -> BlobPlacement.describe(node, namespace.executor().get().mounts(), directory));
             return;
         }
         out.onNext(node);

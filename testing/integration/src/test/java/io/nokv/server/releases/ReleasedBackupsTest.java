@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.nokv.base.format.StorageFormat;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
@@ -16,6 +17,7 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Directories;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,6 +93,26 @@ final class ReleasedBackupsTest {
             succeed(release, "backup backups --addr " + server.grpcAddress() + " | .",
                     "restore backups --data old | .", "mount list --data old | second");
         }
+    }
+
+    @Test
+    void aReleasedCommandPrunesNoBackupWithBlobs() throws Exception {
+        UserShell project = shell.cd("project");
+        project.ok("init");
+        Files.writeString(project.cd("folder").file("f"), BYTES);
+        project.ok("push ./folder /ds --label v1");
+        project.ok("backup ./../backups");
+        String withBlobs = newest("backups").name();
+        try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
+            server.database().namespace().contents().moveBlobs("default", BlobMove.Phase.COPYING, 0,
+                    new BlobMove.Store(shell.file("target").toString(), "", ""));
+            succeed(Release.of("0.7.0"), "backup backups --keep 1 --addr " + server.grpcAddress() + " | Z",
+                    "backup backups --list | " + withBlobs);
+        }
+        Directories.delete(project.directory());
+        shell.ok("restore ./backups --data new --backup " + withBlobs);
+        shell.ok("pull /ds@v1 ./pulled --data new");
+        assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
     }
 
     private LocalServer startOn(String fixture) throws IOException {

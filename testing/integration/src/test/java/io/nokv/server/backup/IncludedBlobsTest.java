@@ -1,0 +1,216 @@
+package io.nokv.server.backup;
+
+import static io.nokv.server.cli.UserShell.assertContains;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.content.store.DirectoryStore;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.server.cli.UserShell;
+import io.nokv.server.config.ConfigLayers;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Directories;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The commands with which the bytes of a project follow it into backups and buckets. */
+@Tag(Tier.SYSTEM)
+final class IncludedBlobsTest {
+    private final UserShell home;
+    private final UserShell project;
+    private int pulls;
+
+    IncludedBlobsTest(@TempDir Path directory) throws IOException {
+        home = UserShell.at(directory);
+        project = home.cd("project");
+        project.ok("init");
+        push(1);
+    }
+
+    private static String content(int version) {
+        return Integer.toString(version).repeat(70_000 + version);
+    }
+
+    private void push(int version) throws IOException {
+        Files.writeString(project.cd("folder").file("f"), content(version));
+        project.ok("push ./folder /ds --label v" + version);
+    }
+
+    private void assertReads(String options, int... versions) throws IOException {
+        for (int version : versions) {
+            home.ok("pull /ds@v" + version + " ./out" + ++pulls + " " + options);
+            assertEquals(content(version), Files.readString(home.file("out" + pulls + "/f")));
+        }
+    }
+
+    private List<Path> blobsIn(String directory) throws IOException {
+        try (Stream<Path> files = Files.walk(home.file(directory))) {
+            return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}"))
+                    .sorted(Comparator.comparingLong(file -> file.toFile().length())).toList();
+        }
+    }
+
+    private static void flipBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[100] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    private String mode(String path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(home.file(path)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backups, backups/blobs, 30d", "backups.tar, backups.tar, 0"})
+    void anEmptyMachineRestoresEveryLabel(String location, String blobs, String hold) throws IOException {
+        String backup = "backup ./../" + location + " --hold-for " + hold;
+        project.ok(backup);
+        push(2);
+        assertContains("includes 2 blobs (new: 70,010 bytes in 1 blobs)", project.ok(backup).out());
+        assertTrue(mode(blobs).endsWith("------"));
+        Directories.delete(project.directory());
+        home.ok("backup ./" + location + " --verify");
+        assertEquals("", home.ok("restore ./" + location + " --data new").err());
+        assertReads("--data new", 1, 2);
+        assertEquals("rwx------", mode("new-blobs"));
+        assertFalse(Files.exists(project.directory()));
+    }
+
+    @Test
+    void aReadableTarFileGetsNoBlobs() throws IOException {
+        project.ok("backup ./b.tar --no-blobs");
+        Files.setPosixFilePermissions(project.file("b.tar"), PosixFilePermissions.fromString("rw-r--r--"));
+        project.fails(1, "other users can read it", "backup ./b.tar");
+    }
+
+    @Test
+    void aDeletedStoreFailsTheVerificationOfABackupWithoutBlobs() throws IOException {
+        project.ok("backup ./backups --no-blobs");
+        Directories.delete(project.file("nokv-data-blobs"));
+        assertContains("cannot check the blobs", project.run("backup", "./backups", "--verify").expect(1).out());
+        project.fails(1, "needs direct access", "backup ./backups");
+    }
+
+    @Test
+    void damageInTheBackupIsReportedAndTheNextBackupRepairsIt() throws IOException {
+        push(2);
+        push(3);
+        project.ok("backup ./../backups");
+        List<Path> blobs = blobsIn("backups");
+        flipBit(blobs.get(0));
+        Files.delete(blobs.get(1));
+        assertContains("2 blobs of mount default", home.run("backup", "./backups", "--verify").expect(1).out());
+        home.fails(1, "2 blobs of mount default", "restore ./backups --data partly");
+        assertReads("--data partly", 3);
+        Directories.delete(home.file("backups/blobs/index"));
+        assertContains(".ids is missing", home.run("backup", "./backups", "--verify").expect(1).out());
+        assertContains("no space is freed", project.ok("backup ./../backups --no-blobs --keep 1").err());
+        assertContains("in 2 blobs)", project.ok("backup ./../backups").out());
+        home.ok("backup ./backups --verify");
+    }
+
+    @Test
+    void damageInTheStoreFailsBackupsAndMoves() throws IOException {
+        push(2);
+        Path ofLabel = blobsIn("project").getFirst();
+        flipBit(ofLabel);
+        project.fails(1, "lacks 1 blobs", "backup ./../backups");
+        home.run("backup", "./backups", "--verify").expect(1);
+        project.fails(1, "--skip-lost", "blobs move ./../shared");
+        push(3);
+        flipBit(ofLabel);
+        project.ok("backup ./../backups --keep 1");
+        home.ok("backup ./backups --verify");
+    }
+
+    @Test
+    void theScheduleIncludesTheBlobs() throws IOException {
+        NokvConfig config = new ConfigLayers().environment(Map.of("NOKV_BACKUP_DESTINATION",
+                home.file("backups").toString(), "NOKV_BACKUP_BLOBS", "true")).config();
+        try (Database database = Database.open(project.file("nokv-data"), DatabaseOptions.defaults());
+                BackupSchedule schedule = new BackupSchedule(config.backup(), database, () -> true)) {
+            schedule.poll();
+        }
+        Directories.delete(project.directory());
+        home.ok("restore ./backups --data new");
+        assertReads("--data new", 1);
+    }
+
+    /** Adds a file whose blob has no checksums, and is larger than those of NoKV's clients. */
+    private static byte[] addForeignBlob(Namespace namespace, String store) throws IOException {
+        byte[] bytes = new byte[17 << 20];
+        new Random(1).nextBytes(bytes);
+        BlobId blob = namespace.contents().beginUploads("default", 0, 1, 0).blobs().getFirst();
+        new DirectoryStore(Path.of(store)).write(blob, bytes, bytes.length);
+        long file = namespace.apply(new Mutation.Create("default", namespace.stat("default", EntryPath.of("/ds"), 0).entry().inode(),
+                FileName.of("large"), NewInode.file(0644)), null).entry().inode();
+        namespace.apply(new Mutation.WriteContent("default", file, new ContentChange.Replace(
+                Content.ofExtents(bytes.length, List.of(new Extent(0, bytes.length, blob, 0))))), null);
+        return bytes;
+    }
+
+    @Test
+    void aServerMovesToABucketAndAllItsBackupsRestore(@TempDir Path files) throws IOException {
+        project.ok("backup ./../before --no-blobs");
+        push(2);
+        project.ok("restore ./../before --mount default --to-mount sharer");
+        home.copy("project", "copy");
+        try (TestBucket bucket = new TestBucket(files)) {
+            String s3 = " " + String.join(" ", bucket.options());
+            byte[] large;
+            try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
+                Namespace namespace = server.database().namespace();
+                String old = namespace.mount("default").storage().blobStore();
+                large = addForeignBlob(namespace, old);
+                String at = " --addr " + server.grpcAddress() + s3;
+                home.fails(1, "no finished move", "blobs delete-source " + old + at);
+                assertContains("delete-source " + old, home.ok("blobs move s3://acme/blobs" + at).err());
+                home.ok("blobs move s3://acme/blobs/" + at);
+                assertEquals("s3://acme/blobs", namespace.mount("sharer").storage().blobStore());
+                assertEquals(3, blobsIn("project").size());
+                home.fails(1, "the source of the last move", "blobs delete-source s3://acme/blobs" + at);
+                home.ok("blobs delete-source " + old + at);
+                assertEquals(List.of(), blobsIn("project"));
+                home.ok("backup s3://acme/backups --blobs" + at);
+                assertContains("in 0 blobs)", home.ok("backup s3://acme/backups --blobs --keep 1" + at).out());
+            }
+            home.cd("copy").fails(1, "already used", "blobs move s3://acme/blobs" + s3);
+            project.ok("restore ./../before --mount default --to-mount later");
+            project.ok("blobs check --mount later" + s3);
+            home.ok("backup ./before --verify" + s3);
+            home.ok("restore ./before --data old");
+            assertReads("--data old" + s3, 1);
+            home.ok("backup s3://acme/backups --verify" + s3);
+            home.ok("restore s3://acme/backups --data new" + s3);
+            home.ok("pull /ds ./latest --data new");
+            assertArrayEquals(large, Files.readAllBytes(home.file("latest/large")));
+        }
+        assertReads("--data new", 1, 2);
+    }
+}
