@@ -265,6 +265,16 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetBlobStatesResponse.FromString,
                 )
+        self.ListBlobs = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ListBlobs',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListBlobsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListBlobsResponse.FromString,
+                )
+        self.MoveBlobs = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/MoveBlobs',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MoveBlobsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobMoveInfo.FromString,
+                )
         self.MeasureRetainedBlobs = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/MeasureRetainedBlobs',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MeasureRetainedBlobsRequest.SerializeToString,
@@ -1014,6 +1024,20 @@ class FSMetadataServicer(object):
 
     def GetBlobStates(self, request, context):
         """Returns whether the mount still needs each of the blobs.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListBlobs(self, request, context):
+        """Returns a page of the blobs that the mount has not released. Only for administrators.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def MoveBlobs(self, request, context):
+        """Reads or records the phase of a move to another blob store. The caller copies the bytes. Only for administrators.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1849,6 +1873,16 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.GetBlobStates,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetBlobStatesResponse.SerializeToString,
+            ),
+            'ListBlobs': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListBlobs,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListBlobsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListBlobsResponse.SerializeToString,
+            ),
+            'MoveBlobs': grpc.unary_unary_rpc_method_handler(
+                    servicer.MoveBlobs,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MoveBlobsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobMoveInfo.SerializeToString,
             ),
             'MeasureRetainedBlobs': grpc.unary_unary_rpc_method_handler(
                     servicer.MeasureRetainedBlobs,
@@ -3078,6 +3112,40 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetBlobStates',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobsRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetBlobStatesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListBlobs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListBlobs',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListBlobsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListBlobsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def MoveBlobs(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/MoveBlobs',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.MoveBlobsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.BlobMoveInfo.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

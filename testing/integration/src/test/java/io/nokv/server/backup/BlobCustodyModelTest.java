@@ -168,7 +168,7 @@ final class BlobCustodyModelTest {
                 }
             }
         } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("after " + taken + "; replay: ./nokv test BlobCustodyModelTest -Dnokv.seed=" + RunSeed.get(), e);
+            throw new AssertionError("after " + taken + "; replay: ./nokv test BlobCustodyModelTest --seed " + RunSeed.get(), e);
         } finally {
             database.close();
         }
@@ -194,7 +194,7 @@ final class BlobCustodyModelTest {
             case BACK_UP -> backUp(Integer.MAX_VALUE);
             case KILL_BACKUP -> backUp(random.nextInt(25));
             case MOVE -> move(Phase.NONE);
-            case KILL_MOVE -> move(Phase.values()[1 + random.nextInt(3)]);
+            case KILL_MOVE -> move(List.of(Phase.COPYING, Phase.FENCED, Phase.SWITCHED).get(random.nextInt(3)));
             case DELETE_SOURCE -> {
                 BlobMove move = mover(Phase.NONE).liftFence();
                 if (move.phase() == Phase.DONE) {

@@ -87,13 +87,13 @@ final class IncludedBlobsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"backups, backups/blobs, 30d", "backups.tar, backups.tar, 0"})
-    void anEmptyMachineRestoresEveryLabel(String location, String blobs, String hold) throws IOException {
+    @CsvSource({"backups, 30d", "backups.tar, 0"})
+    void anEmptyMachineRestoresEveryLabel(String location, String hold) throws IOException {
         String backup = "backup ./../" + location + " --hold-for " + hold;
         project.ok(backup);
         push(2);
         assertContains("includes 2 blobs (new: 70,010 bytes in 1 blobs)", project.ok(backup).out());
-        assertTrue(mode(blobs).endsWith("------"));
+        assertTrue(mode(location).endsWith("------"));
         Directories.delete(project.directory());
         home.ok("backup ./" + location + " --verify");
         assertEquals("", home.ok("restore ./" + location + " --data new").err());
@@ -137,11 +137,13 @@ final class IncludedBlobsTest {
 
     @Test
     void damageInTheStoreFailsBackupsAndMoves() throws IOException {
+        project.ok("backup ./../backups");
         push(2);
-        Path ofLabel = blobsIn("project").getFirst();
+        push(4);
+        Path ofLabel = blobsIn("project").get(1);
         flipBit(ofLabel);
-        project.fails(1, "lacks 1 blobs", "backup ./../backups");
-        home.run("backup", "./backups", "--verify").expect(1);
+        project.fails(1, "lacks 1 blobs", "backup ./../backups --keep 1");
+        assertContains("none", home.run("backup", "./backups", "--verify").expect(1).out());
         project.fails(1, "--skip-lost", "blobs move ./../shared");
         push(3);
         flipBit(ofLabel);
