@@ -62,6 +62,9 @@ public final class BlobMover {
             if (move.phase() != Phase.DONE || !move.target().equals(target)) {
                 try (OpenStore from = OpenStore.of(namespace, mount, s3)) {
                     begin(to);
+                    if (move.ownsSource()) {
+                        from.noteMove(target);
+                    }
                     copyAndSwitch(from, to);
                 }
                 liftFence();
@@ -183,6 +186,7 @@ public final class BlobMover {
             if (mark != null && !OpenStore.isForward(mark, owner)) {
                 from.requireOwner(owner);
             }
+            from.requireMoveNote(move.target());
             from.forward(owner, to.address());
             if (!owner.equals(to.mark())) {
                 to.claim(owner);

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.vfs.VfsIo;
 import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.content.s3.S3SettingsException;
@@ -44,6 +46,7 @@ public final class OpenStore implements AutoCloseable {
             + BlobFormat.checksumBytes(ContentOptions.MAX_BLOB_BYTES);
     /** Follows the owner in the mark of a deleted source. The lines of the target's address come next. */
     private static final String MOVED = ", which has moved to ";
+    private static final String MOVE_NOTE = "move-target";
     private static final int MAX_FORWARDS = 100;
     private static final int DELETE_BATCH = 1_000;
 
@@ -69,7 +72,7 @@ public final class OpenStore implements AutoCloseable {
         store = clients == null ? new DirectoryStore(directory(address.url())) : new S3Store(clients, address.url());
     }
 
-    /** Opens the recorded store of a mount, and verifies that it is the mount's. */
+    /** Opens the recorded store of a mount, and verifies that it is the mount's, and no copy of the server's directory. */
     public static OpenStore of(Namespace namespace, String mount, S3Settings s3) {
         Store address = Store.of(namespace.mount(mount).storage());
         if (address.url().isEmpty()) {
@@ -77,6 +80,13 @@ public final class OpenStore implements AutoCloseable {
         }
         OpenStore opened = new OpenStore(address, s3);
         try {
+            if (!address.isBucket()) {
+                opened.run(() -> {
+                    try (MountContents contents = MountContents.open(namespace, mount, ContentOptions.DEFAULT)) {
+                        contents.directStore();
+                    }
+                });
+            }
             String owner = namespace.contents().ownership(mount).owner();
             String mark = opened.mark();
             // The first writer marks a store.
@@ -136,6 +146,24 @@ public final class OpenStore implements AutoCloseable {
             throw NokvException.invalid("the address " + target.url() + " is too long to be recorded in " + store);
         }
         run(() -> store.claim(mark, true));
+    }
+
+    /** Notes that this directory is the source of a move. After the switch, the server can no longer distinguish it from a copy at the same path. */
+    void noteMove(Store target) {
+        if (store instanceof DirectoryStore directory) {
+            VfsIo.replace(new RealVfs(directory.root()), "", MOVE_NOTE, target.url().getBytes(UTF_8));
+        }
+    }
+
+    void requireMoveNote(Store target) {
+        if (store instanceof DirectoryStore directory) {
+            Path note = directory.root().resolve(MOVE_NOTE);
+            run(() -> {
+                if (!Files.exists(note) || !Files.readString(note).equals(target.url())) {
+                    throw new IOException("it is not the directory that was moved; run the command on the machine of the move");
+                }
+            });
+        }
     }
 
     public Store address() {

@@ -121,7 +121,7 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
     }
 
     @Command(name = "delete-source", description = {"Deletes the blobs in the old store after a move.",
-            "It first verifies that the new store has each needed blob. The old store keeps one file with the new address, for earlier backups."}, footer = {
+            "It first verifies that the new store has each needed blob. The old store keeps the new address, for earlier backups."}, footer = {
                     "", "Example: nokv blobs delete-source /srv/blobs --mount datasets"})
     static final class DeleteSource extends BlobMoveCommand {
         @Parameters(paramLabel = "STORE", description = "The old store, as nokv blobs move has printed it.")

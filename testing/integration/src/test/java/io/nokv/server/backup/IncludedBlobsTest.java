@@ -164,6 +164,12 @@ final class IncludedBlobsTest {
         assertReads("--data new", 1);
     }
 
+    private void swapWithCopy() throws IOException {
+        Files.move(project.file("nokv-data-blobs"), home.file("swapped"));
+        Files.move(home.file("copy/nokv-data-blobs"), project.file("nokv-data-blobs"));
+        Files.move(home.file("swapped"), home.file("copy/nokv-data-blobs"));
+    }
+
     /** Adds a file whose blob has no checksums, and is larger than those of NoKV's clients. */
     private static byte[] addForeignBlob(Namespace namespace, String store) throws IOException {
         byte[] bytes = new byte[17 << 20];
@@ -197,6 +203,9 @@ final class IncludedBlobsTest {
                 assertEquals("s3://acme/blobs", namespace.mount("sharer").storage().blobStore());
                 assertEquals(3, blobsIn("project").size());
                 home.fails(1, "the source of the last move", "blobs delete-source s3://acme/blobs" + at);
+                swapWithCopy();
+                home.fails(1, "not the directory that was moved", "blobs delete-source " + old + at);
+                swapWithCopy();
                 home.ok("blobs delete-source " + old + at);
                 assertEquals(List.of(), blobsIn("project"));
                 home.ok("backup s3://acme/backups --blobs" + at);
