@@ -18,6 +18,7 @@ import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobOwnership;
 import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ChangeClaim;
@@ -413,6 +414,18 @@ final class RpcScenarios {
                 List.of(List.of(new Sources.Match("é/f", mapped, true))),
                 c -> c.sources().find(MOUNT, ROOT, identities)));
         all.add(scenario(Rpc.GET_MOUNT, call("mount", MOUNT), mount, c -> c.mount(MOUNT)));
+        BlobTransfers.Range carried = new BlobTransfers.Range(3, 4, new Extent(5, 2, new BlobId(6, 7), 8, 99));
+        all.add(new Scenario("ReadBlobs", call("mount", MOUNT + List.of(carried)), mount, "[0, 1, 2]", (c, _, _) -> {
+            byte[] bytes = new byte[3];
+            c.contents().transfers().read(MOUNT, List.of(new BlobTransfers.Read(carried, bytes, 1)));
+            return Arrays.toString(bytes);
+        }));
+        all.add(scenario(Rpc.WRITE_BLOBS, call("mount", MOUNT + carried.extent().blob() + "[1, 2]"), mount, c -> {
+            c.contents().transfers().write(MOUNT, List.of(new BlobTransfers.Write(carried.extent().blob(), 2, new byte[]{1, 2, 3}, 2)));
+            return mount;
+        }));
+        all.add(new Scenario("ProbeBlobStore", call("mount", MOUNT + "id"), mount, BlobTransfers.Match.SAME,
+                (c, _, _) -> c.contents().transfers().probe(MOUNT, "id", "challenge"::equals)));
         all.add(scenario(Rpc.LIST_MOUNTS, call("mounts"), List.of(mount, retired), NamespaceClient::mounts));
         Quota quota = new Quota(MOUNT, ROOT, 1, 2, 3, 4);
         all.add(scenario(Rpc.GET_QUOTA_USAGE, call("quota", MOUNT, ROOT), quota, c -> c.quota(MOUNT, ROOT)));

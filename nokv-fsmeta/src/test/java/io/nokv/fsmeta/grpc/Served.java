@@ -5,6 +5,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -35,7 +36,8 @@ public final class Served implements AutoCloseable {
     public Served(Namespace namespace, UnaryOperator<GrpcServerOptions.Builder> change, Admission admission) {
         server = FsmetaGrpcServer.start(_ -> namespace, _ -> admission, Authenticator.NONE,
                 change.apply(GrpcServerOptions.defaults().toBuilder().port(0)).build(),
-                InsecureServerCredentials.create(), SlowCalls.NONE);
+                InsecureServerCredentials.create(), SlowCalls.NONE, () -> true, ServerMemory.unlimited(), null, _ -> {},
+                _ -> new EchoingBlobs(namespace));
     }
 
     public NamespaceClientOptions options(boolean pipelined) {

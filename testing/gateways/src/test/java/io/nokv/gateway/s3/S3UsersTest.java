@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.AccessKey;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -74,6 +75,7 @@ class S3UsersTest {
                         .withBlobStore(Files.createDirectory(directory.resolve("blobs")).toString()));
         NamespaceClientOptions options = server.options("gateway", SecuredServer.PASSWORD);
         own = NamespaceClient.connect(options);
+        server.namespace().contents().setOption(MOUNT, MountOption.SERVE_BLOBS, true);
         contents = MountContents.open(own, MOUNT, ContentOptions.DEFAULT.withBlobBytes(4_096));
         keys = new UserKeys(KeyFile.read(server.keyFile()), options);
         gateway = S3Server.start(own, MOUNT, contents, S3ServerOptions.onLoopback(0, keys));

@@ -119,7 +119,7 @@ final class UserConnection implements AutoCloseable {
     String rpc(MethodDescriptor method, Message request) throws InterruptedException {
         Call call = new Call(method);
         call.call.sendMessage(request);
-        if (!method.isClientStreaming()) {
+        if (!method.isClientStreaming() || method.getName().contains("Blob")) {
             call.call.halfClose();
         }
         StringBuilder all = new StringBuilder();

@@ -1,0 +1,119 @@
+package io.nokv.server.blobs;
+
+import static io.nokv.server.blobs.ServedMount.MOUNT;
+import static io.nokv.server.blobs.ServedMount.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.nokv.base.error.Closer;
+import io.nokv.content.FileAppender;
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobTransfers;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireContents;
+import io.nokv.fsmeta.grpc.wire.WireErrors;
+import io.nokv.proto.fsmeta.v1.BlobsResponse;
+import io.nokv.proto.fsmeta.v1.WriteBlobsRequest;
+import io.nokv.server.cluster.TestCluster;
+import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Transfers of blobs whose client stalls, or whose server stops. */
+class TransferFaultsTest {
+    private static final int STALLED_CALLS = 12;
+
+    @TempDir
+    private Path scratch;
+
+    private static long newFile(Namespace client) {
+        return client.apply(Change.create(MOUNT, EntryPath.of("/file"), NewInode.file(0644)), null).entry().inode();
+    }
+
+    @Test
+    @Tag(Tier.CLUSTER)
+    void aTransferContinuesAtAnotherNode() throws IOException {
+        byte[] data = bytes(20 << 20);
+        try (TestCluster cluster = new TestCluster(scratch);
+                NamespaceClient client = NamespaceClient.connect(
+                        IntStream.rangeClosed(1, 3).mapToObj(node -> cluster.node(node).grpcAddress()).collect(Collectors.joining(",")), 1)) {
+            Namespace retrying = client.withRetries(RetryPolicy.persistent(Duration.ofMinutes(2)));
+            ServedMount.useStore(retrying, scratch.resolve("blobs"));
+            long file = newFile(retrying);
+            try (MountContents contents = MountContents.open(retrying, MOUNT, ServedMount.SERVED)) {
+                try (FileAppender out = contents.append(file)) {
+                    out.write(data, 0, data.length / 2);
+                    cluster.stop(1);
+                    out.write(data, data.length / 2, data.length / 2);
+                }
+                assertArrayEquals(data, contents.readAll(file, 0));
+            }
+        }
+    }
+
+    /** The stalled calls announce more bytes than the server's heap has. */
+    @Test
+    @Tag(Tier.SYSTEM)
+    void stalledUploadsEndAndReleaseTheirMemory() throws Exception {
+        ChildProcess server = new ChildProcess(Jvm.nokv().with("-Xmx160m", "-XX:+ExitOnOutOfMemoryError", "-Dnokv.stallMillis=2000")
+                .command("server", "--data", scratch.resolve("data").toString(), "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0",
+                        "--postgres-port", "0"), scratch.resolve("log"));
+        try (Closer opened = new Closer()) {
+            opened.register(server::terminate);
+            String address = server.awaitLine("ready").replaceFirst(".*grpc=(\\S+).*", "$1");
+            NamespaceClient client = NamespaceClient.connect(address, 1);
+            opened.register(client);
+            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()).build();
+            opened.register(channel::shutdownNow);
+            ServedMount.useStore(client, scratch.resolve("blobs"));
+            Queue<Reason> ends = new ConcurrentLinkedQueue<>();
+            for (BlobId blob : client.contents().beginUploads(MOUNT, 0, STALLED_CALLS, 0).blobs()) {
+                ClientCall<WriteBlobsRequest, BlobsResponse> call = channel.newCall(Rpc.WRITE_BLOBS.method(), CallOptions.DEFAULT);
+                call.start(new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        ends.add(WireErrors.exception(status, trailers).reason());
+                    }
+                }, new Metadata());
+                call.sendMessage(WriteBlobsRequest.newBuilder().setMount(MOUNT).addUploads(
+                        WriteBlobsRequest.Upload.newBuilder().setBlob(WireContents.blob(blob)).setDataBytes(BlobTransfers.MAX_BYTES)).build());
+            }
+            long file = newFile(client);
+            Await.until("the end of the stalled calls", () -> ends.size() == STALLED_CALLS);
+            assertEquals(Set.of(Reason.TIMEOUT, Reason.OVERLOADED), Set.copyOf(ends));
+            try (MountContents contents = MountContents.open(client, MOUNT, ServedMount.SERVED)) {
+                try (FileAppender out = contents.append(file)) {
+                    out.write(bytes(30 << 20));
+                }
+                assertArrayEquals(bytes(30 << 20), contents.readAll(file, 0));
+            }
+        }
+    }
+}
