@@ -84,38 +84,46 @@ class Step:
         return request
 
 
+def _new_inode(type: pb.InodeType, mode: int | None = None, uid: int | None = None, gid: int | None = None, rdev: int = 0) -> pb.NewInodeSpec:
+    usual = 0o755 if type == pb.INODE_TYPE_DIRECTORY else 0o644
+    return pb.NewInodeSpec(type=type, mode=usual if mode is None else mode, uid=uid, gid=gid, rdev=rdev, inherit_group=gid is None,
+                           omitted=pb.OmittedValues(uid=uid is None, gid=gid is None, masked_mode=0o022 if mode is None else 0))
+
+
 def _step(change: pb.TransactStep, path: PathLike, when: Iterable[Condition], to_path: PathLike | None = None,
           parents: bool = False) -> Step:
     return Step(pb.ApplyRequest(
         change=change, path=path_message(path), to_path=None if to_path is None else path_message(to_path),
-        parents=pb.NewInodeSpec(type=pb.INODE_TYPE_DIRECTORY, mode=0o755, inherit_group=True) if parents else None,
+        parents=_new_inode(pb.INODE_TYPE_DIRECTORY) if parents else None,
         conditions=[message for condition in when for message in condition.messages()]))
 
 
-def create(path: PathLike, *, mode: int = 0o644, uid: int = 0, gid: int | None = None, parents: bool = False,
+def create(path: PathLike, *, mode: int | None = None, uid: int | None = None, gid: int | None = None, parents: bool = False,
            when: Sequence[Condition] = ()) -> Step:
     """Creates a file without content. With `parents`, the missing directories above it are created too.
 
-    Without a `gid`, an entry gets the group of a setgid directory, or else 0.
+    A mount with `posix_defaults` supplies an omitted mode, uid and gid from the directory. On other mounts, they are 0o644, 0, and the group of a
+    setgid directory or else 0.
     """
-    inode = pb.NewInodeSpec(type=pb.INODE_TYPE_FILE, mode=mode, uid=uid, gid=gid, inherit_group=gid is None)
+    inode = _new_inode(pb.INODE_TYPE_FILE, mode, uid, gid)
     return _step(pb.TransactStep(create=pb.CreateRequest(inode=inode)), path, when, parents=parents)
 
 
-def mkdir(path: PathLike, *, mode: int = 0o755, uid: int = 0, gid: int | None = None, parents: bool = False,
+def mkdir(path: PathLike, *, mode: int | None = None, uid: int | None = None, gid: int | None = None, parents: bool = False,
           when: Sequence[Condition] = ()) -> Step:
-    inode = pb.NewInodeSpec(type=pb.INODE_TYPE_DIRECTORY, mode=mode, uid=uid, gid=gid, inherit_group=gid is None)
+    inode = _new_inode(pb.INODE_TYPE_DIRECTORY, mode, uid, gid)
     return _step(pb.TransactStep(create=pb.CreateRequest(inode=inode)), path, when, parents=parents)
 
 
-def mknod(path: PathLike, type: Literal["fifo", "socket", "char_device", "block_device"], *, rdev: int = 0, mode: int = 0o644,
-          uid: int = 0, gid: int | None = None, parents: bool = False, when: Sequence[Condition] = ()) -> Step:
-    inode = pb.NewInodeSpec(type="INODE_TYPE_" + type.upper(), rdev=rdev, mode=mode, uid=uid, gid=gid, inherit_group=gid is None)
+def mknod(path: PathLike, type: Literal["fifo", "socket", "char_device", "block_device"], *, rdev: int = 0, mode: int | None = None,
+          uid: int | None = None, gid: int | None = None, parents: bool = False, when: Sequence[Condition] = ()) -> Step:
+    inode = _new_inode(pb.InodeType.Value("INODE_TYPE_" + type.upper()), mode, uid, gid, rdev)
     return _step(pb.TransactStep(create=pb.CreateRequest(inode=inode)), path, when, parents=parents)
 
 
 def symlink(target: str | bytes, path: PathLike, *, parents: bool = False, when: Sequence[Condition] = ()) -> Step:
-    return _step(pb.TransactStep(symlink=pb.SymlinkRequest(target=encode(target), inherit_group=True)), path, when, parents=parents)
+    request = pb.SymlinkRequest(target=encode(target), inherit_group=True, omitted=pb.OmittedValues(uid=True, gid=True))
+    return _step(pb.TransactStep(symlink=request), path, when, parents=parents)
 
 
 def link(existing: PathLike, path: PathLike, *, parents: bool = False, when: Sequence[Condition] = ()) -> Step:

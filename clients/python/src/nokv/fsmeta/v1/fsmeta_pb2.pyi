@@ -1822,11 +1822,12 @@ class NarrowSnapshotRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ...) -> None: ...
 
 class NewInodeSpec(_message.Message):
-    __slots__ = ["facts", "gid", "inherit_group", "mode", "rdev", "restored_inode", "size", "target", "times", "type", "uid"]
+    __slots__ = ["facts", "gid", "inherit_group", "mode", "omitted", "rdev", "restored_inode", "size", "target", "times", "type", "uid"]
     FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
     MODE_FIELD_NUMBER: _ClassVar[int]
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
     RDEV_FIELD_NUMBER: _ClassVar[int]
     RESTORED_INODE_FIELD_NUMBER: _ClassVar[int]
     SIZE_FIELD_NUMBER: _ClassVar[int]
@@ -1838,6 +1839,7 @@ class NewInodeSpec(_message.Message):
     gid: int
     inherit_group: bool
     mode: int
+    omitted: OmittedValues
     rdev: int
     restored_inode: int
     size: int
@@ -1845,7 +1847,17 @@ class NewInodeSpec(_message.Message):
     times: InodeTimes
     type: InodeType
     uid: int
-    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., restored_inode: _Optional[int] = ...) -> None: ...
+    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., restored_inode: _Optional[int] = ..., omitted: _Optional[_Union[OmittedValues, _Mapping]] = ...) -> None: ...
+
+class OmittedValues(_message.Message):
+    __slots__ = ["gid", "masked_mode", "uid"]
+    GID_FIELD_NUMBER: _ClassVar[int]
+    MASKED_MODE_FIELD_NUMBER: _ClassVar[int]
+    UID_FIELD_NUMBER: _ClassVar[int]
+    gid: bool
+    masked_mode: int
+    uid: bool
+    def __init__(self, uid: bool = ..., gid: bool = ..., masked_mode: _Optional[int] = ...) -> None: ...
 
 class OpenRequest(_message.Message):
     __slots__ = ["inode", "mount", "request_id", "session"]
@@ -3379,11 +3391,12 @@ class StorageFormatInfo(_message.Message):
     def __init__(self, active: _Optional[int] = ..., newest: _Optional[int] = ...) -> None: ...
 
 class SymlinkRequest(_message.Message):
-    __slots__ = ["gid", "inherit_group", "mount", "name", "parent", "request_id", "target", "times", "uid"]
+    __slots__ = ["gid", "inherit_group", "mount", "name", "omitted", "parent", "request_id", "target", "times", "uid"]
     GID_FIELD_NUMBER: _ClassVar[int]
     INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
     PARENT_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     TARGET_FIELD_NUMBER: _ClassVar[int]
@@ -3393,12 +3406,13 @@ class SymlinkRequest(_message.Message):
     inherit_group: bool
     mount: str
     name: bytes
+    omitted: OmittedValues
     parent: int
     request_id: RequestId
     target: bytes
     times: InodeTimes
     uid: int
-    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., target: _Optional[bytes] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., inherit_group: bool = ...) -> None: ...
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., target: _Optional[bytes] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., inherit_group: bool = ..., omitted: _Optional[_Union[OmittedValues, _Mapping]] = ...) -> None: ...
 
 class SyncRequest(_message.Message):
     __slots__ = ["leader", "mount", "version"]

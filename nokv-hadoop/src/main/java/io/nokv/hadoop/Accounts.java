@@ -61,6 +61,10 @@ final class Accounts {
                 : parse(name).orElseThrow(() -> new IOException(file + " has no \"" + name + "\"; use a numeric id"));
     }
 
+    static boolean exists(String user) {
+        return USERS.ids.containsKey(user);
+    }
+
     /** Returns the uid for the new files of a user, or 0 if the user has no local account. */
     static int uidOf(String user) {
         return USERS.ids.getOrDefault(user, 0);

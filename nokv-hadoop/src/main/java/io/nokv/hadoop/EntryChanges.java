@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.jspecify.annotations.Nullable;
 
 /** The creations, renames and deletions of entries, with the semantics of HDFS. Thread-safe. */
@@ -38,21 +39,25 @@ final class EntryChanges {
     private final Namespace namespace;
     private final int uid;
     private final int gid;
+    private final boolean hasAccount;
 
     /** @param user owns new entries, unless the database user has a uid */
     EntryChanges(Namespace namespace, String user) {
         this.namespace = namespace;
         this.uid = Accounts.uidOf(user);
         this.gid = Accounts.gidOf(user);
+        this.hasAccount = Accounts.exists(user);
     }
 
-    private NewInode newInode(FileType type, int mode) {
-        return new NewInode(type, mode, uid, gid, 0, 0, null, null).inheritingGroup();
+    private NewInode newInode(FileType type, FsPermission mode, int addedBits) {
+        int masked = mode.getUnmasked() == null ? 0 : mode.getUnmasked().toShort() & ~mode.toShort() & 0777;
+        return new NewInode(type, mode.toShort() | addedBits, uid, gid, 0, 0, null, null).inheritingGroup()
+                .omitting(new NewInode.Omitted(!hasAccount, !hasAccount, masked));
     }
 
-    private Change creation(MountPath path, FileType type, int mode, @Nullable Integer parentMode) {
-        Change change = Change.create(path.writableMount(), path.entry(), newInode(type, mode));
-        return parentMode == null ? change : change.creatingParents(newInode(FileType.DIRECTORY, parentMode | 0300));
+    private Change creation(MountPath path, FileType type, FsPermission mode, @Nullable FsPermission parentMode) {
+        Change change = Change.create(path.writableMount(), path.entry(), newInode(type, mode, 0));
+        return parentMode == null ? change : change.creatingParents(newInode(FileType.DIRECTORY, parentMode, 0300));
     }
 
     /**
@@ -62,7 +67,7 @@ final class EntryChanges {
      * @param mustExist whether the call fails unless it replaces a file
      * @param keepsProtection whether the new file takes the owner, mode and ACL of the one that it replaces
      */
-    Attributes createFile(MountPath path, int mode, @Nullable Integer parentMode, boolean replace, boolean mustExist,
+    Attributes createFile(MountPath path, FsPermission mode, @Nullable FsPermission parentMode, boolean replace, boolean mustExist,
             boolean keepsProtection) {
         String mount = path.writableMount();
         if (path.isRoot()) {
@@ -93,7 +98,7 @@ final class EntryChanges {
      *
      * @param parentMode the mode of the missing parents; null if the parent must exist
      */
-    void createDirectory(MountPath path, int mode, @Nullable Integer parentMode) {
+    void createDirectory(MountPath path, FsPermission mode, @Nullable FsPermission parentMode) {
         // A user without write access may also ask for a directory that exists.
         if (path.isListOfMounts() || typeOf(path) == FileType.DIRECTORY) {
             return;

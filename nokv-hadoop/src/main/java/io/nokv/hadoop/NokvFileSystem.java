@@ -35,6 +35,7 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathFilter;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.util.Progressable;
@@ -243,7 +244,9 @@ public final class NokvFileSystem extends FileSystem {
     }
 
     private FsPermission masked(@Nullable FsPermission permission, FsPermission byDefault) {
-        return (permission == null ? byDefault : permission).applyUMask(FsPermission.getUMask(getConf()));
+        FsPermission given = permission == null ? byDefault : permission;
+        return FsCreateModes.create(given.applyUMask(FsPermission.getUMask(getConf())),
+                given.getUnmasked() == null ? given : given.getUnmasked());
     }
 
     /** @param permission is used without applying the umask */
@@ -263,12 +266,12 @@ public final class NokvFileSystem extends FileSystem {
                 return appendTo(file);
             }
             MountContents contents = connection.contents(file.writableMount());
-            Integer parentMode = createParents ? (int) masked(null, FsPermission.getDirDefault()).toShort() : null;
+            FsPermission parentMode = createParents ? masked(null, FsPermission.getDirDefault()) : null;
             // Hadoop passes the default if the program names no permission.
             boolean keepsProtection = permission.toShort() == masked(null, FsPermission.getFileDefault()).toShort();
             Attributes created;
             try {
-                created = changes.createFile(file, permission.toShort(), parentMode, replaces, !mayCreate,
+                created = changes.createFile(file, permission, parentMode, replaces, !mayCreate,
                         keepsProtection);
             } catch (NamespaceException e) {
                 if (appends && e.reason() == Reason.ALREADY_EXISTS) {
@@ -321,8 +324,7 @@ public final class NokvFileSystem extends FileSystem {
     /** @param permission is used without applying the umask */
     void createDirectory(Path path, FsPermission permission, boolean createParents) throws IOException {
         statistics.incrementWriteOps(1);
-        int mode = permission.toShort();
-        HadoopErrors.run(path, () -> changes.createDirectory(resolve(path), mode, createParents ? mode : null));
+        HadoopErrors.run(path, () -> changes.createDirectory(resolve(path), permission, createParents ? permission : null));
     }
 
     @Override

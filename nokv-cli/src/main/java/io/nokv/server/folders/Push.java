@@ -254,8 +254,8 @@ public final class Push {
         namespace.drafts().markHistory(dataset.mount());
         MutationResult created = namespace
                 .apply(Change
-                        .create(dataset.mount(), dataset.path(), NewInode.directory(folder.topMode).inheritingGroup())
-                        .creatingParents(NewInode.directory(0755).inheritingGroup()).when(Condition.absent()), null);
+                        .create(dataset.mount(), dataset.path(), NewInode.directory(folder.topMode).omittingOwner())
+                        .creatingParents(NewInode.directory(0755).omittingAll()).when(Condition.absent()), null);
         return new Patch(created.entry().inode(), state.record.patchId, attempt, created.version(), label);
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
@@ -47,11 +48,14 @@ final class PushLimits {
         Amount net = below(plan.folder, "").minus(below(plan.stored, ""));
         Map<Long, Amount> growth = new HashMap<>(Map.of(Namespace.ROOT_INODE, net));
         Map<Long, String> paths = new HashMap<>(Map.of(Namespace.ROOT_INODE, "mount " + dataset.mount()));
-        directoriesOn(dataset, dataset.path(), paths).forEach(scope -> growth.put(scope, net));
+        List<Long> directories = directoriesOn(dataset, dataset.path(), paths);
+        directories.forEach(scope -> growth.put(scope, net));
         // A user with a uid owns the new entries instead, but sees no quotas of owners.
-        Attributes owner = plan.stored.directory == 0
-                ? null
-                : dataset.namespace().getAttr(dataset.mount(), plan.stored.directory, 0);
+        long owned = plan.stored.directory;
+        if (owned == 0 && dataset.namespace().mount(dataset.mount()).has(MountOption.POSIX_DEFAULTS)) {
+            owned = directories.stream().filter(inode -> inode != 0).findFirst().orElse(Namespace.ROOT_INODE);
+        }
+        Attributes owner = owned == 0 ? null : dataset.namespace().batchGetAttr(dataset.mount(), List.of(owned), 0).getFirst();
         Amount created = Amount
                 .of(plan.writes.stream().filter(path -> plan.predecessor(path) == null).map(plan.folder::item));
         growth.put(QuotaScope.ofUser(owner == null ? 0 : owner.uid()), created);

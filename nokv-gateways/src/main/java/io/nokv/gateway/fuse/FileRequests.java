@@ -75,7 +75,7 @@ final class FileRequests implements KernelMount.FileSystem {
             inodes.forget(node.inode(), 1);
         });
         ByteBuffer out = r.answer();
-        Request.putEntry(out, created.attributes(), nameCache);
+        r.putEntry(out, created.attributes(), nameCache);
         putOpened(out, created.handle());
     }
 

@@ -1,10 +1,11 @@
 package io.nokv.gateway.fuse;
 
-import io.nokv.gateway.GatewayMetric;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.RetryingNamespace;
 import io.nokv.gateway.ServedSnapshot;
@@ -85,7 +86,8 @@ public final class FuseMount implements AutoCloseable {
             DelayedCloses closes = new DelayedCloses(asynchronous, mount, inodes, syncs, clockNanos);
             parts.push(closes::close);
             boolean isReadOnly = options.isReadOnly || session.isReadOnly();
-            KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, isReadOnly);
+            KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + mount, root, isReadOnly,
+                    () -> durable.mount(mount).has(MountOption.POSIX_DEFAULTS));
             Runnable startWriteBack;
             try {
                 KernelCache cache = new KernelCache(kernel);
@@ -133,7 +135,7 @@ public final class FuseMount implements AutoCloseable {
         SnapshotLease lease = new SnapshotLease(namespace, snapshot);
         SnapshotFiles files = new SnapshotFiles(namespace, snapshot, contents, lease);
         KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + snapshot.mount() + "@" + snapshot.version(),
-                snapshot.root().inode(), true);
+                snapshot.root().inode(), true, () -> namespace.mount(snapshot.mount()).has(MountOption.POSIX_DEFAULTS));
         kernel.serve(files, metrics);
         lease.start(() -> files.invalidate(kernel));
         return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);

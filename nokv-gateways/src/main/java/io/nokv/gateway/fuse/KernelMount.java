@@ -21,7 +21,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A mount of type fuse: brings each request of the kernel to a file system, on many threads, and the answer back. */
 final class KernelMount implements AutoCloseable {
@@ -64,13 +66,15 @@ final class KernelMount implements AutoCloseable {
     private static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
             | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
             | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.HANDLE_KILLPRIV_V2
-            | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL;
+            | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL | Protocol.DONT_MASK;
     private static final int LOCKS = Protocol.POSIX_LOCKS | Protocol.FLOCK_LOCKS;
 
     private final String directory;
     private final int device;
     private final boolean byRoot;
     private final long root;
+    /** The uid that the kernel sees as the owner of every entry, or null for the stored owners. */
+    private final @Nullable Integer shownOwner;
     /** On a read-only mount, the kernel keeps the locks itself. */
     private final boolean isReadOnly;
     private final PendingReplies replies = new PendingReplies();
@@ -89,7 +93,9 @@ final class KernelMount implements AutoCloseable {
     /** Once the device is closed, its descriptor may belong to another file. */
     private volatile boolean deviceClosed;
 
-    private KernelMount(String directory, int device, boolean byRoot, long root, boolean isReadOnly) {
+    private KernelMount(String directory, int device, boolean byRoot, long root, boolean isReadOnly,
+            @Nullable Integer shownOwner) {
+        this.shownOwner = shownOwner;
         this.root = root;
         this.isReadOnly = isReadOnly;
         this.directory = directory;
@@ -97,14 +103,20 @@ final class KernelMount implements AutoCloseable {
         this.byRoot = byRoot;
     }
 
-    /** Mounts on an existing directory. Nothing there can be reached before {@link #serve}. */
-    static KernelMount on(Path directory, String source, long root, boolean isReadOnly) throws IOException {
+    /**
+     * Mounts on an existing directory. Nothing there can be reached before {@link #serve}.
+     *
+     * @param mapsOwners whether a user other than root, who is then the only one with access, appears to own all entries
+     */
+    static KernelMount on(Path directory, String source, long root, boolean isReadOnly, BooleanSupplier mapsOwners) throws IOException {
         String at = directory.toRealPath().toString();
-        if (Linux.call("geteuid") != 0) {
+        int user = (int) Linux.call("geteuid");
+        if (user != 0) {
+            Integer shownOwner = mapsOwners.getAsBoolean() ? user : null;
             return new KernelMount(at,
                     Fusermount.mount(at,
                             (isReadOnly ? "ro," : "") + "default_permissions,subtype=nokv,fsname=" + source),
-                    false, root, isReadOnly);
+                    false, root, isReadOnly, shownOwner);
         }
         int device = (int) Linux.call("open", "/dev/fuse", OPEN_READ_WRITE_CLOEXEC);
         if (device < 0) {
@@ -117,7 +129,7 @@ final class KernelMount implements AutoCloseable {
             Linux.call("close", device);
             throw new IOException("nothing can be mounted on " + at + ": errno " + -result);
         }
-        return new KernelMount(at, device, true, root, isReadOnly);
+        return new KernelMount(at, device, true, root, isReadOnly, null);
     }
 
     /** Detaches the file system on a directory if it is NoKV's and its process has ended. */
@@ -183,7 +195,7 @@ final class KernelMount implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = Linux.errnoPlace(arena);
             MemorySegment memory = arena.allocate(BUFFER_BYTES, Long.BYTES);
-            Request request = new Request(memory.asByteBuffer(), root);
+            Request request = new Request(memory.asByteBuffer(), root, shownOwner);
             int maxIdle = 2 * files.threads();
             while (true) {
                 int length = Linux.read(device, memory, errno);

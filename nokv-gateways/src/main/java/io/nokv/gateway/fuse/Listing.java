@@ -40,8 +40,7 @@ final class Listing {
     }
 
     /** Puts what follows {@code offset}, with {@code plus} as answers to LOOKUP too, as far as there is room. */
-    void put(ByteBuffer out, long directory, long handle, long offset, boolean plus, Duration nameCache,
-            PendingReply reply) {
+    void put(ByteBuffer out, long directory, long handle, long offset, boolean plus, Duration nameCache, Request r) {
         Node node = inodes.get(directory);
         if (offset == 0 && !putDots(out, directory, 1, ".", plus)
                 || offset <= 1 && !putDots(out, directory, 2, "..", plus)
@@ -56,7 +55,7 @@ final class Listing {
                 throw new Errno.Refusal(Errno.EINVAL);
             }
             node.endsAt(handle, plus
-                    ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), nameCache, reply)
+                    ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), nameCache, r)
                     : putNames(out, directory, namespace.readDir(mount, directory, after, most, 0)));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
@@ -82,7 +81,7 @@ final class Listing {
     }
 
     /** As {@link #putNames}. */
-    private long putPlus(ByteBuffer out, long directory, DirPage page, Duration nameCache, PendingReply reply) {
+    private long putPlus(ByteBuffer out, long directory, DirPage page, Duration nameCache, Request r) {
         long[] siblings = page.entries().stream().mapToLong(Entry::inode).toArray();
         long cookie = 0;
         for (Entry entry : page.entries()) {
@@ -97,9 +96,9 @@ final class Listing {
             if (isWithheld) {
                 inodes.forget(entry.inode(), 1); // The kernel counts no lookup for an entry without attributes.
             } else {
-                reply.ifAbandoned(() -> inodes.forget(entry.inode(), 1));
+                r.reply().ifAbandoned(() -> inodes.forget(entry.inode(), 1));
             }
-            Request.putEntry(out, isWithheld ? null : attributes, nameCache);
+            r.putEntry(out, isWithheld ? null : attributes, nameCache);
             cookie = cookies.cookie(directory, entry.name());
             putItem(out, entry.inode(), cookie, attributes.type(), name);
         }
@@ -116,7 +115,7 @@ final class Listing {
             return false;
         }
         if (plus) {
-            Request.putEntry(out, null, Duration.ZERO);
+            out.put(new byte[Request.ENTRY_BYTES]);
         }
         putItem(out, directory, cookie, FileType.DIRECTORY, name.getBytes(StandardCharsets.US_ASCII));
         return true;

@@ -33,7 +33,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
 
     /** Serves {@code directory} at {@code mountPoint} until it is unmounted. */
     public static void serve(Path mountPoint, Path directory) throws IOException, InterruptedException {
-        try (KernelMount kernel = KernelMount.on(mountPoint, "passthrough", Namespace.ROOT_INODE, false)) {
+        try (KernelMount kernel = KernelMount.on(mountPoint, "passthrough", Namespace.ROOT_INODE, false, () -> false)) {
             kernel.serve(new LocalFiles(Files.createDirectories(directory)), GatewayMetrics.NONE);
             Runtime.getRuntime().addShutdownHook(new Thread(kernel::close));
             System.out.println("mounted on " + mountPoint + "; Ctrl-C or umount ends it");
@@ -46,7 +46,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
         switch (r.opcode()) {
             case Protocol.LOOKUP -> putEntry(r, child(r));
             case Protocol.GETATTR ->
-                Request.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0),
+                r.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0),
                         attributes(r.inode(), path(r)));
             case Protocol.MKDIR -> {
                 r.skip(8);
@@ -107,7 +107,7 @@ public final class LocalFiles implements KernelMount.FileSystem {
     private ByteBuffer putEntry(Request r, Path path) throws IOException {
         Attributes found = Files.exists(path) ? attributes(inode(path), path) : null;
         ByteBuffer out = r.answer();
-        Request.putEntry(out, found, Duration.ZERO);
+        r.putEntry(out, found, Duration.ZERO);
         return out;
     }
 

@@ -75,17 +75,18 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             case Protocol.MKNOD -> {
                 int mode = r.nextInt();
                 int device = r.nextInt();
-                r.skip(8);
-                answerEntry(r, make(r, Request.type(mode), mode, device, r.nextName(), null));
+                int umask = r.nextInt();
+                r.skip(4);
+                answerEntry(r, make(r, Request.type(mode), mode, umask, device, r.nextName(), null));
             }
             case Protocol.MKDIR -> {
                 int mode = r.nextInt();
-                r.skip(4);
-                answerEntry(r, make(r, FileType.DIRECTORY, mode, 0, r.nextName(), null));
+                int umask = r.nextInt();
+                answerEntry(r, make(r, FileType.DIRECTORY, mode, umask, 0, r.nextName(), null));
             }
             case Protocol.SYMLINK -> {
                 FileName name = r.nextName();
-                answerEntry(r, make(r, FileType.SYMLINK, 0777, 0, name, r.nextString()));
+                answerEntry(r, make(r, FileType.SYMLINK, 0777, 0, 0, name, r.nextString()));
             }
             case Protocol.LINK -> {
                 long inode = r.nextInode();
@@ -114,7 +115,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 int size = r.nextInt();
                 ByteBuffer out = r.answer();
                 listing.put(out.limit(out.position() + size), r.inode(), handle, offset,
-                        r.opcode() == Protocol.READDIRPLUS, nameCache, r.reply());
+                        r.opcode() == Protocol.READDIRPLUS, nameCache, r);
             }
             case Protocol.FSYNCDIR, Protocol.SYNCFS, Protocol.RELEASEDIR -> {
                 // Every change of a name is already durable, and an open directory has no state.
@@ -148,19 +149,20 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         };
         if (found == null) {
             // Not cached, so that a file is found as soon as another client has created it.
-            Request.putEntry(r.answer(), null, Duration.ZERO);
+            r.putEntry(r.answer(), null, Duration.ZERO);
         } else {
             answerEntry(r, found);
         }
     }
 
-    private Mutation.Create creation(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
-        return new Mutation.Create(mount, r.inode(), name, new NewInode(type, mode & 07777, r.uid(), r.gid(),
-                target == null ? 0 : target.length, device, null, target).inheritingGroup());
+    private Mutation.Create creation(Request r, FileType type, int mode, int umask, int device, FileName name, byte[] target) {
+        return new Mutation.Create(mount, r.inode(), name, new NewInode(type, mode & 07777 & ~umask, r.uid(), r.gid(),
+                target == null ? 0 : target.length, device, null, target).inheritingGroup()
+                .omitting(new NewInode.Omitted(false, false, mode & umask & 0777)));
     }
 
-    private Entry make(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
-        Mutation.Create create = creation(r, type, mode, device, name, target);
+    private Entry make(Request r, FileType type, int mode, int umask, int device, FileName name, byte[] target) {
+        Mutation.Create create = creation(r, type, mode, umask, device, name, target);
         MutationResult result = type == FileType.FILE
                 ? inodes.transact(
                         List.of(create, new Mutation.WriteContent(mount, Mutation.resultOf(0), FileData.EMPTY)))
@@ -172,9 +174,10 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private void create(Request r) {
         int flags = r.nextInt();
         int mode = r.nextInt();
-        r.skip(8);
+        int umask = r.nextInt();
+        r.skip(4);
         try {
-            files.create(r, creation(r, FileType.FILE, mode, 0, r.nextName(), null), flags, nameCache);
+            files.create(r, creation(r, FileType.FILE, mode, umask, 0, r.nextName(), null), flags, nameCache);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.ALREADY_EXISTS && (flags & EXCLUSIVE) == 0) {
                 // Another client was first. The kernel looks the name up again, checks the permissions and applies O_TRUNC.
@@ -231,11 +234,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     private void answerAttributes(Request r, Attributes attributes) {
         files.refreshIfGrown(r, attributes);
-        putAttributes(r.answer(), attributes);
+        putAttributes(r, attributes);
     }
 
-    private static void putAttributes(ByteBuffer out, Attributes attributes) {
-        Request.put(out.putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
+    private static void putAttributes(Request r, Attributes attributes) {
+        r.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
     }
 
     private void setAttributes(Request r) throws IOException {
@@ -267,8 +270,10 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         if (ofContents && node.known().type() == FileType.FILE) {
             data.dropPrivileges(node, false, r.reply());
         }
+        // A chown to the owner that the program has seen, as by rsync -a, must not take the entry from its stored owner.
+        boolean keepsOwner = (which & Protocol.SET_UID) == 0 || r.showsAllAsOwnedBy(uid);
         Attributes changed = data.set(node,
-                new Mutation.SetAttr(mount, r.inode(), newMode, (which & Protocol.SET_UID) == 0 ? null : (Integer) uid,
+                new Mutation.SetAttr(mount, r.inode(), newMode, keepsOwner ? null : (Integer) uid,
                         (which & Protocol.SET_GID) == 0 ? null : (Integer) gid,
                         (which & Protocol.SET_SIZE) == 0 ? null : (Long) size,
                         time(which, Protocol.SET_ATIME, Protocol.SET_ATIME_NOW, atime, atimeNanos),
@@ -279,7 +284,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             return;
         }
         // The kernel blocks write-back during a truncation, so an invalidation could wait forever.
-        putAttributes(r.answer(), changed);
+        putAttributes(r, changed);
     }
 
     private static Long time(int which, int set, int setNow, long seconds, int nanos) {

@@ -26,6 +26,7 @@ final class Request {
 
     private final ByteBuffer buffer;
     private final long root;
+    private final @Nullable Integer shownOwner;
     private int opcode;
     private long unique;
     private long inode;
@@ -35,7 +36,8 @@ final class Request {
     private PendingReply reply;
 
     /** @param root the directory that is mounted */
-    Request(ByteBuffer buffer, long root) {
+    Request(ByteBuffer buffer, long root, @Nullable Integer shownOwner) {
+        this.shownOwner = shownOwner;
         this.root = root;
         this.buffer = buffer.order(ByteOrder.nativeOrder());
     }
@@ -82,6 +84,11 @@ final class Request {
 
     int uid() {
         return uid;
+    }
+
+    /** Returns whether the kernel sees {@code owner} as the owner of every entry. */
+    boolean showsAllAsOwnedBy(int owner) {
+        return shownOwner != null && shownOwner == owner;
     }
 
     int gid() {
@@ -173,11 +180,11 @@ final class Request {
     }
 
     /** Puts that the name leads to an inode other than the root, or with null that it does not exist. */
-    static void putEntry(ByteBuffer out, @Nullable Attributes attributes, Duration nameCache) {
+    void putEntry(ByteBuffer out, @Nullable Attributes attributes, Duration nameCache) {
         putEntry(out, attributes, nameCache, ATTRIBUTE_CACHE);
     }
 
-    static void putEntry(ByteBuffer out, @Nullable Attributes attributes, Duration nameCache, Duration attributeCache) {
+    void putEntry(ByteBuffer out, @Nullable Attributes attributes, Duration nameCache, Duration attributeCache) {
         out.putLong(attributes == null ? 0 : attributes.inode());
         out.putLong(0); // generation: inode numbers are never used again
         out.putLong(nameCache.toSeconds()).putLong(attributeCache.toSeconds()).putInt(nameCache.toNanosPart())
@@ -189,13 +196,13 @@ final class Request {
         }
     }
 
-    static void put(ByteBuffer out, Attributes a) {
+    void put(ByteBuffer out, Attributes a) {
         out.putLong(a.inode()).putLong(a.size()).putLong((a.size() + 511) / 512);
         out.putLong(Math.floorDiv(a.atimeNs(), SECOND)).putLong(Math.floorDiv(a.mtimeNs(), SECOND))
                 .putLong(Math.floorDiv(a.ctimeNs(), SECOND));
         out.putInt((int) Math.floorMod(a.atimeNs(), SECOND)).putInt((int) Math.floorMod(a.mtimeNs(), SECOND))
                 .putInt((int) Math.floorMod(a.ctimeNs(), SECOND));
-        out.putInt(typeBits(a.type()) | a.mode()).putInt((int) a.linkCount()).putInt(a.uid()).putInt(a.gid());
+        out.putInt(typeBits(a.type()) | a.mode()).putInt((int) a.linkCount()).putInt(shownOwner == null ? a.uid() : shownOwner).putInt(a.gid());
         out.putInt((int) a.rdev()).putInt(BLOCK_BYTES).putInt(0);
     }
 

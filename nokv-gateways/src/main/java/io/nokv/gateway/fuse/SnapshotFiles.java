@@ -122,7 +122,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
         long version = snapshot.version();
         switch (r.opcode()) {
             case Protocol.LOOKUP -> lookup(r);
-            case Protocol.GETATTR -> Request.put(r.answer().putLong(CACHE_TIME.toSeconds()).putLong(0), attributes(r));
+            case Protocol.GETATTR -> r.put(r.answer().putLong(CACHE_TIME.toSeconds()).putLong(0), attributes(r));
             case Protocol.READLINK -> r.answer().put(attributes(r).target());
             case Protocol.OPEN -> {
                 if ((r.nextInt() & O_ACCMODE) != 0) {
@@ -146,7 +146,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
                 long offset = r.nextLong();
                 int size = r.nextInt();
                 ByteBuffer out = r.answer();
-                listing.put(out.limit(out.position() + size), offset, r.opcode() == Protocol.READDIRPLUS);
+                listing.put(out.limit(out.position() + size), offset, r.opcode() == Protocol.READDIRPLUS, r);
             }
             case Protocol.GETXATTR -> {
                 int room = r.nextInt();
@@ -234,7 +234,7 @@ final class SnapshotFiles implements KernelMount.FileSystem {
     private void lookup(Request r) {
         Stat found = find(r.inode(), r.nextString());
         if (found == null) {
-            Request.putEntry(r.answer(), null, CACHE_TIME, CACHE_TIME);
+            r.putEntry(r.answer(), null, CACHE_TIME, CACHE_TIME);
         } else {
             inodes.add(found.entry(), found.content(), null);
             r.reply().ifAbandoned(() -> inodes.forget(found.entry().inode(), 1));

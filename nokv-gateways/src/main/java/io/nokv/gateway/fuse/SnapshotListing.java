@@ -32,7 +32,7 @@ final class SnapshotListing {
     }
 
     /** Puts the entries from {@code offset} that fit. With {@code plus}, each also counts as a lookup. */
-    synchronized void put(ByteBuffer out, long offset, boolean plus) {
+    synchronized void put(ByteBuffer out, long offset, boolean plus, Request r) {
         long next = Math.max(offset, DOTS);
         ContentDirPage current = pageAt(next);
         if ((offset == 0 && !Listing.putDots(out, directory, 1, ".", plus))
@@ -49,7 +49,7 @@ final class SnapshotListing {
             }
             if (plus) {
                 inodes.add(entry, current.contents().get(index), acls);
-                Request.putEntry(out, entry.attributes(), SnapshotFiles.CACHE_TIME, SnapshotFiles.CACHE_TIME);
+                r.putEntry(out, entry.attributes(), SnapshotFiles.CACHE_TIME, SnapshotFiles.CACHE_TIME);
             }
             Listing.putItem(out, entry.inode(), next + 1, entry.attributes().type(), name);
         }

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Buckets and objects as directories and files of one mount. Every change is one transaction. Thread-safe for the gateway's own user; any other user gets an instance for each request. */
 final class Objects {
-    static final NewInode DIRECTORY = NewInode.directory(0755).inheritingGroup();
-    private static final NewInode FILE = NewInode.file(0644).inheritingGroup();
+    static final NewInode DIRECTORY = NewInode.directory(0755).omittingAll();
+    private static final NewInode FILE = NewInode.file(0644).omittingAll();
     /** How often a conditional change is tried while the object keeps changing in ways that satisfy its conditions. */
     static final int ATTEMPTS = 10;
 

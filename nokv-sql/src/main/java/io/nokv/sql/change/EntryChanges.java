@@ -120,7 +120,7 @@ final class EntryChanges {
         String mount = rows.givenMount(row, defaultMount);
         ParentDirectories.Target target = byPath
                 ? parents.create(mount, (String) rows.required(row, "path"),
-                        orZero(owner("uid", rows.given(row, "uid"))),
+                        owner("uid", rows.given(row, "uid")),
                         owner("gid", rows.given(row, "gid")))
                 : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row),
                         rows.given(row, "gid") == null);
@@ -196,10 +196,11 @@ final class EntryChanges {
             case SYMLINK -> SYMLINK_MODE;
             default -> FILE_MODE;
         };
-        return new NewInode(type, mode == null ? usual : requireMode(mode),
-                orZero(owner("uid", rows.given(row, "uid"))),
-                orZero(owner("gid", rows.given(row, "gid"))), target == null ? size : target.length, 0, times(row),
-                target);
+        int bits = mode == null ? usual : requireMode(mode);
+        Integer uid = owner("uid", rows.given(row, "uid"));
+        Integer gid = owner("gid", rows.given(row, "gid"));
+        return new NewInode(type, bits, orZero(uid), orZero(gid), target == null ? size : target.length, 0, times(row),
+                target).omitting(new NewInode.Omitted(uid == null, gid == null, mode == null ? NewInode.Omitted.USUAL_UMASK : 0));
     }
 
     private FileName name(Object[] row) {
@@ -344,7 +345,7 @@ final class EntryChanges {
         FileName toName = toText == null ? name : FileName.ofEscaped((String) toText);
         long target = toParent == null ? parent : toParent;
         if (rows.givenNotNull(row, "path") instanceof String path) {
-            ParentDirectories.Target moved = parents.create(mount, path, 0, null);
+            ParentDirectories.Target moved = parents.create(mount, path, null, null);
             target = moved.parent();
             toName = moved.name();
         }

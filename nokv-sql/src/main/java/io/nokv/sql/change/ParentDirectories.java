@@ -38,7 +38,7 @@ final class ParentDirectories {
     }
 
     /** Returns the place of a path after creating its missing parents with this owner. Without a gid, new entries inherit from their directory. */
-    Target create(String mount, String path, int uid, @Nullable Integer gid) {
+    Target create(String mount, String path, @Nullable Integer uid, @Nullable Integer gid) {
         if (!path.startsWith("/") || path.endsWith("/") || path.contains("//")) {
             throw SqlState.INVALID_NAME
                     .failure(
@@ -63,15 +63,15 @@ final class ParentDirectories {
         return new Target(parent, name, gid == null);
     }
 
-    private long directory(NamespacePath path, int uid, @Nullable Integer gid) {
+    private long directory(NamespacePath path, @Nullable Integer uid, @Nullable Integer gid) {
         Long directory = known.get(path);
         if (directory == null) {
             Entry entry = find(path);
             if (entry == null) {
                 Target target = create(path.mount(), path.path(), uid, gid);
                 entry = portions.createParent(target.creation(path.mount(),
-                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid == null ? 0 : gid, 0, 0,
-                                null, null)))
+                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid == null ? 0 : uid, gid == null ? 0 : gid, 0, 0,
+                                null, null).omitting(new NewInode.Omitted(uid == null, gid == null, NewInode.Omitted.USUAL_UMASK))))
                         .entry();
             } else {
                 portions.current().dependOnPaths(path.mount(), List.of(entry.inode()));

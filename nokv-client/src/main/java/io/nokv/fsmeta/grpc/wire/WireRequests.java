@@ -24,6 +24,7 @@ import io.nokv.proto.fsmeta.v1.InodeTimes;
 import io.nokv.proto.fsmeta.v1.LinkRequest;
 import io.nokv.proto.fsmeta.v1.LookupRequest;
 import io.nokv.proto.fsmeta.v1.NewInodeSpec;
+import io.nokv.proto.fsmeta.v1.OmittedValues;
 import io.nokv.proto.fsmeta.v1.OpenRequest;
 import io.nokv.proto.fsmeta.v1.RemoveDirRequest;
 import io.nokv.proto.fsmeta.v1.RemoveSubtreeRequest;
@@ -246,6 +247,10 @@ public final class WireRequests {
         NewInodeSpec.Builder out = NewInodeSpec.newBuilder().setType(WireValues.type(n.type())).setMode(n.mode())
                 .setUid(n.uid()).setGid(n.gid()).setSize(n.size()).setRdev(n.rdev())
                 .setInheritGroup(n.inheritsGroup()).setRestoredInode(n.number());
+        if (!n.omitted().isEmpty()) {
+            out.setOmitted(OmittedValues.newBuilder().setUid(n.omitted().uid()).setGid(n.omitted().gid())
+                    .setMaskedMode(n.omitted().maskedMode()));
+        }
         if (n.times() != null) {
             out.setTimes(InodeTimes.newBuilder().setAtimeNs(n.times().atimeNs()).setMtimeNs(n.times().mtimeNs())
                     .setCtimeNs(n.times().ctimeNs()));
@@ -272,7 +277,7 @@ public final class WireRequests {
     static NewInode newInode(SymlinkRequest q) {
         byte[] target = q.getTarget().toByteArray();
         return new NewInode(FileType.SYMLINK, 0777, q.getUid(), q.getGid(), target.length, 0,
-                q.hasTimes() ? times(q.getTimes()) : null, target, q.getInheritGroup());
+                q.hasTimes() ? times(q.getTimes()) : null, target, q.getInheritGroup()).omitting(omitted(q.getOmitted()));
     }
 
     public static Mutation.SetAttr setAttr(SetAttrRequest q) {
@@ -436,7 +441,11 @@ public final class WireRequests {
         return new NewInode(type, n.getMode(), n.getUid(), n.getGid(), n.getSize(), n.getRdev(),
                 n.hasTimes() ? times(n.getTimes()) : null, n.hasTarget() ? n.getTarget().toByteArray() : null,
                 n.getInheritGroup(), n.hasFacts() ? WireValues.facts(n.getFacts()) : SourceFacts.NONE,
-                n.getRestoredInode());
+                n.getRestoredInode(), n.hasOmitted() ? omitted(n.getOmitted()) : NewInode.Omitted.NONE);
+    }
+
+    private static NewInode.Omitted omitted(OmittedValues values) {
+        return new NewInode.Omitted(values.getUid(), values.getGid(), values.getMaskedMode());
     }
 
     private static NewInode.Times times(InodeTimes t) {

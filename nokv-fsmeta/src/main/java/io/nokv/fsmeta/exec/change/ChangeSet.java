@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -298,10 +299,11 @@ public final class ChangeSet {
             MutationChecks.check(mutation);
             return new PermittedChanges(this, on(mutation.mount()), who, subtree).apply(mutation);
         }
-        if (mutation instanceof Mutation.Create create && create.inode() != null && create.inode().inheritsGroup()) {
+        if (mutation instanceof Mutation.Create create && create.inode() != null
+                && (create.inode().inheritsGroup() || !NewInode.Omitted.NONE.equals(create.inode().omitted()))) {
             MutationChecks.check(create);
             MountChanges m = on(create.mount());
-            return Creation.in(m, create.parent(), create.inode(), 0).apply(m, create);
+            return Creation.withoutIdentity(m, create.parent(), create.inode()).apply(m, create);
         }
         return apply(mutation, subtree);
     }

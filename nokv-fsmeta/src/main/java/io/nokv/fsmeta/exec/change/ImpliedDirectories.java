@@ -18,7 +18,6 @@ import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.SessionRecord;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /** The check that a directory exists only because a path led through it, so that removing it and creating it again loses nothing. */
@@ -70,11 +69,13 @@ public final class ImpliedDirectories {
 
     private static Creation recreation(MountChanges m, long parent, NewInode template) {
         Identity who = CallContext.current().identity();
-        return who != null
-                ? new PermittedChanges(m.changes, m, who, false).creation(m.checkedAttributes(parent), template)
-                : template.inheritsGroup()
-                        ? Creation.in(m, parent, CreatePrimitive.inherited(m, parent, template), 0)
-                        : new Creation(template, List.of());
+        if (who != null) {
+            return new PermittedChanges(m.changes, m, who, false).creation(m.checkedAttributes(parent), template);
+        }
+        Creation again = Creation.withoutIdentity(m, parent, template);
+        return template.inheritsGroup()
+                ? new Creation(CreatePrimitive.inherited(m, parent, again.inode()), again.acls())
+                : again;
     }
 
     private static boolean matches(MountChanges m, Attributes directory, Creation again) {

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
@@ -315,6 +316,12 @@ public final class MountChanges {
             putMountRow(state.record().withScopes(state.record().scopes() - 1));
             topologyChanged = true;
         }
+    }
+
+    /** Returns whether the server supplies what clients omit from new entries. */
+    boolean hasPosixDefaults() {
+        admit();
+        return state.record().has(MountOption.POSIX_DEFAULTS);
     }
 
     /** Whether files may be open. */

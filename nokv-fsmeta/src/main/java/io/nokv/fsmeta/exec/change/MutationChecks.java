@@ -140,6 +140,11 @@ final class MutationChecks {
         given("type", n.type());
         given("facts", n.facts());
         mode(n.mode());
+        given("omitted", n.omitted());
+        if ((n.omitted().maskedMode() & ~0777) != 0) {
+            throw invalid("the masked mode must be between 0 and 777 (octal), not "
+                    + Integer.toOctalString(n.omitted().maskedMode()));
+        }
         notNegative("size", n.size());
         notNegative("device number", n.rdev());
         boolean device = n.type() == FileType.CHAR_DEVICE || n.type() == FileType.BLOCK_DEVICE;

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
@@ -114,6 +115,12 @@ public final class SiblingBatch {
      * @return null if the files must be created one by one. The transaction is then unchanged
      */
     public static @Nullable List<MutationResult> tryCreate(ChangeSet changes, List<NewFile> files) {
+        Mutation.Create first = files.getFirst().create();
+        MountChanges m = changes.on(first.mount());
+        // On other mounts, these files have never inherited an ACL, which could give more users access to them.
+        if (first.inode().inheritsGroup() && m.hasPosixDefaults() && Creation.defaultAcl(m, first.parent()) != null) {
+            return null;
+        }
         return tryApply(changes, () -> create(changes, files));
     }
 
@@ -121,11 +128,7 @@ public final class SiblingBatch {
         return tryApply(changes, () -> {
             if (batch.getFirst() instanceof Mutation.Create first) {
                 changes.requireOutsideTrash(first.mount(), first.parent());
-                if (batch.stream().anyMatch(step -> ((Mutation.Create) step).inode().inheritsGroup())
-                        && Creation.defaultAcl(changes.on(first.mount()), first.parent()) != null) {
-                    return batch.stream().map(step -> changes.applyOfClient((Mutation) step, false)).toList();
-                }
-                return create(changes, batch.stream().map(step -> NewFile.of((Mutation.Create) step)).toList());
+                return createOfClient(changes, batch.stream().map(Mutation.Create.class::cast).toList());
             }
             return setXattrs(changes, batch.stream().map(Mutation.SetXattr.class::cast).toList());
         });
@@ -146,6 +149,22 @@ public final class SiblingBatch {
             changes.rollbackTo(before);
             throw e;
         }
+    }
+
+    private static List<MutationResult> createOfClient(ChangeSet changes, List<Mutation.Create> creates) {
+        MountChanges m = changes.on(creates.getFirst().mount());
+        long directory = creates.getFirst().parent();
+        if (creates.stream().anyMatch(c -> Creation.inherits(m, c.inode()))
+                && Creation.defaultAcl(m, directory) != null) {
+            return creates.stream().map(c -> changes.applyOfClient(c, false)).toList();
+        }
+        if (creates.stream().noneMatch(c -> Creation.isIncomplete(m, c.inode()))) {
+            return create(changes, creates.stream().map(NewFile::of).toList());
+        }
+        creates.forEach(MutationChecks::check);
+        Attributes parent = Creation.parent(m, directory);
+        return create(changes, creates.stream().map(c -> NewFile
+                .of(new Mutation.Create(c.mount(), c.parent(), c.name(), Creation.withOwner(c.inode(), parent)))).toList());
     }
 
     private static List<MutationResult> create(ChangeSet changes, List<NewFile> files) {

@@ -142,6 +142,7 @@ final class RequestDigest {
             out.u64(n.times().atimeNs()).u64(n.times().mtimeNs()).u64(n.times().ctimeNs());
         }
         out.bytes(n.target() == null ? new byte[0] : n.target());
+        // The omitted values are left out: a retry may follow an attempt at an earlier server, which ignored them.
         if (n.inheritsGroup()) {
             out.u8(1);
         }
