@@ -144,7 +144,10 @@ final class Exchange<Q, R> {
             routed.distrustPath();
         }
         boolean isRetried = state.retriesRejection(refusal, regionUnavailable);
-        if (refusal.reason() != Reason.OVERLOADED || regionUnavailable) {
+        // An isolated node reports an unknown outcome for each change that it has forwarded.
+        boolean mayBeIsolated = refusal.reason() == Reason.OVERLOADED
+                || (refusal.reason() == Reason.UNKNOWN_OUTCOME && isRetried);
+        if (!mayBeIsolated || regionUnavailable) {
             retryOrSettle(isRetried, refusal, step);
             return;
         }

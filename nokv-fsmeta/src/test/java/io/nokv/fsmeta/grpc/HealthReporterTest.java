@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -12,9 +13,17 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import io.nokv.testing.Tier;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +33,44 @@ import org.junit.jupiter.api.Test;
 
 @Tag(Tier.SYSTEM)
 class HealthReporterTest {
+    private static FsmetaGrpcServer start(RecordingNamespace namespace, AtomicBoolean ready) {
+        return FsmetaGrpcServer.start(_ -> namespace, _ -> Admission.ALL, Authenticator.NONE,
+                GrpcServerOptions.defaults().toBuilder().port(0).build(), InsecureServerCredentials.create(),
+                SlowCalls.NONE, ready::get, ServerMemory.unlimited(), null, _ -> {}, _ -> null);
+    }
+
+    /** A node that is cut off cannot tell whether its leader has received a forwarded change. */
+    @Test
+    void aChangeWithAnUnknownOutcomeLeavesAServerThatIsNotReady() {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        List<FsmetaGrpcServer> servers = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            AtomicBoolean ready = new AtomicBoolean(true);
+            RecordingNamespace namespace = new RecordingNamespace();
+            namespace.answer(_ -> {
+                if (!hasFailed.getAndSet(true) || !ready.get()) {
+                    ready.set(false);
+                    throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "the leader did not respond");
+                }
+                assertTrue(CallContext.current().isRetry());
+                return List.of();
+            });
+            servers.add(start(namespace, ready));
+        }
+        try (NamespaceClient client = NamespaceClient.connect(
+                "127.0.0.1:" + servers.getFirst().port() + ",127.0.0.1:" + servers.getLast().port(), 1)) {
+            assertEquals(List.of(), client
+                    .transact(List.of(new Mutation.Unlink("default", Namespace.ROOT_INODE, FileName.of("f"))), null));
+        } finally {
+            servers.forEach(server -> server.close(Duration.ZERO));
+        }
+    }
+
     @Test
     void checkAndWatchFollowReadiness() {
         AtomicBoolean ready = new AtomicBoolean();
         RecordingNamespace namespace = new RecordingNamespace();
-        FsmetaGrpcServer server = FsmetaGrpcServer.start(_ -> namespace, _ -> Admission.ALL, Authenticator.NONE,
-                GrpcServerOptions.defaults().toBuilder().port(0).build(), InsecureServerCredentials.create(),
-                SlowCalls.NONE, ready::get, ServerMemory.unlimited(), null, _ -> {}, _ -> null);
+        FsmetaGrpcServer server = start(namespace, ready);
         ManagedChannel channel = Grpc
                 .newChannelBuilderForAddress("127.0.0.1", server.port(), InsecureChannelCredentials.create()).build();
         try {

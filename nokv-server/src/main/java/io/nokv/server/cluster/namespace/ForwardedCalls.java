@@ -1,6 +1,7 @@
 package io.nokv.server.cluster.namespace;
 
 import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.error.RegionUnavailable;
 import io.nokv.base.port.Ports;
@@ -92,6 +93,10 @@ public final class ForwardedCalls implements Leaders {
     /** Gives up when another node leads meanwhile: the one that was asked may be cut off. */
     private <T> T callThere(Route route, Function<ForwardedOperations, T> call) {
         WaitFree.refuse();
+        if (nodes.isIsolated()) {
+            // The cached route may still name a leader. Sending to it would turn a rejection into an unknown outcome.
+            throw NamespaceException.of(new NodeIsolated());
+        }
         String address = addressOf.apply(route.leader());
         if (address == null) {
             throw new NamespaceException(Reason.OVERLOADED,
