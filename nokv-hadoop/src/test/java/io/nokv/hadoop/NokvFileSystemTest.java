@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.CuttingProxy;
 import io.nokv.testing.Await;
 import io.nokv.testing.TestSeed;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -109,6 +111,18 @@ class NokvFileSystemTest {
 
     private void write(String inMount, String text) throws IOException {
         write(path(inMount), text.getBytes(UTF_8));
+    }
+
+    @Test
+    void aDefaultAclReplacesTheUmask() throws IOException {
+        byte[] groupWrites = HexFormat.of().parseHex("02000000" + "01000700ffffffff" + "04000700ffffffff" + "20000000ffffffff");
+        namespace.apply(new Mutation.SetXattr(mount, Namespace.ROOT_INODE, XattrName.of("system.posix_acl_default"),
+                groupWrites, Mutation.XattrMode.ANY), null);
+        write("/a/f", "x");
+        files.mkdirs(path("/private"), new FsPermission((short) 0700));
+        assertEquals(0770, files.getFileStatus(path("/a")).getPermission().toShort());
+        assertEquals(0660, files.getFileStatus(path("/a/f")).getPermission().toShort());
+        assertEquals(0700, files.getFileStatus(path("/private")).getPermission().toShort());
     }
 
     private byte[] bytes(Path path) throws IOException {

@@ -3,6 +3,7 @@ package io.nokv.gateway.s3;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -70,13 +71,24 @@ record UploadScope(long bucket, List<Long> quotas) {
         Attributes parent = deepest == 0
                 ? null
                 : gateway.namespace.batchGetAttr(gateway.mount, List.of(deepest), 0).getFirst();
-        Attributes givesGroup = replaced == null && parent != null && (parent.mode() & SETGID) != 0 ? parent : replaced;
-        (replaced == null ? limited(user, QuotaScope.OWN_USER) : limited(gateway, QuotaScope.ofUser(replaced.uid())))
+        Attributes givesOwner = replaced == null && parent != null && givesOwner(gateway, user, request, parent)
+                ? parent
+                : replaced;
+        Attributes givesGroup = replaced == null && parent != null && (parent.mode() & SETGID) != 0 ? parent : givesOwner;
+        (givesOwner == null ? limited(user, QuotaScope.OWN_USER) : limited(gateway, QuotaScope.ofUser(givesOwner.uid())))
                 .ifPresent(quotas::add);
         (givesGroup == null
                 ? limited(user, QuotaScope.OWN_GROUP)
                 : limited(gateway, QuotaScope.ofGroup(givesGroup.gid()))).ifPresent(quotas::add);
         return quotas;
+    }
+
+    /** Returns whether a new object gets the owner of its directory. A user with a uid owns it instead, and may not give the directory away. */
+    private static boolean givesOwner(Objects gateway, Objects user, Request request, Attributes directory) {
+        return (directory.uid() != 0 || directory.gid() != 0)
+                && gateway.namespace.mount(gateway.mount).has(MountOption.POSIX_DEFAULTS)
+                && user.mayApply(new Mutation.SetAttr(user.mount, directory.inode(), null, directory.uid() ^ 1, null,
+                        null, null, null, null), ObjectKey.of(request.key()).path(request.bucket()));
     }
 
     static UploadScope of(List<Xattr> xattrs) {

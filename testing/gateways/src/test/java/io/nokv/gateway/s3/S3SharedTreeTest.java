@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
@@ -87,6 +89,23 @@ class S3SharedTreeTest {
         for (String prefix : List.of("loop/", "latest/a/", "latest//", "/", "../", "v7/x", "none/")) {
             assertEquals(List.of(), list("through", prefix), prefix);
         }
+    }
+
+    @Test
+    void anObjectAndItsPartsCountForTheOwnerOfTheirDirectory() {
+        t.bucket("hers");
+        t.own.apply(new Mutation.SetAttr(MOUNT, t.inode("/hers"), null, 70, 71, null, null, null, null), null);
+        t.put("hers", "a/b", "x");
+        Attributes stored = t.own.getAttr(MOUNT, t.inode("/hers/a/b"), 0);
+        assertEquals(List.of(70, 71, 0644), List.of(stored.uid(), stored.gid(), stored.mode()));
+        t.s3.deleteObject(delete -> delete.bucket("hers").key("a/b"));
+        assertEquals(List.of(), list("hers", ""));
+
+        t.server.namespace().setQuota(MOUNT, QuotaScope.ofUser(70), 100, 0);
+        String id = begin("hers", "c/d");
+        fails("QuotaExceeded", () -> part("hers", "c/d", id, 1, 101));
+        t.s3.abortMultipartUpload(abort -> abort.bucket("hers").key("c/d").uploadId(id));
+        t.server.namespace().setQuota(MOUNT, QuotaScope.ofUser(70), 0, 0);
     }
 
     @Test
