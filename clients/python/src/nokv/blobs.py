@@ -49,6 +49,25 @@ def _make_private(directory: str) -> None:
         os.chmod(directory, 0o700)
 
 
+def _create_shard(shard: str) -> int:
+    """Creates a shard unless it exists. Root gives it to the store's owner, who could not write to it otherwise.
+
+    Returns the uid that also gets the new blobs, which is the owner of a private store, or 0.
+    """
+    root = os.path.dirname(shard)
+    store = os.stat(root) if os.name == "posix" and os.geteuid() == 0 and os.path.isdir(root) else None
+    if store and store.st_uid and not os.path.isdir(shard):
+        draft = f"{root}/shard.{os.urandom(8).hex()}"
+        os.mkdir(draft)
+        try:
+            os.lchown(draft, store.st_uid, -1)
+            os.rename(draft, shard)
+        except OSError:  # Another writer was first, or NFS has taken root's rights.
+            os.rmdir(draft)
+    os.makedirs(shard, exist_ok=True)
+    return store.st_uid if store and not store.st_mode & 0o077 else 0
+
+
 class FsspecBlobStore:
     """Blobs in any fsspec file system, such as a local directory or "s3://bucket/prefix". Picklable.
 
@@ -92,8 +111,11 @@ class FsspecBlobStore:
         shard = os.path.dirname(path)
         if self._is_private:
             _make_private(os.path.dirname(shard))
-        os.makedirs(shard, exist_ok=True)
+        owner = _create_shard(shard)
         with open(path, "wb") as file:
+            if owner:
+                with contextlib.suppress(OSError):
+                    os.fchown(file.fileno(), owner, -1)
             file.write(data)
             file.flush()
             os.fsync(file.fileno())

@@ -7,6 +7,10 @@ import io.nokv.server.database.DataDirectoryRecipe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +30,7 @@ final class MountOptionsTest {
     }
 
     @Test
-    void aProjectsMountsHaveThemUntilTheyAreTurnedOff() throws IOException {
+    void aProjectsMountsHaveThemUntilTheyAreTurnedOff() throws Exception {
         UserShell project = home.cd("p");
         project.ok("init");
         project.ok("mount register other");
@@ -35,6 +39,11 @@ final class MountOptionsTest {
         project.ok("mount set-storage default --serve-blobs=false");
         project.ok("init --convert");
         assertEquals(List.of("posix_defaults"), options(project, "default"));
+        try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + project.file("nokv-data"));
+                Statement sql = connection.createStatement();
+                ResultSet row = sql.executeQuery("SELECT 1 FROM MOUNT_STORAGE() WHERE posix_defaults AND NOT serve_blobs")) {
+            assertTrue(row.next());
+        }
     }
 
     @Test

@@ -33,6 +33,8 @@ public final class DirectoryStore implements BlobStore {
 
     private final Path root;
     private final Set<Path> durableShards = ConcurrentHashMap.newKeySet();
+    /** Set if root writes to the store of another user. */
+    private volatile @Nullable StoreAccount account;
 
     public DirectoryStore(Path root) {
         this.root = root;
@@ -82,6 +84,11 @@ public final class DirectoryStore implements BlobStore {
         Path shard = shard(blob);
         if (!durableShards.contains(shard)) {
             requireRoot();
+            StoreAccount found = StoreAccount.of(root);
+            account = found;
+            if (found != null) {
+                found.createShard(shard);
+            }
             // Another process may have created the shard without having synced it yet.
             Files.createDirectories(shard);
             force(root);
@@ -147,8 +154,12 @@ public final class DirectoryStore implements BlobStore {
         }
     }
 
-    private static void write(Path file, byte[] bytes, int length, boolean syncs) throws IOException {
+    private void write(Path file, byte[] bytes, int length, boolean syncs) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            StoreAccount user = account;
+            if (user != null) {
+                user.adopt(file);
+            }
             for (int done = 0; done < length;) {
                 done += channel.write(ByteBuffer.wrap(bytes, done, Math.min(length - done, TRANSFER_BYTES)));
             }
@@ -234,6 +245,7 @@ public final class DirectoryStore implements BlobStore {
     @Override
     public void claim(String owner, boolean replace) throws IOException {
         requireRoot();
+        account = StoreAccount.of(root);
         byte[] text = (owner + "\n").getBytes(UTF_8);
         // Other processes never see a partial file.
         Path draft = root.resolve(OWNER + "." + UUID.randomUUID());

@@ -131,6 +131,8 @@ final class PosixDefaultsTest {
             List<String> expected = python(Files.createDirectory(scratch.resolve("local")), GROW + AS_OWNERS + LIST)
                     .lines().toList();
             python(t.mounted, GROW);
+            t.client.contents().setStorage(MOUNT, t.client.mount(MOUNT).storage()
+                    .withBlobStore(Files.createDirectories(scratch.resolve("contents")).toString()));
             for (int i = 0; i < DIRECTORIES; i++) {
                 createWithoutOwner(server, t.client, "/d" + i);
                 push(server, "/d" + i);
