@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The owners, modes and ACLs of new entries, compared with those that Linux gives them. */
 @Tag(Tier.SYSTEM)
 final class PosixDefaultsTest {
-    private static final int DIRECTORIES = 30;
+    private static final int DIRECTORIES = Tier.size(10, 100);
     private static final int FILES = 10;
     /** Creates random directories, and entries in them as random users. */
     private static final String GROW = """
