@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import contextlib
 import threading
-from typing import Callable, ContextManager, Iterator, Sequence, TypeVar
+from concurrent.futures import Future
+from typing import Any, Callable, ContextManager, Hashable, Iterator, Sequence, TypeVar
 
 DEFAULT_BATCH_SIZE = 64
 DEFAULT_BATCH_BYTES = 256 << 20
@@ -59,6 +60,32 @@ def reserve(size: int) -> ContextManager[object]:
     return _UNLIMITED if budget is None else budget.reserve(size)
 
 
+def combined(key: Hashable, item: _T, call: Callable[[list[_T]], list[_R]]) -> _R:
+    """Returns the result of `call` for one item. In a batch, the items that wait under the same key share a call."""
+    queues: dict[Hashable, list[tuple[_T, Future[_R | None]]]] = getattr(_thread, "queues", {})
+    queue = queues.setdefault(key, [])
+    own: Future[_R | None] = Future()
+    queue.append((item, own))
+    with server_call():
+        taken = []
+        with contextlib.suppress(IndexError):
+            while True:
+                taken.append(queue.pop())
+        results: Sequence[_R | None] = [None] * len(taken)
+        try:
+            if taken:
+                results = call([one for one, _ in taken])
+        except Exception:
+            if [future for _, future in taken] == [own]:
+                raise
+        finally:
+            for (_, future), result in zip(taken, results):
+                future.set_result(result)
+    # After a shared call has failed, each item gets its own result or error.
+    result = own.result()
+    return call([item])[0] if result is None else result
+
+
 def run(read: Callable[[_T], _R], items: Sequence[_T], threads: int, max_bytes: int,
         returned: tuple[type[Exception], ...] = ()) -> list[_R | Exception]:
     """Returns the result of `read` for each item, or its exception if that has one of the types `returned`.
@@ -71,6 +98,7 @@ def run(read: Callable[[_T], _R], items: Sequence[_T], threads: int, max_bytes: 
     failures: dict[int, BaseException] = {}
     pending = list(reversed(range(len(items))))
     calls, budget = threading.Semaphore(_MAX_CALLS), _ByteBudget(max_bytes)
+    queues: dict[Hashable, Any] = {}
 
     def work() -> None:
         while not failures:
@@ -86,7 +114,7 @@ def run(read: Callable[[_T], _R], items: Sequence[_T], threads: int, max_bytes: 
                 failures[index] = error
 
     def work_within_limits() -> None:
-        _thread.calls, _thread.budget = calls, budget
+        _thread.calls, _thread.budget, _thread.queues = calls, budget, queues
         work()
 
     workers: list[threading.Thread] = []

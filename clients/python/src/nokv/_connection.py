@@ -11,7 +11,7 @@ import time
 from typing import Any, Iterator, Sequence
 
 from nokv._routing import Destination, Router
-from nokv._wire import MAX_RESPONSE_BYTES, Failure, Metadata, Stream, Tls, Wire, is_loopback, open_wire
+from nokv._wire import MAX_RESPONSE_BYTES, Failure, Metadata, Stream, Tls, Transfer, Wire, is_loopback, open_wire
 from nokv.errors import NokvError, UnknownOutcome, error
 from nokv.model import Identity
 
@@ -135,7 +135,10 @@ class Connection:
             numbers = (identity.uid, identity.gid, identity.umask, *identity.groups)
             self._metadata += (("nokv-identity", " ".join(map(str, numbers))),)
         self.server = self.servers[0]
+        # The server that has last carried blobs. Not every node may have access to a blob store.
+        self.blob_server = self.server
         self._wires: dict[int, Wire] = {}
+        self._blob_wires: dict[int, Wire] = {}
         self._leader_routing = leader_routing
         # By process, because a forked child must not repeat its parent's request ids.
         self._routers: dict[int, Router] = {}
@@ -143,7 +146,7 @@ class Connection:
         self.mounts: dict[str, tuple[float, object]] = {}
 
     def __getstate__(self) -> dict[str, Any]:
-        return {**self.__dict__, "_wires": {}, "_routers": {}, "mounts": {}}
+        return {**self.__dict__, "_wires": {}, "_blob_wires": {}, "_routers": {}, "mounts": {}}
 
     def require_directory(self, directory_id: str) -> None:
         """Binds all calls to the server of one data directory. The first check carries no login."""
@@ -158,13 +161,14 @@ class Connection:
     def _headers(self) -> Metadata:
         return self._metadata if self._token_file is None else self._metadata + self._token_file.header()
 
-    def _wire(self) -> Wire:
+    def _wire(self, for_blobs: bool = False) -> Wire:
         # No lock: another thread could hold it during a fork. A wire has no resources before its first call.
         pid = os.getpid()
-        wire = self._wires.get(pid)
+        wires = self._blob_wires if for_blobs else self._wires
+        wire = wires.get(pid)
         if wire is None:
-            _inherited.extend(other for owner, other in list(self._wires.items()) if owner != pid)
-            wire = self._wires.setdefault(pid, open_wire(self._tls))
+            _inherited.extend(other for owner, other in list(wires.items()) if owner != pid)
+            wire = wires.setdefault(pid, open_wire(self._tls))
         return wire
 
     def router(self) -> Router | None:
@@ -239,6 +243,9 @@ class Connection:
     def stream(self, server: str, method: str, request: bytes, extra: Metadata = ()) -> Stream:
         return self._wire().stream(server, method, request, self._headers() + extra)
 
+    def transfer(self, server: str, transfer: Transfer, extra: Metadata) -> list[bytes]:
+        return self._wire(for_blobs=True).transfer(server, transfer, self._headers() + extra)
+
     def responses(self, method: str, request: bytes, repeat: Repeat, extra: Metadata) -> Iterator[bytes]:
         """Yields the responses of a streaming call, which has no time limit. It is retried only before its first response."""
         deadline = time.monotonic() + self.timeout
@@ -267,6 +274,7 @@ class Connection:
             time.sleep(backoff(attempt // len(self.servers)))
 
     def close(self) -> None:
-        wire = self._wires.pop(os.getpid(), None)
-        if wire is not None:
-            wire.close()
+        for wires in (self._wires, self._blob_wires):
+            wire = wires.pop(os.getpid(), None)
+            if wire is not None:
+                wire.close()

@@ -1,14 +1,22 @@
-"""The replacement of local files by downloads."""
+"""The local side of uploads and downloads."""
 
 from __future__ import annotations
 
 import contextlib
 import errno
 import os
+import re
 import stat
-from typing import BinaryIO, Iterator
+from typing import Any, BinaryIO, Iterator
 
 _ACL = "system.posix_acl_access"
+_REMOTE_URL = re.compile(r"(?!file:|local:)[A-Za-z][A-Za-z0-9+.-]+://")
+
+
+def require_local(paths: Any) -> None:
+    for path in paths if isinstance(paths, (list, tuple)) else [paths]:
+        if isinstance(path, str) and _REMOTE_URL.match(path):
+            raise ValueError(f"expected a local path, but {path} is a URL")
 
 
 @contextlib.contextmanager

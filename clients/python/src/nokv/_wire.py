@@ -13,6 +13,7 @@ import pickle
 import subprocess
 import sys
 import threading
+import time
 from dataclasses import dataclass
 from typing import IO, Any, Callable, Iterator, Protocol
 
@@ -74,12 +75,27 @@ class Tls:
     roots: bytes | None
 
 
+@dataclass(frozen=True)
+class Transfer:
+    """A call that carries blobs. It has a connection of its own, so that it does not delay metadata, and fails only if it makes no progress.
+
+    `examine` replaces each response. The call stays open until it has seen the first one. It must be picklable.
+    """
+
+    method: str
+    requests: list[bytes]
+    stall_seconds: float
+    examine: Callable[[bytes], bytes] | None = None
+
+
 class Wire(Protocol):
     """The channels of one process to any number of servers. Thread-safe."""
 
     def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes: ...
 
     def stream(self, server: str, method: str, request: bytes, metadata: Metadata) -> Stream: ...
+
+    def transfer(self, server: str, transfer: Transfer, metadata: Metadata) -> list[bytes]: ...
 
     def close(self) -> None: ...
 
@@ -118,18 +134,20 @@ class _Channels:
         _grpc_pid = os.getpid()
         self._tls = tls
         self._lock = threading.Lock()
-        self._channels: dict[str, Any] = {}
+        self._channels: dict[tuple[str, bool], Any] = {}
 
-    def _channel(self, server: str) -> Any:
+    def _channel(self, server: str, for_blobs: bool = False) -> Any:
+        key = (server, for_blobs)
         with self._lock:
-            if server not in self._channels:
+            if key not in self._channels:
                 options = _OPTIONS + ([("grpc.enable_http_proxy", 0)] if is_loopback(server) else [])
+                options += [("grpc.use_local_subchannel_pool", 1)] if for_blobs else []
                 # Without the scheme, a host named "unix" would be taken for one.
                 target = "dns:///" + server
-                self._channels[server] = (
+                self._channels[key] = (
                     grpc.insecure_channel(target, options) if self._tls is None
                     else grpc.secure_channel(target, grpc.ssl_channel_credentials(self._tls.roots), options))
-            return self._channels[server]
+            return self._channels[key]
 
     def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes:
         try:
@@ -148,6 +166,43 @@ class _Channels:
                 raise _failure(error) from None
 
         return Stream(responses(), call.cancel)
+
+    def transfer(self, server: str, transfer: Transfer, metadata: Metadata) -> list[bytes]:
+        examined, ended, stalled = threading.Event(), threading.Event(), threading.Event()
+        progress = time.monotonic()
+
+        def requests() -> Iterator[bytes]:
+            nonlocal progress
+            for request in transfer.requests:
+                yield request
+                progress = time.monotonic()
+            if transfer.examine is not None:
+                examined.wait()
+
+        def watch() -> None:
+            while not ended.wait(progress + transfer.stall_seconds - time.monotonic()):
+                if time.monotonic() - progress >= transfer.stall_seconds:
+                    stalled.set()
+                    call.cancel()
+                    return
+
+        call = self._channel(server, True).stream_stream(_path(transfer.method))(requests(), metadata=metadata)
+        try:
+            threading.Thread(target=watch, name="nokv-watchdog", daemon=True).start()
+            responses = []
+            for response in call:
+                responses.append(response if transfer.examine is None else transfer.examine(response))
+                progress = time.monotonic()
+                examined.set()
+            return responses
+        except grpc.RpcError as error:
+            if stalled.is_set():
+                raise Failure("DEADLINE_EXCEEDED", f"no progress for {transfer.stall_seconds} seconds") from None
+            raise _failure(error) from None
+        finally:
+            ended.set()
+            examined.set()
+            call.cancel()
 
     def close(self) -> None:
         with self._lock:
@@ -203,12 +258,18 @@ class _Relays:
         self._idle: list[_Relay] = []
 
     def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes:
+        return self._run((server, method, request, metadata, timeout)) or b""
+
+    def transfer(self, server: str, transfer: Transfer, metadata: Metadata) -> list[bytes]:
+        return list(self._run((server, transfer, metadata)))
+
+    def _run(self, call: tuple[Any, ...]) -> Any:
         try:
             relay = self._idle.pop()
         except IndexError:
             relay = _Relay(self._tls)
         try:
-            relay.send((server, method, request, metadata, timeout))
+            relay.send(call)
             response = relay.receive()
         except BaseException:
             relay.close()
@@ -216,7 +277,7 @@ class _Relays:
         self._idle.append(relay)
         if isinstance(response, Failure):
             raise response
-        return response or b""
+        return response
 
     def stream(self, server: str, method: str, request: bytes, metadata: Metadata) -> Stream:
         relay = _Relay(self._tls)
@@ -263,7 +324,12 @@ def serve_relay() -> None:
     try:
         while True:
             call = pickle.load(requests)
-            if call[-1] is None:
+            if isinstance(call[1], Transfer):
+                try:
+                    _write(responses, wire.transfer(*call))
+                except Failure as failure:
+                    _write(responses, failure)
+            elif call[-1] is None:
                 # This thread must notice the end of the input while the stream is silent.
                 threading.Thread(target=run, args=call, daemon=True).start()
             else:

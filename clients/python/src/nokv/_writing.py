@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import io
 import os
@@ -16,8 +17,9 @@ from fsspec.transaction import Transaction
 
 from nokv import steps
 from nokv._calls import batches
-from nokv._checksums import MAX_DATA_BYTES, checksums
+from nokv._checksums import MAX_DATA_BYTES
 from nokv._connection import backoff
+from nokv._transfers import CALL_BYTES, MAX_ITEMS, SMALL_BYTES
 from nokv.blobs import BlobStores, ContentReader
 from nokv.client import Client, content_steps
 from nokv.errors import AlreadyExists, ConditionFailed, IsADirectory, NokvError, NotFound
@@ -55,6 +57,7 @@ class WrittenFile(AbstractBufferedFile):
                  exclusive: bool, block_size: int | None, autocommit: bool, sha256: bool = False) -> None:
         self._digest = hashlib.sha256() if sha256 else None
         self.transaction: FileTransaction | None = None
+        self.batch: UploadBatch | None = None
         self.copied_content: Content | None = None  # A reference without blobs, which takes the place of written bytes.
         self._client = client
         self._inner = inner
@@ -88,22 +91,30 @@ class WrittenFile(AbstractBufferedFile):
             self._digest.update(data)
         if final and not self._extents and len(data) <= MAX_INLINE_BYTES:
             self._inline = data
-        else:
-            for start in range(0, len(data), MAX_DATA_BYTES):
-                self._upload(data[start:start + MAX_DATA_BYTES], self._extents)
+        elif final and self.batch and not self._extents and len(data) <= SMALL_BYTES and self._stores.uses_server(self._client):
+            self.batch.add(self, data)
+            return True
+        elif data:
+            self._upload(data, self._extents)
         self._upload_failed = False
-        if final and self.autocommit:
+        if final and self.batch:
+            self.batch.add(self, b"")
+        elif final and self.autocommit:
             self.commit()
         return True
 
     def _upload(self, data: bytes, extents: list[Extent]) -> None:
-        """Stores a blob, and adds it to the end of `extents`."""
-        store = self._stores.of(self._client)
-        (self.transaction or self).renew()
-        blob = self._client.begin_uploads()[0]
-        store.write(blob, data + checksums(blob, data))
-        self._blobs.append(blob)
-        extents.append(Extent(extents[-1].offset + extents[-1].length if extents else 0, len(data), blob, 0, len(data)))
+        """Stores bytes in blobs, and adds them to the end of `extents`."""
+        size = CALL_BYTES if self._stores.uses_server(self._client) else MAX_DATA_BYTES
+        if self.batch:
+            self.batch.flush()  # Small files do not wait for a large one.
+        for start in range(0, len(data), size):
+            part = data[start:start + size]
+            (self.transaction or self).renew()
+            blob = self._client.begin_uploads()[0]
+            self._stores.write(self._client, blob, part)
+            self._blobs.append(blob)
+            extents.append(Extent(extents[-1].offset + extents[-1].length if extents else 0, len(part), blob, 0, len(part)))
 
     def renew(self) -> None:
         """Extends the leases of the uploaded blobs from time to time."""
@@ -182,6 +193,49 @@ class WrittenFile(AbstractBufferedFile):
     def __del__(self) -> None:
         # The file stays open, because a compressor's finalizer may still write to it.
         self._dealloc_warn(self)
+
+
+class UploadBatch:
+    """The closed files of one `put` or `pipe` whose small blobs go through the server in one call. They are committed in their order."""
+
+    def __init__(self) -> None:
+        self._waiting: list[tuple[WrittenFile, bytes]] = []
+
+    def __enter__(self) -> UploadBatch:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.flush()
+
+    def add(self, file: WrittenFile, data: bytes) -> None:
+        """Adds a file with the bytes that it has yet to upload, which may be none."""
+        if self._waiting and self._waiting[0][0]._client.mount != file._client.mount:
+            self.flush()
+        self._waiting.append((file, data))
+        if len(self._waiting) == MAX_ITEMS or not 0 < sum(len(one) for _, one in self._waiting) <= CALL_BYTES - SMALL_BYTES:
+            self.flush()
+
+    def flush(self) -> None:
+        waiting, self._waiting = self._waiting, []
+        try:
+            if uploads := [(file, data) for file, data in waiting if data]:
+                client = uploads[0][0]._client
+                for blob, (file, data) in zip(client.begin_uploads(len(uploads)), uploads):
+                    file._blobs.append(blob)
+                    file._extents.append(Extent(0, len(data), blob, 0, len(data)))
+                client.write_blobs({file._blobs[0]: data for file, data in uploads})
+            while waiting:
+                file = waiting[0][0]
+                file._upload_failed = False
+                if file.autocommit:
+                    file.commit()
+                del waiting[0]
+        finally:
+            for file, _ in waiting:
+                file._ended = True
+            if waiting:
+                with contextlib.suppress(NokvError):  # The leases release the blobs too.
+                    waiting[0][0]._client.abort_uploads(blob for file, _ in waiting for blob in file._blobs)
 
 
 class AppendedFile(WrittenFile):

@@ -10,14 +10,16 @@ from typing import Any, Iterator, Mapping, Protocol
 import fsspec.core
 from fsspec.implementations.local import LocalFileSystem
 
-from nokv._checksums import read_verified
+from nokv._blob_route import BlobRoute
+from nokv._checksums import checksums, read_verified
 from nokv._forks import protected
 from nokv._locations import LocationReader
 from nokv._s3 import with_policy
 from nokv._storage import local_path, s3_options
+from nokv._transfers import ServedBlobs
 from nokv.client import Client
 from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError
-from nokv.model import Entry
+from nokv.model import Entry, Extent
 
 
 class BlobStore(Protocol):
@@ -143,10 +145,25 @@ class MountBlobStore(FsspecBlobStore):
         self.mount = mount
         self._client = client
         self._is_owner = False
+        self._route = BlobRoute(client, mount, "" if self._url.startswith("s3://") else local_path(self._url) or self._url)
+
+    def uses_server(self) -> bool:
+        """Returns whether the file system and `ContentReader` transfer the mount's bytes through the server. This object never does."""
+        return self._route.uses_server(self._is_accessible)
+
+    def _is_accessible(self) -> bool:
+        try:
+            filesystem, directory = self._root()
+            with contextlib.suppress(FileNotFoundError):
+                filesystem.cat_file(directory.rstrip("/") + "/owner")
+            return not isinstance(filesystem, LocalFileSystem) or os.access(directory, os.W_OK)
+        except Exception:  # The rights, the credentials or s3fs are missing.
+            return False
 
     def _root(self) -> tuple[Any, str]:
         if self._url.startswith("s3://"):
             return super()._root()
+        self._route.require_proof()
         return LocalFileSystem(), local_path(self._url) or self._url
 
     def _require_owner(self, claim: bool) -> None:
@@ -213,6 +230,26 @@ class BlobStores:
             store = self._recorded[mount.name] = MountBlobStore(client, **self._options)
         return store
 
+    def uses_server(self, client: Client) -> bool:
+        store = self.of(client)
+        return isinstance(store, MountBlobStore) and store.uses_server()
+
+    def switches_after(self, client: Client, error: Exception) -> bool:
+        """Returns whether the server takes over after a direct request has failed."""
+        store = self.of(client)
+        return isinstance(store, MountBlobStore) and store._route.switches_after(error)
+
+    def write(self, client: Client, blob: str, data: bytes) -> None:
+        """Stores a blob with its checksums, directly or through the server."""
+        if not self.uses_server(client):
+            try:
+                self.of(client).write(blob, data + checksums(blob, data))
+                return
+            except Exception as error:
+                if not self.switches_after(client, error):
+                    raise
+        client.write_blobs({blob: data})
+
 
 class ContentReader:
     """A reader of file bytes from inline data, from a location, or from the blobs of extents. It verifies their checksums.
@@ -257,11 +294,29 @@ class ContentReader:
         with _reading(entry, "its extents"):
             extents = list(self._client.extents(entry, start, end))
         result = bytearray(end - start)
-        for extent in extents:
-            with _reading(entry, "blob " + extent.blob):
-                part = read_verified(extent, functools.partial(_read_blob, self._stores.of(self._client), extent.blob))
-            result[extent.offset - start:extent.offset - start + extent.length] = part
+        with _reading(entry, "its blobs"):
+            for offset, part in self._parts(entry, extents) if extents else ():
+                result[offset - start:offset - start + len(part)] = part
         return bytes(result)
+
+    def _parts(self, entry: Entry, extents: list[Extent]) -> Iterator[tuple[int, bytes | memoryview]]:
+        """Yields the bytes of extents, with their offsets in the file."""
+        if not self._stores.uses_server(self._client):
+            try:
+                for extent in extents:
+                    with _reading(entry, "blob " + extent.blob):
+                        part = read_verified(extent, functools.partial(_read_blob, self._stores.of(self._client), extent.blob))
+                    yield extent.offset, part
+                return
+            except NokvError as error:
+                if not self._stores.switches_after(self._client, error):
+                    raise
+        try:
+            yield from ServedBlobs(self._client).read(entry, extents)
+        except NokvError as error:
+            if error.reason == "BLOB_NOT_FOUND":
+                raise NokvError("IO_ERROR", f"cannot read {entry.name!r}: {error}") from error
+            raise
 
 
 def _read_blob(store: BlobStore, blob: str, start: int, end: int) -> bytes:

@@ -7,11 +7,12 @@ import functools
 import os
 import pathlib
 from dataclasses import replace
-from typing import Callable, Concatenate, Iterable, Iterator, ParamSpec, Sequence
+from typing import Callable, Concatenate, Iterable, Iterator, ParamSpec, Mapping, Sequence
 
 from nokv import _discovery, steps
 from nokv._calls import PAGE, batches, millis
 from nokv._connection import Connection
+from nokv._transfers import ServedBlobs
 from nokv._wire import Tls
 from nokv.admin import AdminCalls
 from nokv.drafts import DraftCalls
@@ -229,6 +230,10 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls):
         """Returns new blob ids. A blob that no file refers to after `lease` seconds is released."""
         request = pb.BeginUploadsRequest(mount=self.mount, count=count, lease_ms=millis(lease), near=near)
         return [blob.hex() for blob in self._call("BeginUploads", request, pb.UploadsResponse).blobs]
+
+    def write_blobs(self, blobs: Mapping[str, bytes]) -> None:
+        """Stores the caller's own uploads through the server. Each has 1 byte to 16 MiB, and its length is its extents' `checksum_offset`."""
+        ServedBlobs(self).write(blobs.items())
 
     def adopt_blobs(self, blobs: Iterable[str], *, lease: float = 3600.0) -> None:
         """Takes over the blobs of an export as uploads of this mount. Only an administrator may call it."""

@@ -6,7 +6,6 @@ import contextlib
 import datetime
 import functools
 import os
-import re
 import threading
 from glob import has_magic
 from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
@@ -25,7 +24,7 @@ from nokv._read_directories import ReadDirectories
 from nokv._snapshot_cache import DEFAULT_CACHE_BYTES, SnapshotCache
 from nokv._transactions import OpenTransactions, SharedTransaction
 from nokv._url_servers import UrlServers
-from nokv._writing import AppendedFile, CompressedFile, WrittenFile, already_exists
+from nokv._writing import AppendedFile, CompressedFile, UploadBatch, WrittenFile, already_exists
 from nokv.blobs import BlobStore, BlobStores, ContentReader, FsspecBlobStore
 from nokv.client import Client
 from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError, NotADirectory, NotFound
@@ -37,7 +36,6 @@ _SCHEME = "nokv://"
 _BUFFERED_BLOCKS = 4
 # The host that means the discovered server. An empty host does too, but some libraries merge the slashes of a URL.
 _DISCOVERED = "_"
-_REMOTE_URL = re.compile(r"(?!file:|local:)[A-Za-z][A-Za-z0-9+.-]+://")
 
 
 class _MountClient(Client):
@@ -411,6 +409,7 @@ class NokvFileSystem(AbstractFileSystem):
         transaction = self._transactions.current()
         autocommit = options.pop("autocommit", transaction is None)
         file = self._open(self._strip_protocol(path), mode, block_size, autocommit, cache_options, **options)
+        file.batch = options.get("_batch")
         if not autocommit:
             (transaction or self.transaction).add(file)
         return file if codec is None else CompressedFile(file, compr[codec])
@@ -432,6 +431,10 @@ class NokvFileSystem(AbstractFileSystem):
         if mode == "ab":
             return AppendedFile(self, path, client, inner, self._stores, self._reader(client), block_size, autocommit)
         return WrittenFile(self, path, client, inner, self._stores, mode == "xb", block_size, autocommit, self._sha256)
+
+    def pipe(self, path: Any, value: Any = None, **options: Any) -> None:
+        with UploadBatch() as batch:
+            super().pipe(path, value, _batch=batch, **options)
 
     def pipe_file(self, path: str, value: bytes, mode: str = "overwrite", **options: Any) -> None:
         with self.open(path, "xb" if mode == "create" else "wb", **options) as file:
@@ -529,7 +532,7 @@ class NokvFileSystem(AbstractFileSystem):
     def get(self, rpath: Any, lpath: Any, recursive: bool = False, callback: Any = None, batch_size: int | None = None,
             **options: Any) -> None:
         """Downloads files concurrently."""
-        _require_local(lpath)
+        _local.require_local(lpath)
         callback = callback or NoOpCallback()
         copies = _patterns.plan(self, rpath, LocalFileSystem(), lpath, recursive, options.get("maxdepth"),
                                 functools.partial(super().get, **options))
@@ -549,15 +552,16 @@ class NokvFileSystem(AbstractFileSystem):
         self._run_batch(download, copies, batch_size if len({target for _, target in copies}) == len(copies) else 1)
 
     def put(self, lpath: Any, rpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
-        _require_local(lpath)
+        _local.require_local(lpath)
         callback = callback or NoOpCallback()
         copies = _patterns.plan(LocalFileSystem(), lpath, self, rpath, recursive, options.get("maxdepth"),
                                 functools.partial(super().put, **options))
         options.pop("maxdepth", None)
         callback.set_size(len(copies))
-        for names in callback.wrap(copies):
-            with contextlib.ExitStack() as stack:
-                self.put_file(*names, **_branched(callback, names, options, stack))
+        with UploadBatch() as batch:
+            for names in callback.wrap(copies):
+                with contextlib.ExitStack() as stack:
+                    self.put_file(*names, _batch=batch, **_branched(callback, names, options, stack))
 
     def put_file(self, lpath: Any, rpath: str, callback: Any = None, mode: str = "overwrite",
                  _planned: list[tuple[str, str]] | None = None, **options: Any) -> None:
@@ -591,7 +595,7 @@ class NokvFileSystem(AbstractFileSystem):
                     into.write(data)
                     callback.relative_update(len(data))
 
-        _require_local(lpath)
+        _local.require_local(lpath)
         if outfile is not None or not isinstance(lpath, (str, os.PathLike)):
             download(lpath if outfile is None else outfile)
             return
@@ -648,12 +652,6 @@ def _strip_servers(kind: type[NokvFileSystem], servers: UrlServers, path: Any) -
         if named := kind._get_kwargs_from_urls(str(one)).get("servers"):
             servers.check(named)
     return kind._strip_protocol(path)
-
-
-def _require_local(paths: Any) -> None:
-    for path in paths if isinstance(paths, (list, tuple)) else [paths]:
-        if isinstance(path, str) and _REMOTE_URL.match(path):
-            raise ValueError(f"expected a local path, but {path} is a URL")
 
 
 def _remove(client: Client, path: str, recursive: bool) -> None:
