@@ -114,6 +114,9 @@ final class Listing {
             next = page.next();
             version = page.version();
             for (TreePage.Item item : page.items()) {
+                if (UploadArea.contains(item)) {
+                    continue;
+                }
                 byte[] common = delimiter.isEmpty() ? null : commonPrefix(item.key(), prefix, delimiter);
                 if (common == null) {
                     found.add(item);

@@ -90,6 +90,16 @@ final class Objects {
         return confined;
     }
 
+    boolean isOfAccessKey() {
+        return isOfUser;
+    }
+
+    /** Checks the gateway's own user, which may have only grants on directories if the gateway has no keys. Call it before serving. */
+    void detectConfinement() {
+        confined = null;
+        var _ = isConfined();
+    }
+
     /** Returns the version at which a request that names {@code requested}, or 0, reads a bucket. */
     long version(String bucket, long requested) {
         SnapshotBucket served = snapshots.get(bucket);
@@ -150,7 +160,7 @@ final class Objects {
     /** Requires that a bucket exists. For any user but the gateway's own, {@link #requireWritable} includes this check. */
     void requireBucketOfGateway(String bucket) {
         if (!isOfUser) {
-            bucket(bucket, 0);
+            requireBucket(bucket, 0);
         }
     }
 

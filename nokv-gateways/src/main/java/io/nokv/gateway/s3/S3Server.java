@@ -86,11 +86,19 @@ public final class S3Server implements AutoCloseable {
             buckets.put(name, new SnapshotBucket(snapshot, namespace));
         });
         Objects gateway = new Objects(namespace, mount, contents, Map.copyOf(buckets), null);
+        if (options.keys() == null) {
+            gateway.detectConfinement();
+        }
         S3Server started = new S3Server(gateway, options);
         contents.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
-                () -> new Uploads(gateway, gateway).expire(agreedTime(namespace).minus(UPLOAD_LIFETIME)));
+                () -> new Uploads(gateway, gateway).expire(uploadExpiry(namespace)));
         started.server.start(started::handle);
         return started;
+    }
+
+    /** Returns the time before which an upload's last part makes it abandoned. */
+    static Instant uploadExpiry(Namespace namespace) {
+        return agreedTime(namespace).minus(UPLOAD_LIFETIME);
     }
 
     private static void requireFreeName(Objects directories, String bucket) {

@@ -2,7 +2,6 @@ package io.nokv.gateway.s3;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import java.time.Instant;
@@ -81,17 +80,17 @@ final class UploadListing {
         long version = gateway.namespace.readVersion();
         long inode = gateway.findBucket(request.bucket(), version);
         String bucket = "/" + request.bucket() + "/";
-        forEach(gateway, version, upload -> {
+        UploadArea.above(user, request.bucket(), prefix).forEach(area -> forEach(gateway, area, version, upload -> {
             String path = StoredObject.text(upload.xattrs(), Uploads.TARGET.escaped());
             if (path != null && path.startsWith(bucket + prefix) && UploadScope.of(upload.xattrs()).isIn(inode)) {
                 add(path.substring(bucket.length()), upload.entry());
             }
-        });
+        }));
     }
 
-    /** Visits the directories of the mount's unfinished uploads, each with its target and its scope. */
-    static void forEach(Objects gateway, long version, Consumer<TreePage.Item> action) {
-        long directory = gateway.directory(EntryPath.of("/" + Uploads.DIRECTORY).with(EntryPath.Symlinks.NONE),
+    /** Visits the directories of an area's unfinished uploads, each with its target and its scope. */
+    static void forEach(Objects gateway, UploadArea area, long version, Consumer<TreePage.Item> action) {
+        long directory = gateway.directory(area.path(),
                 version);
         byte[] next = directory == 0 ? null : Bytes.EMPTY;
         while (next != null) {

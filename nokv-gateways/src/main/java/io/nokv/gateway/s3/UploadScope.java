@@ -1,7 +1,6 @@
 package io.nokv.gateway.s3;
 
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
@@ -32,7 +31,8 @@ record UploadScope(long bucket, List<Long> quotas) {
 
     /** Returns the value of {@link #XATTR} for a new upload. */
     static String describe(Objects gateway, Objects user, Request request) {
-        StringBuilder text = new StringBuilder().append(gateway.bucket(request.bucket(), 0));
+        StringBuilder text = new StringBuilder().append(
+                gateway.isConfined() ? gateway.findBucket(request.bucket(), 0) : gateway.bucket(request.bucket(), 0));
         limits(gateway, user, request, replaced(gateway, request))
                 .forEach(quota -> text.append(' ').append(quota.scope()));
         return text.toString();
@@ -102,14 +102,14 @@ record UploadScope(long bucket, List<Long> quotas) {
     }
 
     /** Requires that the parts of all uploads under each quota fit its limit. The quota's usage does not count, because the objects may replace files. */
-    void requireRoom(Objects gateway, long addedBytes) {
+    void requireRoom(Objects gateway, UploadArea area, long addedBytes) {
         for (long quota : quotas) {
             long limit = limited(gateway, quota).map(Quota::limitBytes).orElse(0L);
             // The total of the mount takes one call, and usually settles it.
             if (limit > 0
-                    && gateway.namespace.du(gateway.mount, EntryPath.of("/" + Uploads.DIRECTORY), 0).bytes()
+                    && gateway.namespace.du(gateway.mount, area.path(), 0).bytes()
                             + addedBytes > limit
-                    && stagedBytes(gateway, quota) + addedBytes > limit) {
+                    && stagedBytes(gateway, area, quota) + addedBytes > limit) {
                 throw S3Error.QUOTA_EXCEEDED.because("the parts of the unfinished uploads exceed the quota of " + limit
                         + " bytes " + (QuotaScope.isOwner(quota) ? QuotaScope.describe(quota) : "above the key")
                         + "; abort other uploads, or raise the quota");
@@ -117,10 +117,10 @@ record UploadScope(long bucket, List<Long> quotas) {
         }
     }
 
-    private static long stagedBytes(Objects gateway, long quota) {
+    private static long stagedBytes(Objects gateway, UploadArea area, long quota) {
         long version = gateway.namespace.readVersion();
         LongAdder bytes = new LongAdder();
-        UploadListing.forEach(gateway, version, upload -> {
+        UploadListing.forEach(gateway, area, version, upload -> {
             if (of(upload.xattrs()).quotas.contains(quota)) {
                 bytes.add(gateway.namespace.du(gateway.mount, upload.entry().inode(), version).bytes());
             }

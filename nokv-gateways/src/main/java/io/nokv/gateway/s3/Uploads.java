@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.io.IOException;
@@ -31,34 +32,32 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multipart uploads. Each is a directory below {@code /.s3-uploads} with a file for each part, so it survives a restart and any gateway can continue it.
+ * Multipart uploads. Each is a directory in an {@link UploadArea} with a file for each part, so it survives a restart and any gateway can continue it.
  * Completing it moves the extents of the parts to the object and copies no bytes.
  *
  * <p>The gateway's own user stores the parts, because the user of a request may have no privilege outside a bucket. Every call on an upload requires that the
  * user may write its object. Thread-safe.
  */
 final class Uploads {
-    static final String DIRECTORY = ".s3-uploads";
+    static final String DIRECTORY = UploadHeaders.MULTIPART_DIRECTORY;
 
     static final int MAX_PARTS = 10_000;
     private static final int MAX_LISTED_PARTS = 1_000;
     /** The parts that one transaction removes. */
     private static final int BATCH = 5_000;
-    private static final Pattern ID = Pattern.compile("[0-9a-f-]{36}");
     private static final Pattern PART = Pattern.compile("\\d{5}");
     private static final NewInode PRIVATE_DIRECTORY = NewInode.directory(0700);
     /** The path of the object. Removing this attribute ends the upload. */
-    static final XattrName TARGET = XattrName.of("s3.upload");
+    static final XattrName TARGET = UploadHeaders.MULTIPART_TARGET;
     private static final String ALGORITHM = "s3.checksum-algorithm";
     private static final String TYPE = "s3.checksum-type";
 
     /** An upload in progress, as read at {@code version}. */
-    record Open(String id, long directory, List<Xattr> xattrs, long version) {
+    record Open(UploadArea area, String id, long directory, List<Xattr> xattrs, long version) {
         /** Returns the algorithm of the object's checksum, or null if the upload has named none. */
         @Nullable
         ChecksumAlgorithm algorithm() {
@@ -94,17 +93,6 @@ final class Uploads {
         return (int) Math.min(Content.MAX_EXTENTS, 4 + (bytes >>> 23));
     }
 
-    /** Returns an id that sorts after those of earlier uploads, which is the order of ListMultipartUploads. */
-    private static String newId() {
-        UUID random = UUID.randomUUID();
-        return new UUID(System.currentTimeMillis() << 16 | random.getMostSignificantBits() & 0xffff,
-                random.getLeastSignificantBits()).toString();
-    }
-
-    private static EntryPath path(String id) {
-        return EntryPath.of("/" + DIRECTORY + "/" + id).with(EntryPath.Symlinks.NONE);
-    }
-
     private static FileName name(int number) {
         return FileName.of(Integer.toString(100_000 + number).substring(1));
     }
@@ -126,9 +114,26 @@ final class Uploads {
             answer.header("x-amz-checksum-algorithm", algorithm.name()).header("x-amz-checksum-type", type);
         }
         xattrs.put(UploadScope.XATTR.escaped(), UploadScope.describe(objects, user, request));
-        String id = newId();
+        for (UploadArea area : UploadArea.above(user, request.bucket(), request.key())) {
+            try {
+                if (area.depth() > 0) {
+                    // No periodic task knows this area.
+                    expire(area, S3Server.uploadExpiry(namespace));
+                }
+                return begin(area, request, xattrs);
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_PERMITTED) {
+                    throw e;
+                }
+            }
+        }
+        throw S3Error.ACCESS_DENIED.because("the gateway's user may write no directory on the path " + request.path());
+    }
+
+    private String begin(UploadArea area, Request request, Map<String, String> xattrs) {
+        String id = area.newId();
         List<Operation> steps = new ArrayList<>();
-        steps.add(Change.create(mount, path(id), PRIVATE_DIRECTORY).creatingParents(PRIVATE_DIRECTORY));
+        steps.add(Change.create(mount, area.path(id), PRIVATE_DIRECTORY).creatingParents(PRIVATE_DIRECTORY));
         objects.addXattrs(steps, Mutation.resultOf(0), xattrs);
         steps.add(new Mutation.SetXattr(mount, Mutation.resultOf(0), TARGET,
                 request.path().getBytes(StandardCharsets.UTF_8), Mutation.XattrMode.ANY));
@@ -141,12 +146,13 @@ final class Uploads {
         user.requireWritable(request.bucket(), request.key());
         String id = request.query().getOrDefault("uploadId", "");
         try {
-            if (ID.matcher(id).matches()) {
-                Stat stat = namespace.stat(mount, path(id), Set.of(Stat.Part.XATTRS), 0);
+            UploadArea area = UploadArea.of(user, request, id);
+            if (area != null) {
+                Stat stat = namespace.stat(mount, area.path(id), Set.of(Stat.Part.XATTRS), 0);
                 if (stat.xattrs().stream().anyMatch(xattr -> xattr.name().equals(TARGET)
                         && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))
                         && UploadScope.of(stat.xattrs()).isIn(objects.findBucket(request.bucket(), 0))) {
-                    return new Open(id, stat.entry().inode(), stat.xattrs(), stat.version());
+                    return new Open(area, id, stat.entry().inode(), stat.xattrs(), stat.version());
                 }
             }
         } catch (NamespaceException e) {
@@ -180,7 +186,7 @@ final class Uploads {
             UploadScope scope = UploadScope.of(upload.xattrs);
             if (!scope.quotas().isEmpty()) {
                 StoredObject replaced = objects.stat(EntryPath.below(upload.directory, name(number).bytes()), 0);
-                scope.requireRoom(objects, data.content().size() - (replaced == null ? 0 : replaced.size()));
+                scope.requireRoom(objects, upload.area, data.content().size() - (replaced == null ? 0 : replaced.size()));
             }
             Attributes part = namespace.transact(steps, null).getLast().entry().attributes();
             data.published();
@@ -281,7 +287,7 @@ final class Uploads {
         NavigableMap<Integer, Part> parts = parts(upload);
         Mutation end = new Mutation.RemoveXattr(mount, upload.directory, TARGET);
         List<Operation> ending = new ArrayList<>();
-        if (user.mayApply(end, path(upload.id))) {
+        if (user.mayApply(end, upload.area.path(upload.id))) {
             // The parts are removed first, so that they do not count twice toward the quota of the mount.
             ending.add(end);
             parts.keySet().stream().limit(BATCH).forEach(
@@ -323,7 +329,7 @@ final class Uploads {
 
     private void removeEnded(Open upload) {
         try {
-            remove(upload.id, upload.directory);
+            remove(upload.area, upload.id, upload.directory);
         } catch (NamespaceException e) {
             System.getLogger(Uploads.class.getName()).log(System.Logger.Level.INFO,
                     "cannot remove the parts of upload " + upload.id + "; they will expire: " + e.getMessage());
@@ -331,15 +337,15 @@ final class Uploads {
     }
 
     /** Removes the directory of an upload without using the trash, which would keep its blobs. */
-    private void remove(String id, long directory) {
+    private void remove(UploadArea area, String id, long directory) {
         NamePage page;
         do {
             page = namespace.readDir(mount, directory, null, BATCH, 0);
             List<Operation> steps = new ArrayList<>();
             page.items().forEach(item -> steps.add(new Mutation.Unlink(mount, directory, item.name())));
             if (page.next() == null) {
-                steps.add(Change.removeDir(mount, path(id)));
-                steps.add(Change.removeDir(mount, EntryPath.of("/" + DIRECTORY)).ifImplied(PRIVATE_DIRECTORY)
+                steps.add(Change.removeDir(mount, area.path(id)));
+                steps.add(Change.removeDir(mount, area.path()).ifImplied(PRIVATE_DIRECTORY)
                         .allowingFailure());
             }
             namespace.transact(steps, null);
@@ -348,14 +354,18 @@ final class Uploads {
 
     /** Removes the uploads that have received no part since {@code before}. */
     void expire(Instant before) {
+        expire(UploadArea.OF_MOUNT, before);
+    }
+
+    private void expire(UploadArea area, Instant before) {
         try {
             FileName after = null;
             do {
-                DirPage page = namespace.readDirPlus(mount, EntryPath.of("/" + DIRECTORY), after, MAX_LISTED_PARTS, 0);
+                DirPage page = namespace.readDirPlus(mount, area.path(), after, MAX_LISTED_PARTS, 0);
                 for (Entry entry : page.entries()) {
-                    if (ID.matcher(entry.name().escaped()).matches() && entry.attributes().isDirectory()
+                    if (UploadArea.ID.matcher(entry.name().escaped()).matches() && entry.attributes().isDirectory()
                             && Instant.ofEpochSecond(0, entry.attributes().mtimeNs()).isBefore(before)) {
-                        remove(entry.name().escaped(), entry.inode());
+                        remove(area, entry.name().escaped(), entry.inode());
                     }
                 }
                 after = page.next();
