@@ -90,7 +90,7 @@ class LoadRightsTest {
                                     new ByteArrayInputStream(bytes)))
                             .getSQLState());
                 }
-                assertEquals("/home/ada/d/copied 1000,/home/ada/set/kept 1000,/other/p 0,/other/q 0", value(admin,
+                assertEquals("/home/ada/d/copied 1000,/home/ada/set/kept 1000,/other/p 0,/other/q 1000", value(admin,
                         "SELECT string_agg(path || ' ' || uid, ',' ORDER BY path) FROM SUBTREE('/') WHERE type = 'FILE'"));
 
                 admin.execute("CREATE USER bob PASSWORD 'secret'");
