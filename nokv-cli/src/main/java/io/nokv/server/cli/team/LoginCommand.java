@@ -91,6 +91,9 @@ public final class LoginCommand implements Callable<Integer> {
         logins.add(url.withoutRoot(), new StoredLogins.Entry(login, authority));
         terminal.out().println("Logged in to " + ServerUrl.SCHEME + servers
                 + (login.tokenFile() == null ? " as " + login.user() : " with a token") + ".");
+        if (authority != null) {
+            terminal.out().println("CA file for other clients: " + authority);
+        }
         Stream.of(DatabaseChoice.URL_VARIABLE, "NOKV_USER", "NOKV_TOKEN_FILE").filter(name -> environment.get(name) != null)
                 .forEach(name -> terminal.err().println("warning: the variable " + name + " overrides the login; unset it"));
         return ExitCode.OK;
