@@ -7,6 +7,7 @@ import io.nokv.content.store.BlobStore;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.content.store.S3Store;
 import io.nokv.fsmeta.api.BlobTransfers;
+import io.nokv.fsmeta.api.BlobTransfers.Match;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
@@ -50,6 +51,8 @@ final class Stores implements AutoCloseable {
     private final Map<S3Settings, S3Clients> clients = new HashMap<>();
     private volatile Settings settings;
     private @Nullable Selected selected;
+    /** The last bucket for which only the server has credentials. Searching for them again would delay each transfer. */
+    private volatile @Nullable MountStorage withoutCredentials;
     /** The last store whose owner a write has verified. */
     private volatile @Nullable BlobStore writable;
 
@@ -150,7 +153,21 @@ final class Stores implements AutoCloseable {
         if (prefersServer && served != null) {
             return served;
         }
-        Selected recorded = recorded();
+        MountStorage storage = storage();
+        if (settings.isServed && storage.equals(withoutCredentials)) {
+            return served;
+        }
+        Selected recorded;
+        try {
+            recorded = recorded();
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof S3SettingsException) || server == null || !settings.isServed
+                    || server.probe(mount, "", name -> false) != Match.ONLY_SERVER) {
+                throw e;
+            }
+            withoutCredentials = storage;
+            return served;
+        }
         return recorded != null && recorded.route != null && recorded.route.usesServer() ? served : null;
     }
 
