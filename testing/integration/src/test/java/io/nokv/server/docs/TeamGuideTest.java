@@ -72,6 +72,7 @@ final class TeamGuideTest {
             first.run("rm -r project/nokv-data-blobs");
             assertReadsFilesOf(ben, ada);
             ada.run("cp samples/rows.txt vision/moved.txt");
+            assertRows(ben, "nokv pull /vision/samples@v1 moved >&2; cat moved/rows.txt", ada);
             running.stream().skip(1).forEach(Host::kill);
 
             assertFalse(follow("three nodes").contains("depend on"));
