@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The file in which a restore names the blob stores that it has filled. The next opening switches the mounts to them, and deletes the file. */
@@ -39,7 +38,7 @@ public final class RestoredStores {
         }
     }
 
-    /** @param isAlone false for a node whose cluster may already serve clients */
+    /** @param isAlone false for a node whose cluster may already have served clients, and have changed its stores */
     static void apply(Namespace namespace, Path data, boolean isAlone) throws IOException {
         if (!Files.exists(data.resolve(FILE))) {
             return;
@@ -47,10 +46,12 @@ public final class RestoredStores {
         Map<String, Store> stores = new HashMap<>();
         Files.readAllLines(data.resolve(FILE)).stream().map(line -> line.split("\t", -1))
                 .forEach(fields -> stores.put(fields[0], new Store(fields[1], fields[2], fields[3])));
-        for (Mount mount : isAlone ? namespace.mounts() : List.<Mount>of()) {
+        for (Mount mount : namespace.mounts()) {
             Store store = stores.get(mount.name());
             if (store != null) {
-                namespace.contents().setStorage(mount.name(), store.applyTo(mount.storage()));
+                if (isAlone) {
+                    namespace.contents().setStorage(mount.name(), store.applyTo(mount.storage()));
+                }
                 // A backup has no bytes of uploads, so a resumed push must not commit them.
                 MountBlobs.forEachPage(namespace, mount.name(),
                         page -> MountBlobs.abortUploads(namespace, mount.name(), page));
