@@ -150,9 +150,12 @@ final class S3Vfs implements Vfs {
             return new StoredFile(address(path), size(path));
         }
         Invariant.check(mode == Mode.CREATE_NEW && path.endsWith(UNFINISHED), "objects are written once, and renamed");
-        discardPending(path);
+        long thread = Thread.currentThread().threadId();
+        // A thread writes one file at a time, so it has abandoned its previous one.
+        pending.values().stream().filter(old -> old.thread == thread || old.path.equals(path))
+                .forEach(old -> discardPending(old.path));
         String target = path.substring(0, path.length() - UNFINISHED.length());
-        NewFile file = new NewFile(path, new S3Upload(client, retries, address(target), this::requireLease));
+        NewFile file = new NewFile(path, thread, new S3Upload(client, retries, address(target), this::requireLease));
         pending.put(path, file);
         return file;
     }
@@ -291,7 +294,7 @@ final class S3Vfs implements Vfs {
         }
     }
 
-    private record NewFile(String path, S3Upload upload) implements ObjectFile {
+    private record NewFile(String path, long thread, S3Upload upload) implements ObjectFile {
         @Override
         public int read(long offset, ByteBuffer into) {
             throw new UnsupportedOperationException("cannot read an object before it is complete");
