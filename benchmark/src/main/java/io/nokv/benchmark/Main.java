@@ -4,6 +4,7 @@ import io.nokv.benchmark.datasets.DatasetsBenchmark;
 import io.nokv.benchmark.engine.EngineBenchmark;
 import io.nokv.benchmark.fetch.BulkFetch;
 import io.nokv.benchmark.files.FilesBenchmark;
+import io.nokv.benchmark.files.TransfersBenchmark;
 import io.nokv.benchmark.jmh.JmhBenchmark;
 import io.nokv.benchmark.namespace.Beside;
 import io.nokv.benchmark.namespace.Features;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Command;
         Start.class, StatementsBenchmark.class,
         WarmUp.class,
         TablesBenchmark.class, TagBenchmark.class,
-        TotalsBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
+        TotalsBenchmark.class, TransfersBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}
 

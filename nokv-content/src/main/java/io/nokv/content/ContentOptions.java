@@ -3,6 +3,7 @@ package io.nokv.content;
 import io.nokv.content.s3.S3Settings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,15 @@ public record ContentOptions(S3Settings s3, @Nullable Path blobDirectory, int bl
         /** Directly if the client can, and otherwise through the server. */
         AUTO,
         /** Always through the server. */
-        SERVER
+        SERVER;
+
+        /** Parses the value of a setting. Returns null if it is empty. */
+        public static @Nullable Access parse(String setting, String value) throws IOException {
+            if (!value.matches("(?i)|auto|server")) {
+                throw new IOException(setting + " must be auto or server, not " + value);
+            }
+            return value.isEmpty() ? null : valueOf(value.toUpperCase(Locale.ROOT));
+        }
     }
 
     public ContentOptions(S3Settings s3, @Nullable Path blobDirectory, int blobBytes) {
@@ -38,14 +47,10 @@ public record ContentOptions(S3Settings s3, @Nullable Path blobDirectory, int bl
     }
 
     boolean prefersServer() throws IOException {
-        String name = access != null ? access.name() : System.getenv().getOrDefault(ACCESS_VARIABLE, "");
-        if (!name.matches("(?i)|auto|server")) {
-            throw new IOException(ACCESS_VARIABLE + " must be auto or server, not " + name);
-        }
-        return name.equalsIgnoreCase(Access.SERVER.name());
+        return (access != null ? access : Access.parse(ACCESS_VARIABLE, System.getenv().getOrDefault(ACCESS_VARIABLE, ""))) == Access.SERVER;
     }
 
-    public ContentOptions withAccess(Access way) {
+    public ContentOptions withAccess(@Nullable Access way) {
         return new ContentOptions(s3, blobDirectory, blobBytes, way);
     }
 

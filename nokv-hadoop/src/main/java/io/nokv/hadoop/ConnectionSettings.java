@@ -18,7 +18,8 @@ import org.apache.hadoop.conf.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /** The options {@code fs.nokv.*} that apply to one URL. An option that is not set is empty. */
-record ConnectionSettings(String servers, Duration timeout, Login login, String tokenFile, Tls tls, S3 s3) {
+record ConnectionSettings(String servers, Duration timeout, Login login, String tokenFile, Tls tls, S3 s3,
+        ContentOptions.@Nullable Access blobAccess) {
     private static final String PREFIX = "fs.nokv.";
     private static final int DEFAULT_PORT = 8090;
     private static final long DEFAULT_TIMEOUT_MILLIS = 120_000;
@@ -72,7 +73,11 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
     static ConnectionSettings read(Configuration configuration, String host) throws IOException {
         Options options = new Options(configuration, host);
         return new ConnectionSettings(configuration.getTrimmed(options.hostKey("servers"), host), timeout(options),
-                login(options), options.text("token.file"), tls(options), s3(options));
+                login(options), options.text("token.file"), tls(options), s3(options), blobAccess(options));
+    }
+
+    private static ContentOptions.@Nullable Access blobAccess(Options options) throws IOException {
+        return ContentOptions.Access.parse(options.key("blob.access"), options.text("blob.access"));
     }
 
     private static Duration timeout(Options options) throws IOException {
@@ -165,7 +170,7 @@ record ConnectionSettings(String servers, Duration timeout, Login login, String 
                 .withRegion(s3.region().isEmpty() ? null : s3.region())
                 .withCaBundle(s3.caBundle().isEmpty() ? null : Path.of(s3.caBundle()))
                 .withRequesterPays(s3.requesterPays());
-        return ContentOptions.DEFAULT.withS3(
+        return ContentOptions.DEFAULT.withAccess(blobAccess).withS3(
                 s3.keys().name().isEmpty() ? settings : settings.withKeys(s3.keys().name(), s3.keys().secret()));
     }
 }

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
@@ -147,6 +149,24 @@ class NokvFileSystemTest {
         byte[] bytes = new byte[length];
         new Random(length).nextBytes(bytes);
         return bytes;
+    }
+
+    @Test
+    void aUserWithOneDirectoryWorksThroughTheServer() throws Exception {
+        byte[] data = random(5_000_000);
+        write(path("/home/first"), data);
+        database.execute(mount, "CREATE USER served PASSWORD '" + TestDatabase.PASSWORD + "'", "GRANT ALL ON DIRECTORY '/home' TO served");
+        Configuration configuration = TestDatabase.configuration("served");
+        configuration.set("fs.nokv.blob.access", "server");
+        files.close();
+        files = FileSystem.get(database.uri(), configuration);
+        write(path("/home/second"), bytes(path("/home/first")));
+        try (FSDataOutputStream out = files.append(path("/home/second"))) {
+            out.write(data);
+        }
+        assertArrayEquals(Bytes.concat(data, data), bytes(path("/home/second")));
+        namespace.contents().setOption(mount, MountOption.SERVE_BLOBS, false);
+        assertFailure("does not serve", () -> bytes(path("/home/second")));
     }
 
     /** Jobs take a FileNotFoundException for an absence of data. */

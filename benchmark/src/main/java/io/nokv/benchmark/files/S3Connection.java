@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.SocketFactory;
 
 /** A minimal S3 client on one loopback connection, which leaves the CPU to the server. It signs the headers, and not the payload. Keys need no escaping. */
 final class S3Connection implements AutoCloseable {
@@ -49,8 +50,12 @@ final class S3Connection implements AutoCloseable {
     private final byte[] buffer = new byte[128 << 10];
 
     S3Connection(Endpoint endpoint) throws IOException {
+        this(endpoint, SocketFactory.getDefault());
+    }
+
+    S3Connection(Endpoint endpoint, SocketFactory sockets) throws IOException {
         this.endpoint = endpoint;
-        socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port);
+        socket = sockets.createSocket(InetAddress.getLoopbackAddress(), endpoint.port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));

@@ -35,7 +35,9 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.server.blobs.ServedMount.Member;
+import io.nokv.server.releases.Release;
 import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -202,6 +204,23 @@ class ServedBlobsTest {
         assertArrayEquals(bytes(10), bob.contents().readAll(copy, 0));
         // A wrong offset of the checksums would compare them with other bytes.
         fails(Reason.NOT_PERMITTED, () -> bob.read(copy, 0, new Extent(0, 1, extent.blob(), 0, 2)));
+    }
+
+    @Test
+    void aReleasedPushCopiesTheExtentsOfAColleague() throws Exception {
+        Path folder = Files.createDirectory(scratch.resolve("folder"));
+        mount.member("fay", anns);
+        for (String user : List.of("ann", "fay")) {
+            Files.write(folder.resolve(user), bytes(9_000));
+            ProcessBuilder push = Release.of("0.7.0").command(List.of("push", folder.toString(), "/ann/data", "--label", user, "--addr",
+                    mount.server.grpcAddress(), "--user", user));
+            push.environment().put("NOKV_PASSWORD", ServedMount.PASSWORD);
+            ChildProcess.run(push);
+        }
+        List<Stat> files = Stream.of("ann", "fay")
+                .map(name -> ann.client().stat(MOUNT, EntryPath.of("/ann/data/" + name), Set.of(Stat.Part.CONTENT), 0)).toList();
+        assertEquals(files.getFirst().content().content().extents(), files.getLast().content().content().extents());
+        assertArrayEquals(bytes(9_000), ann.contents().readAll(files.getLast().entry().inode(), 0));
     }
 
     @Test
