@@ -48,6 +48,8 @@ final class Stores implements AutoCloseable {
     /** The store within {@link ContentOptions#blobDirectory}. */
     private final @Nullable DirectoryStore given;
     private final LegacyFiles legacy;
+    /** Lets concurrent first writes share one check of the owner. */
+    private final Object claimLock = new Object();
     private final Map<S3Settings, S3Clients> clients = new HashMap<>();
     private volatile Settings settings;
     private @Nullable Selected selected;
@@ -228,12 +230,14 @@ final class Stores implements AutoCloseable {
     /** Returns the store for a new blob. A recorded store without an owner becomes this mount's. */
     BlobStore forWriting() throws IOException {
         BlobStore store = require();
-        if (!store.equals(given) && !store.equals(writable)) {
-            if (store.owner() == null) {
-                store.claim(owner(), false);
+        synchronized (claimLock) {
+            if (!store.equals(given) && !store.equals(writable)) {
+                if (store.owner() == null) {
+                    store.claim(owner(), false);
+                }
+                requireOwned(store);
+                writable = store;
             }
-            requireOwned(store);
-            writable = store;
         }
         return store;
     }

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.UploadHeaders;
@@ -34,7 +35,8 @@ record GatewayUploads(Users users, Rights rights) {
 
     /** Returns whether a user can run a gateway. Only its creator learns the id of an upload, so the caller must have received it from there. */
     boolean isGateway(long creator, String mount) {
-        return users.all().stream().anyMatch(user -> user.id() == creator && user.privilege(mount) == Privilege.WRITE);
+        // An upload without a user comes from a program that embeds the database.
+        return creator == Principals.NO_ID || users.all().stream().anyMatch(user -> user.id() == creator && user.privilege(mount) == Privilege.WRITE);
     }
 
     /** Removes the ranges of those files that are parts of a multipart upload whose object the user is writing as {@code target}. */

@@ -2,17 +2,13 @@ package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.proto.fsmeta.v1.FsmetaProto;
 import io.nokv.proto.fsmeta.v1.PipelineCall;
 import java.lang.reflect.RecordComponent;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +38,7 @@ class GrpcReferenceTest {
 
     @Test
     void aPipelineTakesEveryCallThatIsNoStream() {
-        long unary = service.getMethods().stream().filter(m -> !m.isServerStreaming()).count();
+        long unary = service.getMethods().stream().filter(m -> !m.isServerStreaming() && !m.isClientStreaming()).count();
         assertEquals(unary, PipelineCall.getDescriptor().getOneofs().getFirst().getFieldCount());
     }
 
