@@ -43,7 +43,8 @@ import picocli.CommandLine.Command;
         Start.class, StatementsBenchmark.class,
         WarmUp.class,
         TablesBenchmark.class, TagBenchmark.class,
-        TotalsBenchmark.class, TransfersBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
+        TotalsBenchmark.class,
+        TransfersBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}
 

@@ -39,7 +39,8 @@ final class BlobRoute {
         long now = System.nanoTime();
         if (match == null || now - probedAtNanos > PROOF_NANOS || (isOfProject && match == Match.NOT_AT_SERVER)) {
             match = store instanceof DirectoryStore directory
-                    ? server.probe(mount, DirectoryProof.id(directory.root()), name -> DirectoryProof.hasChallenge(directory.root(), name))
+                    ? server.probe(mount, DirectoryProof.id(directory.root()),
+                            name -> DirectoryProof.hasChallenge(directory.root(), name))
                     : server.probe(mount, "", name -> false);
             probedAtNanos = now;
         }
@@ -80,7 +81,8 @@ final class BlobRoute {
 
     /** Returns whether a direct request has failed for lack of rights, so that this and all later ones use the server. */
     synchronized boolean switchesAfter(IOException failure) throws IOException {
-        if (!(failure instanceof AccessDeniedException) && !(failure instanceof S3RequestException rejected && !rejected.isTemporary())) {
+        if (!(failure instanceof AccessDeniedException)
+                && !(failure instanceof S3RequestException rejected && !rejected.isTemporary())) {
             return false;
         }
         isAccessible = false;
@@ -94,13 +96,17 @@ final class BlobRoute {
         }
         Match found = match();
         if (found == Match.ONLY_SERVER) {
-            throw new IOException("the blob store " + store + " is the server's directory, which this user or machine does not see; run the command "
-                    + (isServed ? "on the server's machine, as its user"
-                            : "there, or have an administrator run nokv mount set-storage " + mount + " --serve-blobs=true"));
+            throw new IOException("the blob store " + store
+                    + " is the server's directory, which this user or machine does not see; run the command "
+                    + (isServed
+                            ? "on the server's machine, as its user"
+                            : "there, or have an administrator run nokv mount set-storage " + mount
+                                    + " --serve-blobs=true"));
         }
         if (found == Match.NOT_AT_SERVER && isOfProject && Files.isDirectory(directory.root())) {
-            throw new IOException("the directory " + store + " may be a copy of the blob store, because the server does not have it;"
-                    + " connect to the node that has it, or move the blobs to a bucket");
+            throw new IOException(
+                    "the directory " + store + " may be a copy of the blob store, because the server does not have it;"
+                            + " connect to the node that has it, or move the blobs to a bucket");
         }
     }
 }

@@ -122,7 +122,8 @@ final class BlobWriter implements AutoCloseable {
 
     private void makeRoom(int needed) throws IOException {
         int limit = contents.options().blobBytes();
-        if (Math.max(4L * capacity, (long) filled + needed) > ServedBlobs.CALL_BYTES && contents.stores().served() != null) {
+        if (Math.max(4L * capacity, (long) filled + needed) > ServedBlobs.CALL_BYTES
+                && contents.stores().served() != null) {
             limit = Math.max(capacity, Math.min(limit, ServedBlobs.CALL_BYTES));
         }
         int wanted = (int) Math.min(limit, Math.max(Math.max(FIRST_BYTES, 4L * capacity), (long) filled + needed));

@@ -47,7 +47,9 @@ public record ContentOptions(S3Settings s3, @Nullable Path blobDirectory, int bl
     }
 
     boolean prefersServer() throws IOException {
-        return (access != null ? access : Access.parse(ACCESS_VARIABLE, System.getenv().getOrDefault(ACCESS_VARIABLE, ""))) == Access.SERVER;
+        return (access != null
+                ? access
+                : Access.parse(ACCESS_VARIABLE, System.getenv().getOrDefault(ACCESS_VARIABLE, ""))) == Access.SERVER;
     }
 
     public ContentOptions withAccess(@Nullable Access way) {

@@ -14,7 +14,8 @@ interface ExtentReads {
      *
      * @param disk the cache of blocks, or null
      */
-    static ExtentReads of(MountContents contents, long inode, long version, PieceArrays arrays, @Nullable DiskCache disk) throws IOException {
+    static ExtentReads of(MountContents contents, long inode, long version, PieceArrays arrays,
+            @Nullable DiskCache disk) throws IOException {
         Stores stores = contents.stores();
         ServedBlobs served = stores.served();
         if (served != null) {

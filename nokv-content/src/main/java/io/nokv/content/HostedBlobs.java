@@ -25,7 +25,8 @@ public final class HostedBlobs implements AutoCloseable {
 
     /** Opens a mount of a database in this process. */
     public HostedBlobs(Namespace namespace, String mount, S3Settings s3) throws IOException {
-        contents = MountContents.open(namespace, mount, ContentOptions.DEFAULT.withS3(s3).withAccess(ContentOptions.Access.AUTO));
+        contents = MountContents.open(namespace, mount,
+                ContentOptions.DEFAULT.withS3(s3).withAccess(ContentOptions.Access.AUTO));
     }
 
     /** Returns the mount's latest store, without contacting it. */
@@ -52,10 +53,13 @@ public final class HostedBlobs implements AutoCloseable {
         try {
             bytes = new BlobReads(store, inode, contents.traffic(), contents.uploadArrays(), null).read(extent);
         } catch (MissingBytesException e) {
-            throw new NamespaceException(e.kind() == MissingBytesException.Kind.MISSING ? Reason.BLOB_NOT_FOUND : Reason.CORRUPTION,
+            throw new NamespaceException(
+                    e.kind() == MissingBytesException.Kind.MISSING ? Reason.BLOB_NOT_FOUND : Reason.CORRUPTION,
                     e.detail() + " on the server", e);
         }
-        return bytes.capacity() - bytes.remaining() <= bytes.remaining() / 8 ? bytes : ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+        return bytes.capacity() - bytes.remaining() <= bytes.remaining() / 8
+                ? bytes
+                : ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
     }
 
     /** Returns an array with arbitrary contents for a blob with this much data. */
@@ -77,11 +81,13 @@ public final class HostedBlobs implements AutoCloseable {
     public void write(BlobStore store, BlobId blob, byte[] bytes, int dataBytes) throws IOException {
         byte[] checksums = Arrays.copyOfRange(bytes, dataBytes, bytes.length);
         if (!Arrays.equals(checksums, 0, checksums.length, bytes, dataBytes, BlobFormat.seal(blob, bytes, dataBytes))) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the bytes of blob " + blob + " do not match their checksums");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the bytes of blob " + blob + " do not match their checksums");
         }
         long stored = store.size(blob);
         if (stored >= 0 && (stored > bytes.length || !startsWith(bytes, store, blob, (int) stored))) {
-            throw new NamespaceException(Reason.ALREADY_EXISTS, "blob " + blob + " already has other bytes; upload these under a new id");
+            throw new NamespaceException(Reason.ALREADY_EXISTS,
+                    "blob " + blob + " already has other bytes; upload these under a new id");
         }
         if (stored >= 0 && store instanceof DirectoryStore directory) {
             directory.rewrite(blob, bytes);

@@ -253,7 +253,9 @@ public final class MountContents implements AutoCloseable {
 
     /** Returns the file system of the blob store, or null unless the store is a directory that this client uses directly. */
     public @Nullable FileStore fileStore() throws IOException {
-        return !usesServer() && shared.stores.find() instanceof DirectoryStore store ? Files.getFileStore(store.root()) : null;
+        return !usesServer() && shared.stores.find() instanceof DirectoryStore store
+                ? Files.getFileStore(store.root())
+                : null;
     }
 
     /** Returns whether this client reads and writes blobs through the server. */

@@ -49,12 +49,15 @@ final class ServedBlobs {
         try {
             for (int i = 0; i < extents.size(); i += BlobTransfers.MAX_ITEMS) {
                 List<Extent> some = extents.subList(i, Math.min(extents.size(), i + BlobTransfers.MAX_ITEMS));
-                reads.run(some.stream().map(extent -> new BlobTransfers.Read(new BlobTransfers.Range(inode, version, extent), into,
-                        (int) (extent.offset() - from))).toList(), some.stream().mapToLong(Extent::length).sum());
+                reads.run(some.stream()
+                        .map(extent -> new BlobTransfers.Read(new BlobTransfers.Range(inode, version, extent), into,
+                                (int) (extent.offset() - from)))
+                        .toList(), some.stream().mapToLong(Extent::length).sum());
             }
         } catch (NamespaceException e) {
             if (e.reason() == Reason.BLOB_NOT_FOUND || e.reason() == Reason.CORRUPTION) {
-                throw new MissingBytesException(e.reason() == Reason.CORRUPTION ? MissingBytesException.Kind.DAMAGED
+                throw new MissingBytesException(e.reason() == Reason.CORRUPTION
+                        ? MissingBytesException.Kind.DAMAGED
                         : MissingBytesException.Kind.MISSING, inode, String.valueOf(e.getMessage()));
             }
             throw storeFailure(e);

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of a file through the server, which returns only bytes of that file. The disk cache therefore gets only the blocks that an extent covers. */
-record ServedReads(ServedBlobs server, long inode, long version, BlobTraffic traffic, PieceArrays arrays, @Nullable DiskCache disk) implements ExtentReads {
+record ServedReads(ServedBlobs server, long inode, long version, BlobTraffic traffic, PieceArrays arrays,
+        @Nullable DiskCache disk) implements ExtentReads {
     @Override
     public int maxReadBytes() {
         return ServedBlobs.CALL_BYTES;
@@ -34,7 +35,8 @@ record ServedReads(ServedBlobs server, long inode, long version, BlobTraffic tra
     private byte[] fetch(Extent extent) throws IOException {
         byte[] bytes = arrays.take(Math.toIntExact(extent.length()));
         for (long at = extent.offset(); at < extent.end(); at += BlobTransfers.MAX_BYTES) {
-            readNeighbors(List.of(extent.clip(at, at + Math.min(extent.end() - at, BlobTransfers.MAX_BYTES))), extent.offset(), bytes);
+            readNeighbors(List.of(extent.clip(at, at + Math.min(extent.end() - at, BlobTransfers.MAX_BYTES))),
+                    extent.offset(), bytes);
         }
         return bytes;
     }

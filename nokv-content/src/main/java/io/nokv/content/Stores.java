@@ -206,7 +206,9 @@ final class Stores implements AutoCloseable {
         if (selected == null || !selected.storage.equals(storage) || selected.isServed != isServed) {
             String url = storage.blobStore();
             requireSameAsGiven(url);
-            BlobStore store = url.startsWith("s3://") ? new S3Store(client(storage), url) : new DirectoryStore(directory(url));
+            BlobStore store = url.startsWith("s3://")
+                    ? new S3Store(client(storage), url)
+                    : new DirectoryStore(directory(url));
             selected = new Selected(storage, isServed, store, server == null
                     ? null
                     : new BlobRoute(server, mount, store, isServed,

@@ -67,7 +67,8 @@ final class EntryChanges {
      * @param mustExist whether the call fails unless it replaces a file
      * @param keepsProtection whether the new file takes the owner, mode and ACL of the one that it replaces
      */
-    Attributes createFile(MountPath path, FsPermission mode, @Nullable FsPermission parentMode, boolean replace, boolean mustExist,
+    Attributes createFile(MountPath path, FsPermission mode, @Nullable FsPermission parentMode, boolean replace,
+            boolean mustExist,
             boolean keepsProtection) {
         String mount = path.writableMount();
         if (path.isRoot()) {

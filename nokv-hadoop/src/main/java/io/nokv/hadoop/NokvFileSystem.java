@@ -324,7 +324,8 @@ public final class NokvFileSystem extends FileSystem {
     /** @param permission is used without applying the umask */
     void createDirectory(Path path, FsPermission permission, boolean createParents) throws IOException {
         statistics.incrementWriteOps(1);
-        HadoopErrors.run(path, () -> changes.createDirectory(resolve(path), permission, createParents ? permission : null));
+        HadoopErrors.run(path,
+                () -> changes.createDirectory(resolve(path), permission, createParents ? permission : null));
     }
 
     @Override

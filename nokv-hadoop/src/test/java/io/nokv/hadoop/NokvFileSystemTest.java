@@ -117,7 +117,8 @@ class NokvFileSystemTest {
 
     @Test
     void aDefaultAclReplacesTheUmask() throws IOException {
-        byte[] groupWrites = HexFormat.of().parseHex("02000000" + "01000700ffffffff" + "04000700ffffffff" + "20000000ffffffff");
+        byte[] groupWrites = HexFormat.of()
+                .parseHex("02000000" + "01000700ffffffff" + "04000700ffffffff" + "20000000ffffffff");
         namespace.apply(new Mutation.SetXattr(mount, Namespace.ROOT_INODE, XattrName.of("system.posix_acl_default"),
                 groupWrites, Mutation.XattrMode.ANY), null);
         write("/a/f", "x");
@@ -155,7 +156,8 @@ class NokvFileSystemTest {
     void aUserWithOneDirectoryWorksThroughTheServer() throws Exception {
         byte[] data = random(5_000_000);
         write(path("/home/first"), data);
-        database.execute(mount, "CREATE USER served PASSWORD '" + TestDatabase.PASSWORD + "'", "GRANT ALL ON DIRECTORY '/home' TO served");
+        database.execute(mount, "CREATE USER served PASSWORD '" + TestDatabase.PASSWORD + "'",
+                "GRANT ALL ON DIRECTORY '/home' TO served");
         Configuration configuration = TestDatabase.configuration("served");
         configuration.set("fs.nokv.blob.access", "server");
         files.close();

@@ -77,29 +77,45 @@ public final class TransfersBenchmark implements Callable<Integer> {
             Path secrets = project.resolve("nokv-secrets");
             Daemons.run(nokv(project, "init"));
             Daemons.run(nokv(project, "secure", "--host", "127.0.0.1"));
-            ServerProcess server = daemons.own(ServerProcess.launch(new NokvProgram(List.of(NokvProgram.ownLauncher()), Map.of()),
-                    project.resolve("nokv-data"), project.resolve("log"),
-                    List.of("--config", project.resolve("nokv.json").toString(), "--listen", "127.0.0.1", "--memory", "512m")));
+            ServerProcess server = daemons
+                    .own(ServerProcess.launch(new NokvProgram(List.of(NokvProgram.ownLauncher()), Map.of()),
+                            project.resolve("nokv-data"), project.resolve("log"),
+                            List.of("--config", project.resolve("nokv.json").toString(), "--listen", "127.0.0.1",
+                                    "--memory", "512m")));
             server.awaitReady();
             String address = Objects.requireNonNull(server.addresses().get("grpc"));
-            String password = Daemons.run(nokv(project, "user", "invite", "ada", "--path", "/objects")).lines().toList().get(2).strip();
+            String password = Daemons.run(nokv(project, "user", "invite", "ada", "--path", "/objects")).lines().toList()
+                    .get(2).strip();
             Path keyFile = Files.writeString(Files.createTempFile(secrets, "s3", ".key"), UUID.randomUUID().toString());
-            JsonNode key = new ObjectMapper().readTree(Daemons.run(nokv(project, "user", "create-key", "ada", "--key-file", keyFile, "--json"))).get(0);
-            S3Connection.Endpoint endpoint = new S3Connection.Endpoint(daemons.freePort(), key.get("access_key_id").asText(),
+            JsonNode key = new ObjectMapper()
+                    .readTree(Daemons.run(nokv(project, "user", "create-key", "ada", "--key-file", keyFile, "--json")))
+                    .get(0);
+            S3Connection.Endpoint endpoint = new S3Connection.Endpoint(daemons.freePort(),
+                    key.get("access_key_id").asText(),
                     key.get("secret_access_key").asText());
-            daemons.start(nokv(project, "s3", "--port", endpoint.port(), "--key-file", keyFile, "--tls-cert", secrets.resolve("server.crt"),
-                    "--tls-key", secrets.resolve("server.key"), "--addr", address, "--sslrootcert", secrets.resolve("ca.crt"), "--user", "admin",
-                    "--password-file", secrets.resolve("admin.password")), log -> log.contains("serving mount"));
-            NamespaceClient client = daemons.own(NamespaceClient.connect(NamespaceClientOptions.of(address, 1).withLogin("ada", password)
-                    .withCredentials(TlsChannelCredentials.newBuilder().trustManager(secrets.resolve("ca.crt").toFile()).build())));
-            MountContents contents = daemons.own(MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withAccess(ContentOptions.Access.SERVER)));
+            daemons.start(
+                    nokv(project, "s3", "--port", endpoint.port(), "--key-file", keyFile, "--tls-cert",
+                            secrets.resolve("server.crt"),
+                            "--tls-key", secrets.resolve("server.key"), "--addr", address, "--sslrootcert",
+                            secrets.resolve("ca.crt"), "--user", "admin",
+                            "--password-file", secrets.resolve("admin.password")),
+                    log -> log.contains("serving mount"));
+            NamespaceClient client = daemons
+                    .own(NamespaceClient.connect(NamespaceClientOptions.of(address, 1).withLogin("ada", password)
+                            .withCredentials(TlsChannelCredentials.newBuilder()
+                                    .trustManager(secrets.resolve("ca.crt").toFile()).build())));
+            MountContents contents = daemons.own(
+                    MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withAccess(ContentOptions.Access.SERVER)));
 
-            System.out.println("| Case | Through the server | S3 gateway | Relative speed | A lookup meanwhile: median; 99th percentile |\n|---|---|---|---|---|");
+            System.out.println(
+                    "| Case | Through the server | S3 gateway | Relative speed | A lookup meanwhile: median; 99th percentile |\n|---|---|---|---|---|");
             SocketFactory tls = trusting(secrets.resolve("ca.crt"));
             compare(contents, endpoint, tls, new Shape(LARGE_BYTES, 1, 1, (int) (((long) gib << 30) / LARGE_BYTES)));
             compare(contents, endpoint, tls, new Shape(SMALL_BYTES, SMALL_THREADS, SMALL_FILES_PER_THREAD, gib));
-            Files.readAllLines(Path.of("/proc/" + server.handle().pid() + "/status")).stream().filter(line -> line.startsWith("VmHWM"))
-                    .forEach(line -> System.out.println("The server's peak resident memory: " + Long.parseLong(line.replaceAll("\\D", "")) / 1024 + " MiB"));
+            Files.readAllLines(Path.of("/proc/" + server.handle().pid() + "/status")).stream()
+                    .filter(line -> line.startsWith("VmHWM"))
+                    .forEach(line -> System.out.println("The server's peak resident memory: "
+                            + Long.parseLong(line.replaceAll("\\D", "")) / 1024 + " MiB"));
         }
         return 0;
     }
@@ -126,7 +142,8 @@ public final class TransfersBenchmark implements Callable<Integer> {
         return context.getSocketFactory();
     }
 
-    private static void compare(MountContents contents, S3Connection.Endpoint endpoint, SocketFactory tls, Shape shape) throws Exception {
+    private static void compare(MountContents contents, S3Connection.Endpoint endpoint, SocketFactory tls, Shape shape)
+            throws Exception {
         byte[] data = new byte[shape.bytes];
         new SplittableRandom(1).nextBytes(data);
         Namespace namespace = contents.namespace();
@@ -139,14 +156,16 @@ public final class TransfersBenchmark implements Callable<Integer> {
             measure("Writing", namespace, shape, (_, name) -> {
                 try (StagedContent upload = contents.stage(0)) {
                     upload.write(data);
-                    List<Operation> steps = new ArrayList<>(List.of(Change.create(MOUNT, EntryPath.of("/objects/" + name), NewInode.file(0644))));
+                    List<Operation> steps = new ArrayList<>(
+                            List.of(Change.create(MOUNT, EntryPath.of("/objects/" + name), NewInode.file(0644))));
                     steps.addAll(MountContents.replace(MOUNT, Mutation.resultOf(0), upload.finish()));
                     namespace.transact(steps, null);
                     upload.committed();
                 }
             }, (thread, name) -> s3.get(thread).put("s3-" + name, data, data.length));
             measure("Reading", namespace, shape, (_, name) -> {
-                try (ContentReader in = contents.read(namespace.stat(MOUNT, EntryPath.of("/objects/" + name), Set.of(Stat.Part.CONTENT), 0))) {
+                try (ContentReader in = contents
+                        .read(namespace.stat(MOUNT, EntryPath.of("/objects/" + name), Set.of(Stat.Part.CONTENT), 0))) {
                     requireSize(data, in.transferTo(OutputStream.nullOutputStream()));
                 }
             }, (thread, name) -> requireSize(data, s3.get(thread).get("s3-" + name)));
@@ -160,7 +179,8 @@ public final class TransfersBenchmark implements Callable<Integer> {
     }
 
     /** Lets both ways take turns, and prints a row. */
-    private static void measure(String action, Namespace namespace, Shape shape, Work served, Work gateway) throws Exception {
+    private static void measure(String action, Namespace namespace, Shape shape, Work served, Work gateway)
+            throws Exception {
         long servedNanos = 0;
         long gatewayNanos = 0;
         Histogram lookups = new Histogram(2);
@@ -174,12 +194,14 @@ public final class TransfersBenchmark implements Callable<Integer> {
             gatewayNanos += time(namespace, shape, round, gateway, new Histogram(2));
         }
         double mib = (double) shape.bytes * shape.threads * shape.files * shape.rounds / (1 << 20);
-        System.out.printf(Locale.ROOT, "| %s files of %,d KiB | %.0f MiB/s | %.0f MiB/s | %.2f | %.1f; %.1f ms |%n", action, shape.bytes >> 10,
+        System.out.printf(Locale.ROOT, "| %s files of %,d KiB | %.0f MiB/s | %.0f MiB/s | %.2f | %.1f; %.1f ms |%n",
+                action, shape.bytes >> 10,
                 mib * 1e9 / servedNanos, mib * 1e9 / gatewayNanos, (double) gatewayNanos / servedNanos,
                 lookups.getValueAtPercentile(50) / 1e6, lookups.getValueAtPercentile(99) / 1e6);
     }
 
-    private static long time(Namespace namespace, Shape shape, int round, Work work, Histogram lookups) throws Exception {
+    private static long time(Namespace namespace, Shape shape, int round, Work work, Histogram lookups)
+            throws Exception {
         try (ExecutorService pool = Executors.newFixedThreadPool(shape.threads)) {
             long start = System.nanoTime();
             List<Future<Long>> ends = IntStream.range(0, shape.threads).mapToObj(thread -> pool.submit(() -> {

@@ -109,7 +109,8 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
                     + ". Existing mounts keep their options and owners.",
                     () -> namespace.setMountDefaults(section.defaults())));
         } else {
-            terminal.out().println("To give new mounts the options of a project, run nokv upgrade and then nokv init --convert.");
+            terminal.out().println(
+                    "To give new mounts the options of a project, run nokv upgrade and then nokv init --convert.");
         }
         return steps;
     }

@@ -135,7 +135,8 @@ final class InitCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.FAILED, "--url would hide the database in " + config.data()
                     + "; move it away, or choose another directory");
         }
-        if (bucket != null && ConfigFile.path(null, directory) != null && !config.newMounts().storage().equals(storage.storage())) {
+        if (bucket != null && ConfigFile.path(null, directory) != null
+                && !config.newMounts().storage().equals(storage.storage())) {
             throw new CommandFailure(ExitCode.FAILED,
                     "--bucket differs from the section \"newMounts\" of " + directory.resolve(ConfigFile.DEFAULT_NAME)
                             + "; edit that section, and run nokv init again");

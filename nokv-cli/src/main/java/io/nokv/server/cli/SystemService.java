@@ -31,7 +31,8 @@ final class SystemService {
         }
         try (Socket socket = new Socket()) {
             NokvConfig service = ConfigFile.find(CONFIG, data);
-            HostPort address = new HostPort(ClientTls.localHost(service.listen(), NokvConfig.defaults().tls()), service.grpc().port());
+            HostPort address = new HostPort(ClientTls.localHost(service.listen(), NokvConfig.defaults().tls()),
+                    service.grpc().port());
             socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
             return "running at the address in " + CONFIG + ", but not selected; "
                     + (service.tls().isOn() ? "run nokv login " : "set NOKV_URL=") + ServerUrl.SCHEME + address;

@@ -55,7 +55,9 @@ final class PushLimits {
         if (owned == 0 && dataset.namespace().mount(dataset.mount()).has(MountOption.POSIX_DEFAULTS)) {
             owned = directories.stream().filter(inode -> inode != 0).findFirst().orElse(Namespace.ROOT_INODE);
         }
-        Attributes owner = owned == 0 ? null : dataset.namespace().batchGetAttr(dataset.mount(), List.of(owned), 0).getFirst();
+        Attributes owner = owned == 0
+                ? null
+                : dataset.namespace().batchGetAttr(dataset.mount(), List.of(owned), 0).getFirst();
         Amount created = Amount
                 .of(plan.writes.stream().filter(path -> plan.predecessor(path) == null).map(plan.folder::item));
         growth.put(QuotaScope.ofUser(owner == null ? 0 : owner.uid()), created);

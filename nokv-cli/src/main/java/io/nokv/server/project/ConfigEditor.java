@@ -60,6 +60,8 @@ public final class ConfigEditor {
     /** Writes all changes atomically. */
     public void save() throws IOException {
         PrivateFiles.write(file, text,
-                Files.exists(file) ? Files.getPosixFilePermissions(file) : PosixFilePermissions.fromString("rw-r--r--"));
+                Files.exists(file)
+                        ? Files.getPosixFilePermissions(file)
+                        : PosixFilePermissions.fromString("rw-r--r--"));
     }
 }

@@ -105,7 +105,8 @@ public record DatabaseChoice(Source source, String reason, @Nullable Path config
             return ofProject(project);
         }
         ServerUrl login = isClient ? new StoredLogins(environment).defaultUrl() : null;
-        return new DatabaseChoice(Source.DEFAULT, login == null ? "the default outside a project" : "your latest nokv login",
+        return new DatabaseChoice(Source.DEFAULT,
+                login == null ? "the default outside a project" : "your latest nokv login",
                 null, null, login);
     }
 

@@ -110,7 +110,8 @@ public record Project(Path directory, @Nullable ServerUrl url) {
         Path process = Path.of("/proc/self");
         try {
             Map<String, Object> ids = Files.readAttributes(Files.exists(process) ? process : directory, "unix:uid,gid");
-            return Stream.of("uid", "gid").map(id -> Integer.toUnsignedString((int) Objects.requireNonNull(ids.get(id))))
+            return Stream.of("uid", "gid")
+                    .map(id -> Integer.toUnsignedString((int) Objects.requireNonNull(ids.get(id))))
                     .collect(Collectors.joining(":"));
         } catch (UnsupportedOperationException e) {
             return "0:0"; // The platform has no numeric owners.

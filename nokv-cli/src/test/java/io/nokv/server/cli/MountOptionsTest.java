@@ -41,7 +41,8 @@ final class MountOptionsTest {
         assertEquals(List.of("posix_defaults"), options(project, "default"));
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + project.file("nokv-data"));
                 Statement sql = connection.createStatement();
-                ResultSet row = sql.executeQuery("SELECT 1 FROM MOUNT_STORAGE() WHERE posix_defaults AND NOT serve_blobs")) {
+                ResultSet row = sql
+                        .executeQuery("SELECT 1 FROM MOUNT_STORAGE() WHERE posix_defaults AND NOT serve_blobs")) {
             assertTrue(row.next());
         }
     }

@@ -274,7 +274,8 @@ class ProjectCopiesTest {
     @Test
     void aBackupWithoutAServerHoldsItsBlobsAndARestoreReportsLostOnes() throws IOException {
         pushTwoVersions(true);
-        assertContains("also copy " + original.file("nokv-data-blobs"), original.ok("backup ./backups --no-blobs").err());
+        assertContains("also copy " + original.file("nokv-data-blobs"),
+                original.ok("backup ./backups --no-blobs").err());
         retireFirst(original);
         assertCollects(0, original);
         Directories.delete(original.file("nokv-data"));

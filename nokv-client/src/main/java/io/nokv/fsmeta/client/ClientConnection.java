@@ -80,8 +80,10 @@ final class ClientConnection {
         transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
         retries.through(transport);
         watches = new WatchLines(retries);
-        transfers = new TransferChannels(options.host(), (server, transferLoop) -> channelTo(server, options.credentials(), new ServerFailover(1))
-                .eventLoopGroup(transferLoop).maxInboundMessageSize(2 * BlobTransfers.MAX_MESSAGE_BYTES).intercept(all).build());
+        transfers = new TransferChannels(options.host(),
+                (server, transferLoop) -> channelTo(server, options.credentials(), new ServerFailover(1))
+                        .eventLoopGroup(transferLoop).maxInboundMessageSize(2 * BlobTransfers.MAX_MESSAGE_BYTES)
+                        .intercept(all).build());
     }
 
     /** Creates a view of {@code shared} whose calls follow another policy. */

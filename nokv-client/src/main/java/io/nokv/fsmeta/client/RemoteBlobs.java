@@ -69,7 +69,8 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
         void awaitEnd() {
             watchdog.arm();
             if (responses.next() != null) {
-                throw new NamespaceException(Reason.INTERNAL, "the server sent more bytes of blobs than were requested");
+                throw new NamespaceException(Reason.INTERNAL,
+                        "the server sent more bytes of blobs than were requested");
             }
         }
 
@@ -123,7 +124,8 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
                 for (Write write : writes) {
                     for (int at = 0; at < write.length(); at += MAX_MESSAGE_BYTES) {
                         attempt.sendWhenReady(WriteBlobsRequest.newBuilder().setData(UnsafeByteOperations
-                                .unsafeWrap(write.bytes(), at, Math.min(MAX_MESSAGE_BYTES, write.length() - at))).build());
+                                .unsafeWrap(write.bytes(), at, Math.min(MAX_MESSAGE_BYTES, write.length() - at)))
+                                .build());
                     }
                 }
                 attempt.call.halfClose();
@@ -136,7 +138,8 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
 
     @Override
     public Match probe(String mount, String directoryId, Predicate<String> hasFile) {
-        ProbeBlobStoreRequest request = ProbeBlobStoreRequest.newBuilder().setMount(mount).setDirectoryId(directoryId).build();
+        ProbeBlobStoreRequest request = ProbeBlobStoreRequest.newBuilder().setMount(mount).setDirectoryId(directoryId)
+                .build();
         try {
             // The connection for metadata usually suffices, so a client with direct access opens no second one.
             Match match = probe(connection.newCall(Rpc.PROBE_BLOB_STORE), request, hasFile);
@@ -150,7 +153,8 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
         }
         try {
             return atAnyServer(channel -> {
-                Match match = probe(channel.newCall(Rpc.PROBE_BLOB_STORE.method(), CallOptions.DEFAULT), request, hasFile);
+                Match match = probe(channel.newCall(Rpc.PROBE_BLOB_STORE.method(), CallOptions.DEFAULT), request,
+                        hasFile);
                 if (match == Match.NOT_AT_SERVER) {
                     throw new NamespaceException(Reason.UNSUPPORTED, "the server cannot access the blob store");
                 }
@@ -164,7 +168,8 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
         }
     }
 
-    private static Match probe(ClientCall<ProbeBlobStoreRequest, ProbeBlobStoreResponse> call, ProbeBlobStoreRequest request,
+    private static Match probe(ClientCall<ProbeBlobStoreRequest, ProbeBlobStoreResponse> call,
+            ProbeBlobStoreRequest request,
             Predicate<String> hasFile) {
         try (Attempt<ProbeBlobStoreRequest, ProbeBlobStoreResponse> attempt = new Attempt<>(call)) {
             call.sendMessage(request);

@@ -58,10 +58,13 @@ public final class Host {
         this.number = number;
         this.disk = Files.createDirectory(disk);
         variables.putAll(Map.of("HOME", "/home/" + name, "USER", name, "LC_ALL", "C.UTF-8",
-                "PATH", Installation.ROOT + "/bin:/usr/bin:/bin:/usr/sbin:/sbin", "PYTHONPATH", Installation.ROOT + "/python",
+                "PATH", Installation.ROOT + "/bin:/usr/bin:/bin:/usr/sbin:/sbin", "PYTHONPATH",
+                Installation.ROOT + "/python",
                 "AWS_EC2_METADATA_DISABLED", "true"));
-        init = new ChildProcess(new ProcessBuilder("unshare", "--net", "--mount", "--propagation", "private", "--pid", "--kill-child",
-                "--mount-proc", "bash", "-ec", BOOT, "boot", disk.toString(), programs.toString(), name, Integer.toString(uid())),
+        init = new ChildProcess(
+                new ProcessBuilder("unshare", "--net", "--mount", "--propagation", "private", "--pid", "--kill-child",
+                        "--mount-proc", "bash", "-ec", BOOT, "boot", disk.toString(), programs.toString(), name,
+                        Integer.toString(uid())),
                 disk.resolve("boot.log"));
     }
 
@@ -110,7 +113,8 @@ public final class Host {
     private ChildProcess start(int uid, String script) throws IOException {
         String namespaces = "/proc/" + init.pid() + "/ns/";
         assertTrue(init.isAlive(), "the host " + name + " is off");
-        ProcessBuilder command = new ProcessBuilder("nsenter", "--net=" + namespaces + "net", "--mount=" + namespaces + "mnt",
+        ProcessBuilder command = new ProcessBuilder("nsenter", "--net=" + namespaces + "net",
+                "--mount=" + namespaces + "mnt",
                 "--pid=" + namespaces + "pid_for_children", "--setuid=" + uid, "--setgid=" + uid, "bash", "-ec",
                 "set -o pipefail; umask 022; cd\n" + script);
         command.environment().clear();
@@ -143,7 +147,8 @@ public final class Host {
 
     /** Copies a file or a tree from the home directory to the same place in that of another host. */
     public void copyTo(Host other, String path) throws IOException, InterruptedException {
-        ChildProcess.run(new ProcessBuilder("cp", "-a", "--parents", path, other.home().toString()).directory(home().toFile()));
+        ChildProcess.run(
+                new ProcessBuilder("cp", "-a", "--parents", path, other.home().toString()).directory(home().toFile()));
         other.runAsRoot("chown -hR " + other.name + ": '" + Path.of(path).getName(0) + "'");
     }
 
@@ -151,7 +156,8 @@ public final class Host {
     public static void kill(ChildProcess script) {
         Await.until("the end of process " + script.pid(), () -> {
             if (script.isAlive()) {
-                ProcessHandle.of(script.pid()).stream().flatMap(ProcessHandle::descendants).forEach(ProcessHandle::destroyForcibly);
+                ProcessHandle.of(script.pid()).stream().flatMap(ProcessHandle::descendants)
+                        .forEach(ProcessHandle::destroyForcibly);
             }
             return !script.isAlive();
         });

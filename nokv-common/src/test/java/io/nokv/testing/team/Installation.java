@@ -24,18 +24,22 @@ final class Installation {
     /** Installs {@code nokv}, {@code java} with the same class path, the Python client, and {@code minio} if the tests have it. */
     static void create(Path directory, Jvm nokv) throws IOException, InterruptedException {
         Path bin = Files.createDirectories(directory.resolve("bin"));
-        List<String> classPath = Stream.of(nokv.classPath().split(File.pathSeparator, -1)).filter(entry -> !entry.isEmpty())
-                .map(entry -> Path.of(entry).toAbsolutePath().normalize()).filter(Files::exists).map(Path::toString).distinct()
+        List<String> classPath = Stream.of(nokv.classPath().split(File.pathSeparator, -1))
+                .filter(entry -> !entry.isEmpty())
+                .map(entry -> Path.of(entry).toAbsolutePath().normalize()).filter(Files::exists).map(Path::toString)
+                .distinct()
                 .toList();
         // A class archive stays valid if its jars keep their times and move together.
-        List<String> copy = new ArrayList<>(List.of("cp", "-RL", "--parents", "--preserve=timestamps", "-t", directory.toString()));
+        List<String> copy = new ArrayList<>(
+                List.of("cp", "-RL", "--parents", "--preserve=timestamps", "-t", directory.toString()));
         copy.addAll(classPath);
         nokv.options().stream().filter(option -> option.startsWith(ARCHIVE_OPTION))
                 .forEach(option -> copy.add(option.substring(ARCHIVE_OPTION.length())));
         ChildProcess.run(new ProcessBuilder(copy).directory(new File("/")));
         Jvm moved = new Jvm(nokv.tuning(),
                 nokv.options().stream().map(option -> option.replace(ARCHIVE_OPTION, ARCHIVE_OPTION + ROOT)).toList(),
-                classPath.stream().map(entry -> ROOT + entry).collect(Collectors.joining(File.pathSeparator)), nokv.main());
+                classPath.stream().map(entry -> ROOT + entry).collect(Collectors.joining(File.pathSeparator)),
+                nokv.main());
         // A TUN device has no hardware address, about which Netty would warn.
         String script = "#!/bin/sh\n" + moved.shellLine("-Dio.netty.machineId=02:00:00:00:00:01 $NOKV_JAVA_OPTS");
         String javaHome = System.getProperty("java.home");
@@ -48,7 +52,8 @@ final class Installation {
         copy(SourceTree.resolve("clients/python/src"), directory.resolve("python"));
         Path metadata = Files.createDirectories(directory.resolve("python/nokv-0.dist-info"));
         Files.writeString(metadata.resolve("METADATA"), "Name: nokv\nVersion: 0\n");
-        Files.writeString(metadata.resolve("entry_points.txt"), "[fsspec.specs]\nnokv = nokv.filesystem:NokvFileSystem\n");
+        Files.writeString(metadata.resolve("entry_points.txt"),
+                "[fsspec.specs]\nnokv = nokv.filesystem:NokvFileSystem\n");
         if (Files.exists(Minio.PROGRAM)) {
             copy(Minio.PROGRAM, bin.resolve("minio"));
         }

@@ -76,7 +76,8 @@ public final class Network {
     private static boolean isMessage(ByteBuffer packet) {
         int tcp = (packet.get(0) & 0xF) * 4;
         return packet.get(9) == TCP
-                && ((packet.get(tcp + 13) & SYN) != 0 || packet.limit() > tcp + ((packet.get(tcp + 12) >> 4) & 0xF) * 4);
+                && ((packet.get(tcp + 13) & SYN) != 0
+                        || packet.limit() > tcp + ((packet.get(tcp + 12) >> 4) & 0xF) * 4);
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole array.

@@ -62,7 +62,8 @@ public record Team(List<Host> nodes, Host ada, Host ben) {
     }
 
     private void invite(Host colleague) throws IOException {
-        List<String> invitation = administer("nokv user invite " + colleague.name() + " --path /" + colleague.name()).lines().toList();
+        List<String> invitation = administer("nokv user invite " + colleague.name() + " --path /" + colleague.name())
+                .lines().toList();
         colleague.run("echo " + invitation.get(2) + " > password\n"
                 + invitation.get(1).replace(nodes.getFirst().address() + ":8090", addresses())
                 + " < password\ncp .config/nokv/logins/*.crt ca.crt");

@@ -26,10 +26,13 @@ public final class TestBed implements AutoCloseable {
      * @param nokv the JVM that the hosts run as {@code nokv}
      */
     public TestBed(Path directory, Jvm nokv) throws IOException, InterruptedException {
-        assumeTrue(Files.isWritable(Path.of("/dev/net/tun")) && succeeds("unshare --net --mount --pid --fork --mount-proc true"),
+        assumeTrue(
+                Files.isWritable(Path.of("/dev/net/tun"))
+                        && succeeds("unshare --net --mount --pid --fork --mount-proc true"),
                 "cannot create namespaces and TUN devices");
         Tools.require("iproute2", succeeds("ip -V"));
-        this.directory = Files.setPosixFilePermissions(directory.toRealPath(), PosixFilePermissions.fromString("rwx------"));
+        this.directory = Files.setPosixFilePermissions(directory.toRealPath(),
+                PosixFilePermissions.fromString("rwx------"));
         Installation.create(this.directory.resolve("programs"), nokv);
         network = new Network();
     }
@@ -50,11 +53,13 @@ public final class TestBed implements AutoCloseable {
     public Host addObjectStore(String bucket) throws IOException {
         Tools.require("minio", Files.isExecutable(Minio.PROGRAM));
         Host host = add("minio");
-        ChildProcess server = host.start("mkdir -p data/" + bucket + "; MINIO_ROOT_USER=" + Minio.ACCESS_KEY + " MINIO_ROOT_PASSWORD="
+        ChildProcess server = host.start("mkdir -p data/" + bucket + "; MINIO_ROOT_USER=" + Minio.ACCESS_KEY
+                + " MINIO_ROOT_PASSWORD="
                 + Minio.SECRET_KEY + " MINIO_BROWSER=off MINIO_UPDATE=off MINIO_CI_CD=on minio server --quiet data");
         Await.until("MinIO to be ready", () -> {
             assertTrue(server.isAlive(), server::errors);
-            return host.attempt("curl -fs --retry 1 --retry-connrefused http://127.0.0.1:9000/minio/health/cluster").code() == 0;
+            return host.attempt("curl -fs --retry 1 --retry-connrefused http://127.0.0.1:9000/minio/health/cluster")
+                    .code() == 0;
         });
         return host;
     }

@@ -64,7 +64,8 @@ record StoreAccount(int uid, boolean isPrivate) {
             Files.setAttribute(path, UID, uid, LinkOption.NOFOLLOW_LINKS);
         } catch (FileSystemException e) {
             // Root has no such right on an NFS export with root_squash, and then writes like any other user.
-            System.getLogger(StoreAccount.class.getName()).log(System.Logger.Level.DEBUG, "cannot change the owner of " + path, e);
+            System.getLogger(StoreAccount.class.getName()).log(System.Logger.Level.DEBUG,
+                    "cannot change the owner of " + path, e);
         }
     }
 }

@@ -54,7 +54,8 @@ public final class BlobRights {
             List<BlobTransfers.Range> left = new ArrayList<>(ranges);
             ranges.stream().map(BlobTransfers.Range::version).filter(version -> version != 0).distinct()
                     .forEach(version -> ReadableFiles.at(all, mount, rights, version, files -> left
-                            .removeIf(range -> range.version() == version && files.has(range.inode(), range.extent()))));
+                            .removeIf(
+                                    range -> range.version() == version && files.has(range.inode(), range.extent()))));
             ReadableFiles files = new ReadableFiles(latest, mount, rights);
             for (BlobTransfers.Range range : left) {
                 if (!files.has(range.inode(), range.extent())) {
@@ -69,7 +70,8 @@ public final class BlobRights {
     private static void requireValid(Extent extent) {
         if (!BlobRanges.isValid(extent)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "an extent needs a positive length, and offsets that are not negative and do not overflow: " + extent);
+                    "an extent needs a positive length, and offsets that are not negative and do not overflow: "
+                            + extent);
         }
     }
 

@@ -128,7 +128,8 @@ final class ExtentSearch {
                         trees.putIfAbsent(version, new TreeSet<>(Set.of(Namespace.ROOT_INODE)));
                     }
                     if (origin != null) {
-                        at(version, files -> List.of(origin.firstFile(), origin.lastFile()).forEach(inode -> inFile(files, inode)));
+                        at(version, files -> List.of(origin.firstFile(), origin.lastFile())
+                                .forEach(inode -> inFile(files, inode)));
                     }
                 }
                 firstUse = Math.min(firstUse, use.firstUse());
@@ -160,7 +161,8 @@ final class ExtentSearch {
 
     private void walk(ReadableFiles files, Set<Long> roots) {
         Set<Long> granted = rights.requireRead(mount);
-        Deque<Long> pending = new ArrayDeque<>(granted == null || roots.stream().allMatch(files::lists) ? roots : granted);
+        Deque<Long> pending = new ArrayDeque<>(
+                granted == null || roots.stream().allMatch(files::lists) ? roots : granted);
         while (!pending.isEmpty() && entriesLeft > 0) {
             long directory = pending.pop();
             if (files.lists(directory)) {

@@ -65,7 +65,8 @@ final class ReadableFiles {
     /** Passes the extents between two offsets of a file to a visitor until it returns false. An unreadable file has none. */
     void visit(long inode, long from, long to, Predicate<Extent> visitor) {
         if (inode > 0 && from < to
-                && (part == null || part.has(inode) || view.parentsOf(mount, inode).stream().anyMatch(part::searches))) {
+                && (part == null || part.has(inode)
+                        || view.parentsOf(mount, inode).stream().anyMatch(part::searches))) {
             ifReadable(() -> rights.asUser(() -> visitUnchecked(view, mount, inode, from, to, visitor)));
         }
     }

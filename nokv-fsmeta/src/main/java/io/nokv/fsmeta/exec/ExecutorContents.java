@@ -196,7 +196,8 @@ final class ExecutorContents implements Contents {
         return changing.pass(() -> {
             parts.runner.require(FormatFeature.BLOB_MOVES);
             return parts.attempts
-                    .run(txn -> BlobMoves.advance(txn, parts.mounts.reads(txn, mount), phase, sequence, target)).value();
+                    .run(txn -> BlobMoves.advance(txn, parts.mounts.reads(txn, mount), phase, sequence, target))
+                    .value();
         });
     }
 }

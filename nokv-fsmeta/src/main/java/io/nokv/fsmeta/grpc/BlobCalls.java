@@ -103,36 +103,44 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
 
     private static void requireSizes(long[] sizes) {
         if (sizes.length == 0 || LongStream.of(sizes).anyMatch(size -> size < 1)) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a transfer needs at least one item, and each at least one byte");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a transfer needs at least one item, and each at least one byte");
         }
         if (sizes.length > BlobTransfers.MAX_ITEMS
-                || LongStream.of(sizes).map(size -> Math.min(size, Integer.MAX_VALUE)).sum() > BlobTransfers.MAX_BYTES) {
-            throw new NamespaceException(Reason.TOO_LARGE, "the transfer exceeds the limit of " + BlobTransfers.MAX_ITEMS
-                    + " items or " + BlobTransfers.MAX_BYTES + " bytes; split it into several");
+                || LongStream.of(sizes).map(size -> Math.min(size, Integer.MAX_VALUE))
+                        .sum() > BlobTransfers.MAX_BYTES) {
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "the transfer exceeds the limit of " + BlobTransfers.MAX_ITEMS
+                            + " items or " + BlobTransfers.MAX_BYTES + " bytes; split it into several");
         }
     }
 
-    private static void read(BlobService blobs, ReadBlobsRequest request, WatchedClient<ReadBlobsRequest, ReadBlobsResponse> client)
+    private static void read(BlobService blobs, ReadBlobsRequest request,
+            WatchedClient<ReadBlobsRequest, ReadBlobsResponse> client)
             throws InterruptedException {
         requireSizes(request.getRangesList().stream().mapToLong(range -> range.getExtent().getLength()).toArray());
         List<BlobTransfers.Range> ranges = request.getRangesList().stream().map(range -> new BlobTransfers.Range(
-                range.getInode(), range.getVersion(), WireContents.extents(List.of(range.getExtent())).getFirst())).toList();
+                range.getInode(), range.getVersion(), WireContents.extents(List.of(range.getExtent())).getFirst()))
+                .toList();
         client.awaitEnd();
         blobs.read(WireRequests.mount(request.getMount()), ranges, bytes -> {
             int end = bytes.arrayOffset() + bytes.limit();
             for (int at = bytes.arrayOffset() + bytes.position(); at < end; at += BlobTransfers.MAX_MESSAGE_BYTES) {
                 int length = Math.min(BlobTransfers.MAX_MESSAGE_BYTES, end - at);
-                client.send(ReadBlobsResponse.newBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes.array(), at, length))
+                client.send(ReadBlobsResponse.newBuilder()
+                        .setData(UnsafeByteOperations.unsafeWrap(bytes.array(), at, length))
                         .setCrc32(WireContents.crc32(bytes.array(), at, length)).build());
             }
         });
     }
 
-    private void write(BlobService blobs, WriteBlobsRequest first, WatchedClient<WriteBlobsRequest, BlobsResponse> client)
+    private void write(BlobService blobs, WriteBlobsRequest first,
+            WatchedClient<WriteBlobsRequest, BlobsResponse> client)
             throws InterruptedException {
         requireSizes(first.getUploadsList().stream().mapToLong(WriteBlobsRequest.Upload::getDataBytes).toArray());
         List<BlobService.Upload> uploads = first.getUploadsList().stream()
-                .map(upload -> new BlobService.Upload(WireContents.blob(upload.getBlob()), upload.getDataBytes())).toList();
+                .map(upload -> new BlobService.Upload(WireContents.blob(upload.getBlob()), upload.getDataBytes()))
+                .toList();
         if (!first.getData().isEmpty()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the first message of WriteBlobs must have no data");
         }
@@ -149,7 +157,8 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
         client.send(BlobsResponse.getDefaultInstance());
     }
 
-    private static void receive(WatchedClient<WriteBlobsRequest, BlobsResponse> client, byte[] blob) throws InterruptedException {
+    private static void receive(WatchedClient<WriteBlobsRequest, BlobsResponse> client, byte[] blob)
+            throws InterruptedException {
         for (int filled = 0, due = 0; filled < blob.length;) {
             if (filled >= due) {
                 client.watchdog.arm();
@@ -168,10 +177,11 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
 
     private static void probe(BlobService blobs, ProbeBlobStoreRequest request,
             WatchedClient<ProbeBlobStoreRequest, ProbeBlobStoreResponse> client) throws InterruptedException {
-        blobs.probe(WireRequests.mount(request.getMount()), request.getDirectoryId(), (isAccessible, isSame, challenge) -> {
-            client.send(ProbeBlobStoreResponse.newBuilder().setAccessible(isAccessible).setSameDirectory(isSame)
-                    .setChallenge(challenge).build());
-            client.awaitEnd();
-        });
+        blobs.probe(WireRequests.mount(request.getMount()), request.getDirectoryId(),
+                (isAccessible, isSame, challenge) -> {
+                    client.send(ProbeBlobStoreResponse.newBuilder().setAccessible(isAccessible).setSameDirectory(isSame)
+                            .setChallenge(challenge).build());
+                    client.awaitEnd();
+                });
     }
 }

@@ -73,7 +73,8 @@ abstract class FlowControlledStream<Q, R> extends ServerCall.Listener<Q> impleme
     /** Ends the work if the client has left or the server is draining. */
     final void requireOpen() {
         if (stalled) {
-            throw new NamespaceException(Reason.TIMEOUT, "the client has made no progress for " + Watchdog.timeoutMillis() + " ms");
+            throw new NamespaceException(Reason.TIMEOUT,
+                    "the client has made no progress for " + Watchdog.timeoutMillis() + " ms");
         }
         if (draining || call.isCancelled()) {
             throw new StreamEndedException();

@@ -16,7 +16,8 @@ record EchoingBlobs(Namespace namespace) implements BlobService {
     }
 
     @Override
-    public void write(String mount, List<BlobService.Upload> uploads, BlobService.Sender client) throws InterruptedException {
+    public void write(String mount, List<BlobService.Upload> uploads, BlobService.Sender client)
+            throws InterruptedException {
         byte[] bytes = new byte[uploads.getFirst().dataBytes()];
         client.fill(bytes);
         namespace.mount(mount + uploads.getFirst().blob() + Arrays.toString(bytes));

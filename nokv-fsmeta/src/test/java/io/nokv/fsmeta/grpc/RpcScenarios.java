@@ -421,7 +421,8 @@ final class RpcScenarios {
             return Arrays.toString(bytes);
         }));
         all.add(scenario(Rpc.WRITE_BLOBS, call("mount", MOUNT + carried.extent().blob() + "[1, 2]"), mount, c -> {
-            c.contents().transfers().write(MOUNT, List.of(new BlobTransfers.Write(carried.extent().blob(), 2, new byte[]{1, 2, 3}, 2)));
+            c.contents().transfers().write(MOUNT,
+                    List.of(new BlobTransfers.Write(carried.extent().blob(), 2, new byte[]{1, 2, 3}, 2)));
             return mount;
         }));
         all.add(new Scenario("ProbeBlobStore", call("mount", MOUNT + "id"), mount, BlobTransfers.Match.SAME,

@@ -108,7 +108,8 @@ final class KernelMount implements AutoCloseable {
      *
      * @param mapsOwners whether a user other than root, who is then the only one with access, appears to own all entries
      */
-    static KernelMount on(Path directory, String source, long root, boolean isReadOnly, BooleanSupplier mapsOwners) throws IOException {
+    static KernelMount on(Path directory, String source, long root, boolean isReadOnly, BooleanSupplier mapsOwners)
+            throws IOException {
         String at = directory.toRealPath().toString();
         int user = (int) Linux.call("geteuid");
         if (user != 0) {

@@ -155,7 +155,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
     }
 
-    private Mutation.Create creation(Request r, FileType type, int mode, int umask, int device, FileName name, byte[] target) {
+    private Mutation.Create creation(Request r, FileType type, int mode, int umask, int device, FileName name,
+            byte[] target) {
         return new Mutation.Create(mount, r.inode(), name, new NewInode(type, mode & 07777 & ~umask, r.uid(), r.gid(),
                 target == null ? 0 : target.length, device, null, target).inheritingGroup()
                 .omitting(new NewInode.Omitted(false, false, mode & umask & 0777)));

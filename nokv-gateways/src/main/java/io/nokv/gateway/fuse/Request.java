@@ -202,7 +202,8 @@ final class Request {
                 .putLong(Math.floorDiv(a.ctimeNs(), SECOND));
         out.putInt((int) Math.floorMod(a.atimeNs(), SECOND)).putInt((int) Math.floorMod(a.mtimeNs(), SECOND))
                 .putInt((int) Math.floorMod(a.ctimeNs(), SECOND));
-        out.putInt(typeBits(a.type()) | a.mode()).putInt((int) a.linkCount()).putInt(shownOwner == null ? a.uid() : shownOwner).putInt(a.gid());
+        out.putInt(typeBits(a.type()) | a.mode()).putInt((int) a.linkCount())
+                .putInt(shownOwner == null ? a.uid() : shownOwner).putInt(a.gid());
         out.putInt((int) a.rdev()).putInt(BLOCK_BYTES).putInt(0);
     }
 

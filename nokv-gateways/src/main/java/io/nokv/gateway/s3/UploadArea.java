@@ -45,7 +45,8 @@ record UploadArea(String directory, int depth) {
         }
         return parsed.group(1) == null
                 ? OF_MOUNT
-                : above(user, request.bucket(), request.key()).stream().skip(Integer.parseInt(parsed.group(1))).findFirst().orElse(null);
+                : above(user, request.bucket(), request.key()).stream().skip(Integer.parseInt(parsed.group(1)))
+                        .findFirst().orElse(null);
     }
 
     /** Returns whether a listed entry belongs to an area, and so is no object. */

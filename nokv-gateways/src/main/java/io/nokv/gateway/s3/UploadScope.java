@@ -74,8 +74,12 @@ record UploadScope(long bucket, List<Long> quotas) {
         Attributes givesOwner = replaced == null && parent != null && givesOwner(gateway, user, request, parent)
                 ? parent
                 : replaced;
-        Attributes givesGroup = replaced == null && parent != null && (parent.mode() & SETGID) != 0 ? parent : givesOwner;
-        (givesOwner == null ? limited(user, QuotaScope.OWN_USER) : limited(gateway, QuotaScope.ofUser(givesOwner.uid())))
+        Attributes givesGroup = replaced == null && parent != null && (parent.mode() & SETGID) != 0
+                ? parent
+                : givesOwner;
+        (givesOwner == null
+                ? limited(user, QuotaScope.OWN_USER)
+                : limited(gateway, QuotaScope.ofUser(givesOwner.uid())))
                 .ifPresent(quotas::add);
         (givesGroup == null
                 ? limited(user, QuotaScope.OWN_GROUP)

@@ -186,7 +186,8 @@ final class Uploads {
             UploadScope scope = UploadScope.of(upload.xattrs);
             if (!scope.quotas().isEmpty()) {
                 StoredObject replaced = objects.stat(EntryPath.below(upload.directory, name(number).bytes()), 0);
-                scope.requireRoom(objects, upload.area, data.content().size() - (replaced == null ? 0 : replaced.size()));
+                scope.requireRoom(objects, upload.area,
+                        data.content().size() - (replaced == null ? 0 : replaced.size()));
             }
             Attributes part = namespace.transact(steps, null).getLast().entry().attributes();
             data.published();

@@ -28,7 +28,8 @@ import java.util.zip.CRC32C;
  * @param origin null in the lists of releases before 0.4.0; see {@link BackupDirectory#origin}
  * @param blobs empty if the backup includes no blobs
  */
-public record Backup(String name, long version, String layout, List<Part> parts, Origin origin, List<IncludedBlobs> blobs) {
+public record Backup(String name, long version, String layout, List<Part> parts, Origin origin,
+        List<IncludedBlobs> blobs) {
     /**
      * The database and the history that a backup contains.
      *
@@ -136,7 +137,8 @@ public record Backup(String name, long version, String layout, List<Part> parts,
             if (includesBlobs()) {
                 // The --keep of an earlier release must not replace this backup by one without blobs.
                 fields.put("database", origin.database + " with blobs").put("realDatabase", origin.database);
-                out.append(",\"blobs\":").append(JSON.createArrayNode().addAll(blobs.stream().map(IncludedBlobs::encode).toList()));
+                out.append(",\"blobs\":")
+                        .append(JSON.createArrayNode().addAll(blobs.stream().map(IncludedBlobs::encode).toList()));
             }
             origin.tiers.forEach(fields.putArray("tiers")::add);
             out.append(",\"origin\":").append(fields);
@@ -192,7 +194,8 @@ public record Backup(String name, long version, String layout, List<Part> parts,
                                     Long.parseLong(origin.path("restore").asText()),
                                     Long.parseLong(origin.path("from").asText()), origin.path("hold").asText(),
                                     origin.path("taken").asLong(), origin.path("scheduled").asBoolean(), tiers,
-                                    origin.path("source").asLong()), blobs);
+                                    origin.path("source").asLong()),
+                    blobs);
             if (!read.name.equals(name)) {
                 throw damaged(name, "it belongs to a different backup, " + read.name);
             }

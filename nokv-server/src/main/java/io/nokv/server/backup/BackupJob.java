@@ -273,28 +273,29 @@ public final class BackupJob {
         long takenAtMillis = clock.wallMillis();
         Retention retention = options.retention;
         return new BackupDirectory.Describer() {
-          @Override
-          public List<IncludedBlobs> includeBlobs(Backup draft) {
-            if (options.blobs == null) {
-                return List.of();
+            @Override
+            public List<IncludedBlobs> includeBlobs(Backup draft) {
+                if (options.blobs == null) {
+                    return List.of();
+                }
+                BlobBackup blobs = new BlobBackup(namespace, backups, options.blobs, fetched);
+                List<IncludedBlobs> included = blobs.run(draft, holdId);
+                newBlobs = blobs.copied();
+                return included;
             }
-            BlobBackup blobs = new BlobBackup(namespace, backups, options.blobs, fetched);
-            List<IncludedBlobs> included = blobs.run(draft, holdId);
-            newBlobs = blobs.copied();
-            return included;
-          }
 
-          @Override
-          public Backup.Origin describe(Backup draft) {
-            Backup.Origin stored = originOf(draft);
-            List<String> tiers = holdId.isEmpty() || retention.tiers().isEmpty()
-                    ? List.of()
-                    : retention.dueTiers(Pruning.candidates(backups, stored, retention, new ArrayList<>()),
-                            takenAtMillis);
-            mayBeComplete = true;
-            return new Backup.Origin(stored.database(), stored.restoreId(), stored.fromVersion(), holdId, takenAtMillis,
-                    retention.isScheduled(), tiers, stored.sourceVersion());
-          }
+            @Override
+            public Backup.Origin describe(Backup draft) {
+                Backup.Origin stored = originOf(draft);
+                List<String> tiers = holdId.isEmpty() || retention.tiers().isEmpty()
+                        ? List.of()
+                        : retention.dueTiers(Pruning.candidates(backups, stored, retention, new ArrayList<>()),
+                                takenAtMillis);
+                mayBeComplete = true;
+                return new Backup.Origin(stored.database(), stored.restoreId(), stored.fromVersion(), holdId,
+                        takenAtMillis,
+                        retention.isScheduled(), tiers, stored.sourceVersion());
+            }
         };
     }
 

@@ -246,7 +246,8 @@ public final class BackupSchedule implements AutoCloseable {
                 PrivateTmp.requireOutside(Path.of(location.canonical()));
             }
             result = BackupJob.run(namespace, backups.trustingParts(),
-                    new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis(), config.blobs() ? config.s3() : null),
+                    new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis(),
+                            config.blobs() ? config.s3() : null),
                     clock, progress());
             expired = config.holdMillis() == 0
                     ? Optional.empty()

@@ -130,7 +130,8 @@ final class BlobArchive {
                 VfsIo.readFully(in, size, stored);
             }
             if (stored.getInt(0) != (int) checksum.getValue()) {
-                throw new NokvException(FailureCode.CORRUPTION, path(blob) + " is damaged: its checksum does not match");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        path(blob) + " is damaged: its checksum does not match");
             }
         }
     }

@@ -73,7 +73,8 @@ final class BlobBackup implements BlobCopier.Sink {
         DirectoryRestore.checkLayout(draft.directoryLayout());
         DatabaseOptions defaults = DatabaseOptions.defaults();
         DatabaseOptions keepingHistory = new DatabaseOptions(defaults.engine(),
-                defaults.transactions().withRetentionMillis(Duration.ofDays(3_650).toMillis()), Long.MAX_VALUE, defaults.mount());
+                defaults.transactions().withRetentionMillis(Duration.ofDays(3_650).toMillis()), Long.MAX_VALUE,
+                defaults.mount());
         try (Database copy = Restore.openScratchCopy(backups, new RestorePoint(draft, null, List.of()),
                 keepingHistory, new StoppedClock(draft.created().toEpochMilli(), new SystemClock()))) {
             return copyAll(copy.namespace());
@@ -119,7 +120,8 @@ final class BlobBackup implements BlobCopier.Sink {
             return OpenStore.of(namespace, mount, s3);
         } catch (NokvException e) {
             throw new NokvException(e.code(), "cannot back up the blobs of mount " + mount + ": " + e.getMessage()
-                    + ". A backup with blobs needs direct access to the store; to omit them, use --no-blobs or \"backup.blobs\"", e);
+                    + ". A backup with blobs needs direct access to the store; to omit them, use --no-blobs or \"backup.blobs\"",
+                    e);
         }
     }
 

@@ -53,13 +53,14 @@ final class BlobVerification {
 
     private List<BlobId> damagedIn(Part part) {
         List<BlobId> blobs = archive.readIndex(part);
-        BlobTasks.run(blobs.stream().filter(checked::add).toList(), BlobTasks.THREADS, archive::verify, (blob, size) -> {
-            if (size < 0) {
-                damaged.add(blob);
-                found.accept(blob);
-            }
-            read.accept(Math.max(0, size));
-        });
+        BlobTasks.run(blobs.stream().filter(checked::add).toList(), BlobTasks.THREADS, archive::verify,
+                (blob, size) -> {
+                    if (size < 0) {
+                        damaged.add(blob);
+                        found.accept(blob);
+                    }
+                    read.accept(Math.max(0, size));
+                });
         List<BlobId> bad = blobs.stream().filter(damaged::contains).toList();
         if (bad.isEmpty()) {
             intactIndex.add(part);

@@ -28,7 +28,8 @@ public final class ClusterRestore {
      *
      * @throws NokvException INVALID_ARGUMENT if the configuration names no members, or the directory is not empty
      */
-    public static Share run(BackupReader backup, String directoryLayout, Path directory, NokvConfig config, Runnable restoreBlobs) {
+    public static Share run(BackupReader backup, String directoryLayout, Path directory, NokvConfig config,
+            Runnable restoreBlobs) {
         ClusterSection section = config.cluster();
         SortedMap<Long, String> members = section.membersById();
         long node = section.node();

@@ -63,7 +63,8 @@ final class HoldRenewal {
         Set<String> ids = live.stream().map(BackupHold::id).collect(Collectors.toSet());
         List<String> names = BackupInventory.read(backups).entries().stream()
                 .filter(entry -> entry.origin().incarnation().equals(newest.origin().incarnation())
-                        && !entry.includesBlobs() && !entry.origin().hold().isEmpty() && !ids.contains(entry.origin().hold()))
+                        && !entry.includesBlobs() && !entry.origin().hold().isEmpty()
+                        && !ids.contains(entry.origin().hold()))
                 .map(BackupInventory.Entry::name).toList();
         return names.isEmpty()
                 ? Optional.empty()

@@ -35,8 +35,10 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
         spare(old, backup -> backup.includesBlobs() && !newest.includesBlobs(),
                 "they include their blobs, and the new backup does not", warnings);
         if (!newest.losses().isEmpty()) {
-            old.reversed().stream().filter(backup -> backup.includesBlobs() && backups.read(backup.name()).losses().isEmpty())
-                    .findFirst().ifPresent(complete -> spare(old, complete::equals, "the new backup lacks some blobs", warnings));
+            old.reversed().stream()
+                    .filter(backup -> backup.includesBlobs() && backups.read(backup.name()).losses().isEmpty())
+                    .findFirst()
+                    .ifPresent(complete -> spare(old, complete::equals, "the new backup lacks some blobs", warnings));
         }
         backups.remove(old.stream().map(BackupInventory.Entry::name).toList());
         try {

@@ -33,7 +33,8 @@ public final class Restore {
     }
 
     /** Restores the database, and lets {@code blobs} restore the included blobs. */
-    public static Database whole(BackupDirectory backups, RestorePoint point, Path directory, DatabaseOptions options, BlobRestore blobs) {
+    public static Database whole(BackupDirectory backups, RestorePoint point, Path directory, DatabaseOptions options,
+            BlobRestore blobs) {
         Backup backup = point.backup();
         requireWhole(backups, backup);
         if (backup.hasRows()) {
@@ -61,7 +62,8 @@ public final class Restore {
                     + "restore it without --as-node, and then join the other nodes to that server");
         }
         requireWhole(backups, backup);
-        return ClusterRestore.run(rows(backups, point), backup.directoryLayout(), directory, config, () -> blobs.run(backups, backup, directory));
+        return ClusterRestore.run(rows(backups, point), backup.directoryLayout(), directory, config,
+                () -> blobs.run(backups, backup, directory));
     }
 
     /**

@@ -55,7 +55,8 @@ record ScheduledVerification(long atMillis, long damagedLists, long missingBlobs
         blobs.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         LOG.log(Level.INFO, "verified the backups in " + config.destination() + ": " + damaged.size() + " of "
                 + files.backups().size() + " are damaged");
-        return new ScheduledVerification(startMillis, damaged.stream().filter(one -> one.size() == null || one.lacksBlobs()).count(),
+        return new ScheduledVerification(startMillis,
+                damaged.stream().filter(one -> one.size() == null || one.lacksBlobs()).count(),
                 blobs.missing()).write(backups);
     }
 }

@@ -65,12 +65,14 @@ public record Verification(List<Result> backups, List<String> warnings) {
             }
             damage.ifPresent(damages::add);
         }
-        boolean lacksBlobs = damages.addAll(backup.blobs().stream().flatMap(mount -> blobs.damages(mount).stream()).toList());
+        boolean lacksBlobs = damages
+                .addAll(backup.blobs().stream().flatMap(mount -> blobs.damages(mount).stream()).toList());
         if (lacksBlobs && !location.names().contains(backup.name())) {
             return;
         }
         backups.add(
-                new Result(backup.name(), new Size(backup.version(), backup.parts().size(), backup.bytes()), damages, lacksBlobs));
+                new Result(backup.name(), new Size(backup.version(), backup.parts().size(), backup.bytes()), damages,
+                        lacksBlobs));
     }
 
     /** A tar file takes no marks, because each backup to it reads the parts that it reuses. */

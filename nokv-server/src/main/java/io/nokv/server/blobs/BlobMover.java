@@ -136,7 +136,8 @@ public final class BlobMover {
     }
 
     private List<Mount> sharers() {
-        return namespace.mounts().stream().filter(one -> namespace.contents().ownership(one.name()).owner().equals(owner))
+        return namespace.mounts().stream()
+                .filter(one -> namespace.contents().ownership(one.name()).owner().equals(owner))
                 .toList();
     }
 

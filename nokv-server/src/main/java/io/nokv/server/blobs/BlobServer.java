@@ -49,7 +49,8 @@ public final class BlobServer implements AutoCloseable {
     final AtomicLong writingBytes = new AtomicLong();
     private final AccessControl access;
     private final Map<String, HostedBlobs> mounts = new HashMap<>();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(STORE_THREADS, STORE_THREADS, IDLE_SECONDS, TimeUnit.SECONDS,
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(STORE_THREADS, STORE_THREADS, IDLE_SECONDS,
+            TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("nokv-blobs-", 0).factory());
 
     /** Creates the server. It takes the credentials of buckets from its environment, like a client. */
@@ -103,7 +104,8 @@ public final class BlobServer implements AutoCloseable {
             File disk = directory.root().toFile();
             long total = disk.getTotalSpace();
             // Some network file systems report no size.
-            if (total > 0 && disk.getUsableSpace() - writingBytes.get() < Math.min(MAX_RESERVE_BYTES, total / 5) + MARGIN_BYTES) {
+            if (total > 0 && disk.getUsableSpace() - writingBytes.get() < Math.min(MAX_RESERVE_BYTES, total / 5)
+                    + MARGIN_BYTES) {
                 throw new StoreFullException(store + " above its disk reserve", null);
             }
         }

@@ -83,11 +83,13 @@ public final class MountBlobs {
                 TreePage page = namespace.listSubtree(mount, top, TreeRange.ALL.from(next), List.of(), BATCH, version);
                 List<Long> files = page.items().stream().map(item -> item.entry().inode()).toList();
                 for (int done = 0; done < files.size();) {
-                    for (ContentPage first : namespace.contents().readAll(mount, files.subList(done, files.size()), version)) {
+                    for (ContentPage first : namespace.contents().readAll(mount, files.subList(done, files.size()),
+                            version)) {
                         long file = files.get(done++);
                         for (ContentPage at = first; at != null; at = at.next() == 0
                                 ? null
-                                : namespace.contents().read(mount, file, at.next(), 0, Content.MAX_EXTENTS, at.version())) {
+                                : namespace.contents().read(mount, file, at.next(), 0, Content.MAX_EXTENTS,
+                                        at.version())) {
                             at.content().extents().stream()
                                     .filter(extent -> unseen.remove(extent.blob()) && extent.checksumOffset() > 0)
                                     .forEach(extent -> found.add(extent.blob()));

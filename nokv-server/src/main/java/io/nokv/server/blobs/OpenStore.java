@@ -76,7 +76,8 @@ public final class OpenStore implements AutoCloseable {
     public static OpenStore of(Namespace namespace, String mount, S3Settings s3) {
         Store address = Store.of(namespace.mount(mount).storage());
         if (address.url().isEmpty()) {
-            throw NokvException.invalid("mount " + mount + " records no blob store; set it with nokv mount set-storage");
+            throw NokvException
+                    .invalid("mount " + mount + " records no blob store; set it with nokv mount set-storage");
         }
         OpenStore opened = new OpenStore(address, s3);
         try {
@@ -160,7 +161,8 @@ public final class OpenStore implements AutoCloseable {
             Path note = directory.root().resolve(MOVE_NOTE);
             run(() -> {
                 if (!Files.exists(note) || !Files.readString(note).equals(target.url())) {
-                    throw new IOException("it is not the directory that was moved; run the command on the machine of the move");
+                    throw new IOException(
+                            "it is not the directory that was moved; run the command on the machine of the move");
                 }
             });
         }
@@ -327,9 +329,11 @@ public final class OpenStore implements AutoCloseable {
     }
 
     private NokvException failure(Exception cause) {
-        return new NokvException(cause instanceof NoSuchFileException ? FailureCode.FILE_NOT_FOUND : FailureCode.IO_ERROR,
+        return new NokvException(
+                cause instanceof NoSuchFileException ? FailureCode.FILE_NOT_FOUND : FailureCode.IO_ERROR,
                 "cannot use the blob store " + address.url() + ": "
-                        + (cause instanceof FileSystemException ? cause.toString() : cause.getMessage()), cause);
+                        + (cause instanceof FileSystemException ? cause.toString() : cause.getMessage()),
+                cause);
     }
 
     @Override

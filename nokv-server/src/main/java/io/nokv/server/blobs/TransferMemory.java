@@ -64,6 +64,7 @@ final class TransferMemory {
     }
 
     private static NamespaceException overloaded() {
-        return new NamespaceException(Reason.OVERLOADED, "other transfers of blobs use the server's memory; try again, or give the server more memory");
+        return new NamespaceException(Reason.OVERLOADED,
+                "other transfers of blobs use the server's memory; try again, or give the server more memory");
     }
 }

@@ -32,13 +32,15 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
     private static final System.Logger LOG = System.getLogger(UserTransfers.class.getName());
 
     @Override
-    public void read(String mount, List<BlobTransfers.Range> ranges, Consumer<ByteBuffer> client) throws InterruptedException {
+    public void read(String mount, List<BlobTransfers.Range> ranges, Consumer<ByteBuffer> client)
+            throws InterruptedException {
         rights.requireRead(mount, ranges);
         try (var _ = server.memory.reserve(user, ranges.stream().mapToLong(range -> range.extent().length()).sum())) {
             HostedBlobs blobs = server.mount(mount);
             BlobStore store = accessible(mount);
             for (ByteBuffer bytes : server.run(ranges.stream()
-                    .<Callable<ByteBuffer>>map(range -> () -> blobs.read(store, range.inode(), range.extent())).toList())) {
+                    .<Callable<ByteBuffer>>map(range -> () -> blobs.read(store, range.inode(), range.extent()))
+                    .toList())) {
                 client.accept(bytes);
                 blobs.recycle(bytes);
             }
@@ -70,7 +72,8 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
             }
             for (BlobId blob : ids) {
                 if (!server.writing.add(blob)) {
-                    throw new NamespaceException(Reason.CONFLICT, "another call is writing blob " + blob + "; try again");
+                    throw new NamespaceException(Reason.CONFLICT,
+                            "another call is writing blob " + blob + "; try again");
                 }
                 claims.register(() -> server.writing.remove(blob));
             }
@@ -89,10 +92,12 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
     }
 
     /** Deletes the blobs whose release has been processed before their bytes arrived. Nothing else would delete them. */
-    private void deleteReleased(String mount, BlobStore store, List<BlobId> ids) throws IOException, InterruptedException {
+    private void deleteReleased(String mount, BlobStore store, List<BlobId> ids)
+            throws IOException, InterruptedException {
         List<BlobState> states = server.namespace.contents().blobStates(mount, ids);
         List<BlobId> released = IntStream.range(0, ids.size())
-                .filter(i -> states.get(i) == BlobState.UNKNOWN || states.get(i) == BlobState.RELEASED).mapToObj(ids::get).toList();
+                .filter(i -> states.get(i) == BlobState.UNKNOWN || states.get(i) == BlobState.RELEASED)
+                .mapToObj(ids::get).toList();
         if (!released.isEmpty() && server.namespace.contents().ownership(mount).confirmed()) {
             run(() -> {
                 store.delete(released);
@@ -112,7 +117,8 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
                 client.report(true, true, "");
                 return;
             }
-            if (!(run(blobs::recorded) instanceof DirectoryStore) && !server.namespace.mount(mount).has(MountOption.SERVE_BLOBS)) {
+            if (!(run(blobs::recorded) instanceof DirectoryStore)
+                    && !server.namespace.mount(mount).has(MountOption.SERVE_BLOBS)) {
                 client.report(false, false, "");
                 return;
             }
@@ -155,7 +161,8 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
             }
             LOG.log(System.Logger.Level.WARNING, "cannot serve the blobs of mount " + mount + ": " + e);
             throw new NamespaceException(Reason.UNSUPPORTED, "the server cannot access the blob store of mount " + mount
-                    + "; its log has the cause. In a cluster, connect to the node that has the directory, or move the blobs to a bucket", e);
+                    + "; its log has the cause. In a cluster, connect to the node that has the directory, or move the blobs to a bucket",
+                    e);
         }
     }
 
@@ -164,6 +171,7 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
     }
 
     private static NamespaceException failure(IOException e) {
-        return new NamespaceException(e instanceof StoreFullException ? Reason.NO_SPACE : Reason.IO_ERROR, String.valueOf(e.getMessage()), e);
+        return new NamespaceException(e instanceof StoreFullException ? Reason.NO_SPACE : Reason.IO_ERROR,
+                String.valueOf(e.getMessage()), e);
     }
 }

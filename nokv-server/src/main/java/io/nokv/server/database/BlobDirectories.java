@@ -51,7 +51,8 @@ public final class BlobDirectories {
     /** Returns the path of a store beside an existing data directory. */
     public static Path localStore(Path data, String owner) {
         if (!owner.matches("\\w[\\w.-]*")) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the owner " + owner + " of blobs names no directory");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the owner " + owner + " of blobs names no directory");
         }
         return beside(realPath(data)).resolve(owner);
     }

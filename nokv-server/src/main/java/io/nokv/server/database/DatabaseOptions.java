@@ -57,7 +57,8 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
     /** Creates options without settings for new mounts. */
     public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
             long tempFileBytes, long columnFileBytes, boolean postgresMode) {
-        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode, MountDefaultsRecord.NONE);
+        this(engine, transactions, trashMillis, mount, tempFileBytes, columnFileBytes, postgresMode,
+                MountDefaultsRecord.NONE);
     }
 
     /** As configured. */

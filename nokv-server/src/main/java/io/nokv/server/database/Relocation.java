@@ -117,7 +117,9 @@ public final class Relocation {
     public static void followMoves(NamespaceExecutor namespace) {
         for (Mount mount : namespace.mounts()) {
             BlobMove.Store recorded = BlobMove.Store.of(mount.storage());
-            BlobMove.Store current = recorded.url().isEmpty() ? recorded : OpenStore.forwarded(recorded, namespace.contents().ownership(mount.name()).owner(), null);
+            BlobMove.Store current = recorded.url().isEmpty()
+                    ? recorded
+                    : OpenStore.forwarded(recorded, namespace.contents().ownership(mount.name()).owner(), null);
             if (!current.equals(recorded)) {
                 namespace.suspendBlobRelease(mount.name());
                 namespace.contents().setStorage(mount.name(), current.applyTo(mount.storage()));

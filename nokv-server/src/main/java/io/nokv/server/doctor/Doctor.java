@@ -25,7 +25,8 @@ public final class Doctor {
             String message = "not checked: " + body.strip();
             return status == 404
                     ? Finding.ok(check, message)
-                    : Finding.warning(check, message, "run this command as an administrator, with --user or after nokv login");
+                    : Finding.warning(check, message,
+                            "run this command as an administrator, with --user or after nokv login");
         }
     }
 

@@ -29,7 +29,8 @@ final class StorageColumns {
                     (_, s) -> (long) ((Mount) s).storage().inlineBytes()).asSystem());
     static final List<TableColumn> ALL = Stream.concat(SETTINGS.stream(), Stream.of(
             option(MountOption.SERVE_BLOBS, "Whether clients can read and write blobs through the server"),
-            option(MountOption.POSIX_DEFAULTS, "Whether the server supplies the omitted owner, mode and ACL of new entries")))
+            option(MountOption.POSIX_DEFAULTS,
+                    "Whether the server supplies the omitted owner, mode and ACL of new entries")))
             .toList();
     /** The parameters of SET_MOUNT_STORAGE. */
     static final List<String> NAMES = SETTINGS.stream().map(TableColumn::name).toList();
@@ -41,7 +42,8 @@ final class StorageColumns {
     }
 
     private static TableColumn option(MountOption option, String remarks) {
-        return new TableColumn(option.label(), SqlTypeName.BOOLEAN, 0, false, remarks, (_, s) -> ((Mount) s).has(option))
+        return new TableColumn(option.label(), SqlTypeName.BOOLEAN, 0, false, remarks,
+                (_, s) -> ((Mount) s).has(option))
                 .asSystem();
     }
 

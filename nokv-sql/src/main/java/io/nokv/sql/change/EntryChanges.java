@@ -200,7 +200,9 @@ final class EntryChanges {
         Integer uid = owner("uid", rows.given(row, "uid"));
         Integer gid = owner("gid", rows.given(row, "gid"));
         return new NewInode(type, bits, orZero(uid), orZero(gid), target == null ? size : target.length, 0, times(row),
-                target).omitting(new NewInode.Omitted(uid == null, gid == null, mode == null ? NewInode.Omitted.USUAL_UMASK : 0));
+                target)
+                .omitting(new NewInode.Omitted(uid == null, gid == null,
+                        mode == null ? NewInode.Omitted.USUAL_UMASK : 0));
     }
 
     private FileName name(Object[] row) {

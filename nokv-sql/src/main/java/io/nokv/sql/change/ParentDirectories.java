@@ -70,8 +70,10 @@ final class ParentDirectories {
             if (entry == null) {
                 Target target = create(path.mount(), path.path(), uid, gid);
                 entry = portions.createParent(target.creation(path.mount(),
-                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid == null ? 0 : uid, gid == null ? 0 : gid, 0, 0,
-                                null, null).omitting(new NewInode.Omitted(uid == null, gid == null, NewInode.Omitted.USUAL_UMASK))))
+                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid == null ? 0 : uid,
+                                gid == null ? 0 : gid, 0, 0,
+                                null, null).omitting(
+                                        new NewInode.Omitted(uid == null, gid == null, NewInode.Omitted.USUAL_UMASK))))
                         .entry();
             } else {
                 portions.current().dependOnPaths(path.mount(), List.of(entry.inode()));

@@ -42,7 +42,8 @@ public final class BlobsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandFailure(ExitCode.USAGE, "missing subcommand; use claim, collect, check, move or delete-source");
+        throw new CommandFailure(ExitCode.USAGE,
+                "missing subcommand; use claim, collect, check, move or delete-source");
     }
 
     /** A command that reaches the blob store. */

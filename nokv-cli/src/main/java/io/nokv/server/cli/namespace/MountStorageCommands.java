@@ -48,7 +48,8 @@ final class MountStorageCommands {
         }
     }
 
-    @Command(name = "storage", description = "Shows the blob store, the location prefixes and the options of a mount.", footer = {"",
+    @Command(name = "storage", description = "Shows the blob store, the location prefixes and the options of a mount.", footer = {
+            "",
             "Example: nokv mount storage datasets"})
     static final class Show extends NamespaceCommand {
         @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
@@ -64,7 +65,8 @@ final class MountStorageCommands {
         }
     }
 
-    @Command(name = "set-storage", description = {"Sets the blob store, the location prefixes and the options of a mount.",
+    @Command(name = "set-storage", description = {
+            "Sets the blob store, the location prefixes and the options of a mount.",
             "An omitted setting stays, and an empty value removes it. No bytes are moved."}, footer = {"",
                     "Example: nokv mount set-storage datasets --blob-store s3://blobs/datasets --location-prefix s3://photos/"})
     static final class Change extends NamespaceCommand {

@@ -50,7 +50,8 @@ final class InviteCommand extends UserCommand.InSql {
     @Override
     String jdbcUrl() {
         if (!path.startsWith("/") || names().contains("..") || names().contains(".")) {
-            throw new CommandFailure(ExitCode.USAGE, "invalid --path " + path + "; use an absolute path without . and ..");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "invalid --path " + path + "; use an absolute path without . and ..");
         }
         if (where.givenJdbcUrl() != null) {
             throw new CommandFailure(ExitCode.USAGE, "an invitation needs a nokv:// URL, not a JDBC URL");
@@ -82,8 +83,10 @@ final class InviteCommand extends UserCommand.InSql {
             throw new CommandFailure(ExitCode.FAILED,
                     "colleagues cannot log in without TLS; run nokv secure in the server's project first");
         }
-        return "nokv login " + ServerUrl.SCHEME + addresses + "/" + (mount == null ? defaultMount() : mount) + " --user "
-                + name + (CertificateFiles.isSignedBy(top, top) ? " --fingerprint " + CertificateFiles.fingerprint(top) : "");
+        return "nokv login " + ServerUrl.SCHEME + addresses + "/" + (mount == null ? defaultMount() : mount)
+                + " --user "
+                + name
+                + (CertificateFiles.isSignedBy(top, top) ? " --fingerprint " + CertificateFiles.fingerprint(top) : "");
     }
 
     @Override
@@ -101,7 +104,8 @@ final class InviteCommand extends UserCommand.InSql {
             try {
                 statement.execute("DROP USER " + name(name));
             } catch (SQLException _) {
-                terminal.err().println("warning: the user remains; run nokv user drop " + name + " before you try again");
+                terminal.err()
+                        .println("warning: the user remains; run nokv user drop " + name + " before you try again");
             }
             throw e;
         }

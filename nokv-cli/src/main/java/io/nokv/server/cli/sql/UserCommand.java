@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "user", description = {
         "Manages users, roles and their privileges.",
         "Until the first user is created, every client has full access to the database."}, footer = {"",
-                "Example: nokv user create ada --superuser"}, subcommands = {InviteCommand.class, UserCommand.Create.class,
+                "Example: nokv user create ada --superuser"}, subcommands = {InviteCommand.class,
+                        UserCommand.Create.class,
                         UserCommand.Password.class, UserCommand.Drop.class, UserCommand.Grant.class,
                         UserCommand.Revoke.class, UserCommand.ListUsers.class, AccessKeyCommands.Create.class,
                         AccessKeyCommands.ListKeys.class, AccessKeyCommands.Revoke.class})

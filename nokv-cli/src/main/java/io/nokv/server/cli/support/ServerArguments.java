@@ -78,9 +78,11 @@ public final class ServerArguments {
                 : new StoredLogins(environment).find(addresses.stream().map(HostPort::toString).toList());
         boolean usesStored = stored != null && allows(stored.login(), environment, defaultUser);
         Servers.Tls tls = usesStored || (stored != null && given.root() == null && mode == null)
-                ? new Servers.Tls(ClientTls.Mode.VERIFY_FULL, root != null ? root : stored.authority(), given.identity())
+                ? new Servers.Tls(ClientTls.Mode.VERIFY_FULL, root != null ? root : stored.authority(),
+                        given.identity())
                 : given;
-        return new Servers(addresses, tls, usesStored ? stored.login() : login(environment, defaultUser), parameters, "");
+        return new Servers(addresses, tls, usesStored ? stored.login() : login(environment, defaultUser), parameters,
+                "");
     }
 
     /** Returns whether the options and variables name no other user, and no password or token. */
@@ -107,7 +109,9 @@ public final class ServerArguments {
                 : localLogin(running.port(), trusted, environment);
         return new Servers(List.of(HostPort.parse(running.host() + ":" + running.port())),
                 new Servers.Tls(mode, root != null ? root : trusted,
-                        trusted != null && CertificateFiles.rejectsOwnCertificate(identity) ? NokvConfig.defaults().tls() : identity),
+                        trusted != null && CertificateFiles.rejectsOwnCertificate(identity)
+                                ? NokvConfig.defaults().tls()
+                                : identity),
                 stored != null && allows(stored, environment, defaultUser) ? stored : login(environment, defaultUser),
                 Map.of(), running.id());
     }

@@ -94,8 +94,10 @@ public final class LoginCommand implements Callable<Integer> {
         if (authority != null) {
             terminal.out().println("CA file for other clients: " + authority);
         }
-        Stream.of(DatabaseChoice.URL_VARIABLE, "NOKV_USER", "NOKV_TOKEN_FILE").filter(name -> environment.get(name) != null)
-                .forEach(name -> terminal.err().println("warning: the variable " + name + " overrides the login; unset it"));
+        Stream.of(DatabaseChoice.URL_VARIABLE, "NOKV_USER", "NOKV_TOKEN_FILE")
+                .filter(name -> environment.get(name) != null)
+                .forEach(name -> terminal.err()
+                        .println("warning: the variable " + name + " overrides the login; unset it"));
         return ExitCode.OK;
     }
 
@@ -114,7 +116,8 @@ public final class LoginCommand implements Callable<Integer> {
             if (!CertificateFiles.isSignedBy(top, top)) {
                 return null;
             }
-            require(terminal.interactiveInput() && terminal.confirms("nokv: " + fact + ". Is that the one in your invitation?"),
+            require(terminal.interactiveInput()
+                    && terminal.confirms("nokv: " + fact + ". Is that the one in your invitation?"),
                     fact + "; get the expected one from its administrator, and pass it with --fingerprint");
         } else if (!expected.equals(actual)) {
             throw new CommandFailure(ExitCode.FAILED, fact + ", not " + expected

@@ -13,8 +13,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code nokv logout}. */
-@Command(name = "logout", description = {"Deletes a stored login.", "The password stays valid on the server."}, footer = {
-        "", "Example: nokv logout"})
+@Command(name = "logout", description = {"Deletes a stored login.",
+        "The password stays valid on the server."}, footer = {
+                "", "Example: nokv logout"})
 public final class LogoutCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -37,7 +38,9 @@ public final class LogoutCommand implements Callable<Integer> {
                 : ServerUrl.parse(address, "the command line", terminal.environment().directory());
         if (url == null || !logins.remove(url.servers())) {
             throw new CommandFailure(ExitCode.FAILED,
-                    url == null ? "there is no default login; specify a URL" : "there is no stored login for " + url.text());
+                    url == null
+                            ? "there is no default login; specify a URL"
+                            : "there is no stored login for " + url.text());
         }
         terminal.out().println("Logged out of " + ServerUrl.SCHEME + String.join(",", url.servers()) + ".");
         return ExitCode.OK;

@@ -32,7 +32,8 @@ record PrivateStorage(Terminal terminal, UserPrincipal owner) {
             } else if (!store.isEmpty()) {
                 // Closing a store outside the project would lock out its present users.
                 terminal.err().println("warning: the users of mount " + mount.name() + " need direct access to " + store
-                        + "; run nokv mount set-storage " + mount.name() + " --serve-blobs, and then this command again");
+                        + "; run nokv mount set-storage " + mount.name()
+                        + " --serve-blobs, and then this command again");
             }
         }
     }
@@ -43,15 +44,18 @@ record PrivateStorage(Terminal terminal, UserPrincipal owner) {
             if (!Files.isDirectory(directory) || PrivateFiles.isPrivate(directory)) {
                 return;
             }
-            if (!Files.getOwner(directory).equals(owner) || ((int) Files.getAttribute(directory, "unix:mode") & STICKY) != 0) {
-                throw new IOException("cannot make " + directory + " private, because it is shared or belongs to another user;"
-                        + " use a directory of your own");
+            if (!Files.getOwner(directory).equals(owner)
+                    || ((int) Files.getAttribute(directory, "unix:mode") & STICKY) != 0) {
+                throw new IOException(
+                        "cannot make " + directory + " private, because it is shared or belongs to another user;"
+                                + " use a directory of your own");
             }
             if (PrivateFiles.restrict(directory)) {
                 terminal.out().println("Made " + directory + " private.");
             }
         } else if (!place.isEmpty()) {
-            terminal.err().println("warning: the credentials of " + place + " bypass all grants; give them only to servers");
+            terminal.err()
+                    .println("warning: the credentials of " + place + " bypass all grants; give them only to servers");
         }
     }
 }

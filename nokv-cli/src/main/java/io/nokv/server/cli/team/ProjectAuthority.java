@@ -94,7 +94,8 @@ final class ProjectAuthority {
                     .addExtension(Extension.authorityKeyIdentifier, false,
                             new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(authority.getPublicKey()))
                     .addExtension(Extension.subjectAlternativeName, false,
-                            new GeneralNames(hosts.toArray(GeneralName[]::new))), signer);
+                            new GeneralNames(hosts.toArray(GeneralName[]::new))),
+                    signer);
             if (!CertificateFiles.isSignedBy(server, authority)) {
                 throw new IOException(files.authorityKey() + " does not match " + files.authority());
             }
@@ -144,7 +145,8 @@ final class ProjectAuthority {
         Instant now = Instant.now();
         return new JcaX509v3CertificateBuilder(issuer, new BigInteger(128, new SecureRandom()).setBit(128),
                 Date.from(now.minus(CLOCK_SKEW)), Date.from(now.plus(lifetime)), subject, key).addExtension(
-                        Extension.subjectKeyIdentifier, false, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+                        Extension.subjectKeyIdentifier, false,
+                        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
     }
 
     private static X509Certificate sign(X509v3CertificateBuilder certificate, PrivateKey key)

@@ -87,21 +87,25 @@ public final class SecureCommand implements Callable<Integer> {
                     + (e instanceof FileSystemException ? e : e.getMessage()));
         }
         for (String file : List.of(config.tls().key(), config.adminPasswordFile())) {
-            if (Path.of(file).normalize().startsWith(project.directory()) && !Path.of(file).startsWith(secrets.directory())) {
-                terminal.err().println("warning: Git can add the secret " + file + "; move it to " + secrets.directory());
+            if (Path.of(file).normalize().startsWith(project.directory())
+                    && !Path.of(file).startsWith(secrets.directory())) {
+                terminal.err()
+                        .println("warning: Git can add the secret " + file + "; move it to " + secrets.directory());
             }
         }
         List<X509Certificate> chain = CertificateFiles.read(certificate);
-        terminal.out().println("The certificate is valid for " + String.join(", ", CertificateFiles.hosts(chain.getFirst()))
-                + " until " + chain.getFirst().getNotAfter().toInstant() + ".");
+        terminal.out()
+                .println("The certificate is valid for " + String.join(", ", CertificateFiles.hosts(chain.getFirst()))
+                        + " until " + chain.getFirst().getNotAfter().toInstant() + ".");
         terminal.out().println("Fingerprint: " + CertificateFiles.fingerprint(chain.getLast()));
         return ExitCode.OK;
     }
 
     private void checkHosts(NokvConfig config, ProjectSecrets secrets, boolean issues) {
         if (!issues && !hosts.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot add hosts to your own certificate " + config.tls().certificate()
-                    + "; omit --host, or remove the section \"tls\" from nokv.json");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "cannot add hosts to your own certificate " + config.tls().certificate()
+                            + "; omit --host, or remove the section \"tls\" from nokv.json");
         }
         if (issues && hosts.isEmpty() && !Files.exists(secrets.certificate())) {
             throw new CommandFailure(ExitCode.USAGE,
@@ -123,7 +127,8 @@ public final class SecureCommand implements Callable<Integer> {
                 && DataDirectory.holdsDatabase(data)) {
             return Database.open(data, DatabaseOptions.of(config).keepingTrash());
         } else if (isRenewal) {
-            terminal.err().println("nokv: the users and mounts are not checked, because that needs a stopped single server");
+            terminal.err()
+                    .println("nokv: the users and mounts are not checked, because that needs a stopped single server");
             return null;
         }
         throw new CommandFailure(isServed ? ExitCode.UNAVAILABLE : ExitCode.FAILED,
@@ -136,12 +141,15 @@ public final class SecureCommand implements Callable<Integer> {
             terminal.out().println("The database keeps its users and their passwords.");
             return;
         }
-        Path password = config.adminPasswordFile().isEmpty() ? secrets.adminPassword() : Path.of(config.adminPasswordFile());
+        Path password = config.adminPasswordFile().isEmpty()
+                ? secrets.adminPassword()
+                : Path.of(config.adminPasswordFile());
         if (password.equals(secrets.adminPassword()) && !Files.exists(password)) {
             PrivateFiles.write(password, ProjectSecrets.randomPassword() + "\n");
         }
         FirstUser.make(users, new ConfigLayers().fallback("nokv secure", "adminPasswordFile", password).config());
-        terminal.out().println("Created the administrator " + FirstUser.NAME + ", whose password is in " + password + ".");
+        terminal.out()
+                .println("Created the administrator " + FirstUser.NAME + ", whose password is in " + password + ".");
     }
 
     private void configure(Project project, NokvConfig config, ProjectSecrets secrets) throws IOException {
@@ -161,7 +169,8 @@ public final class SecureCommand implements Callable<Integer> {
                 editor.set("listen", TextNode.valueOf("0.0.0.0"));
                 terminal.out().println("The server will listen on all network interfaces.");
             } else {
-                terminal.out().println("The server accepts only this machine; to change that, set \"listen\" in nokv.json.");
+                terminal.out()
+                        .println("The server accepts only this machine; to change that, set \"listen\" in nokv.json.");
             }
         }
         editor.save();

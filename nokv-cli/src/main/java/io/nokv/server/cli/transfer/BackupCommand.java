@@ -123,7 +123,8 @@ public final class BackupCommand implements Callable<Integer> {
     /** A new tar file is private, like all new files in a backup directory. */
     private static void requirePrivate(Path archive) {
         try {
-            if (Files.exists(archive) && !PosixFilePermissions.toString(Files.getPosixFilePermissions(archive)).matches("...-..-..")) {
+            if (Files.exists(archive)
+                    && !PosixFilePermissions.toString(Files.getPosixFilePermissions(archive)).matches("...-..-..")) {
                 throw new CommandFailure(ExitCode.FAILED, "cannot add blobs to " + archive
                         + ", because other users can read it; run chmod 600 on it, or use --no-blobs");
             }
@@ -147,7 +148,8 @@ public final class BackupCommand implements Callable<Integer> {
         try (OpenNamespace open = where.openExistingOrNode();
                 BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
             BackupJob.Result result = BackupJob.run(open.namespace(), backups,
-                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0).withBlobs(includesBlobs() ? s3.settings() : null),
+                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0)
+                            .withBlobs(includesBlobs() ? s3.settings() : null),
                     new SystemClock(), new Pace(rate)::took);
             print(result);
             if (!canHold && holdMillis != 0 && !includesBlobs()) {
@@ -156,9 +158,11 @@ public final class BackupCommand implements Callable<Integer> {
             }
             result.warnings().forEach(this::warn);
             Path blobs = BlobDirectories.beside(where.dataDirectory());
-            if (!includesBlobs() && where.choice().project() != null && where.choice().url() == null && Files.isDirectory(blobs)) {
+            if (!includesBlobs() && where.choice().project() != null && where.choice().url() == null
+                    && Files.isDirectory(blobs)) {
                 terminal.err().println(
-                        "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy " + blobs);
+                        "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy "
+                                + blobs);
             }
             List<String> losses = result.added().backup().losses();
             if (!losses.isEmpty()) {
@@ -185,7 +189,8 @@ public final class BackupCommand implements Callable<Integer> {
             Table table = new Table("name", "version", "files", "bytes", "new_files", "new_bytes", "removed_backups",
                     "held_until", "blobs", "new_blobs", "new_blob_bytes");
             table.row(backup.name(), backup.version(), backup.parts().size(), backup.bytes(), added.newParts(),
-                    added.newBytes(), removed, heldUntil, backup.includesBlobs() ? backup.blobCount() : null, result.newBlobs().count(), result.newBlobs().bytes());
+                    added.newBytes(), removed, heldUntil, backup.includesBlobs() ? backup.blobCount() : null,
+                    result.newBlobs().count(), result.newBlobs().bytes());
             table.print(terminal.out(), true);
             return;
         }
@@ -215,7 +220,8 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private int list(BackupDirectory backups) {
-        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database", "kind", "blobs");
+        Table table = new Table("name", "version", "files", "bytes", "covers_from", "covers_to", "database", "kind",
+                "blobs");
         BackupInventory inventory = BackupInventory.read(backups);
         boolean isMistimed = false;
         for (BackupInventory.Entry entry : inventory.entries()) {
@@ -229,7 +235,8 @@ public final class BackupCommand implements Callable<Integer> {
         if (isMistimed) {
             warn(RestorePoint.MISTIMED);
         }
-        inventory.unreadable().keySet().forEach(name -> table.row(name, null, null, null, null, null, null, null, null));
+        inventory.unreadable().keySet()
+                .forEach(name -> table.row(name, null, null, null, null, null, null, null, null));
         table.print(terminal.out(), json);
         inventory.unreadable()
                 .forEach((name, error) -> terminal.err().println("cannot read backup " + name + ": " + error));
@@ -258,7 +265,8 @@ public final class BackupCommand implements Callable<Integer> {
         verification.backups().forEach(backup -> damages.put(backup.name(), backup.damages()));
         BackupInventory inventory = BackupInventory.read(backups);
         for (BackupInventory.Entry newest : inventory.newestOfEachDatabase(
-                entry -> !withoutBlobs && !entry.includesBlobs() && !entry.origin().hold().isEmpty() && List.of().equals(damages.get(entry.name())))) {
+                entry -> !withoutBlobs && !entry.includesBlobs() && !entry.origin().hold().isEmpty()
+                        && List.of().equals(damages.get(entry.name())))) {
             HeldBlobCheck blobs = new HeldBlobCheck(s3.settings());
             blobs.run(backups, inventory, backups.read(newest.name()), DatabaseOptions.of(where.config()));
             blobs.warnings().forEach(this::warn);

@@ -555,9 +555,11 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getCopyClusterMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
     public static final Rpc<ReadBlobsRequest, ReadBlobsResponse> READ_BLOBS = new Rpc<>(
-            FSMetadataGrpc.getReadBlobsMethod(), Kind.STREAM, BlobTransfers.MAX_ITEMS, null, null, null, null, null, null);
+            FSMetadataGrpc.getReadBlobsMethod(), Kind.STREAM, BlobTransfers.MAX_ITEMS, null, null, null, null, null,
+            null);
     public static final Rpc<WriteBlobsRequest, BlobsResponse> WRITE_BLOBS = new Rpc<>(
-            FSMetadataGrpc.getWriteBlobsMethod(), Kind.STREAM, BlobTransfers.MAX_ITEMS, null, null, null, null, null, null);
+            FSMetadataGrpc.getWriteBlobsMethod(), Kind.STREAM, BlobTransfers.MAX_ITEMS, null, null, null, null, null,
+            null);
     public static final Rpc<ProbeBlobStoreRequest, ProbeBlobStoreResponse> PROBE_BLOB_STORE = new Rpc<>(
             FSMetadataGrpc.getProbeBlobStoreMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
     public static final Rpc<CheckDatabaseRequest, CheckDatabaseResponse> CHECK_DATABASE = new Rpc<>(

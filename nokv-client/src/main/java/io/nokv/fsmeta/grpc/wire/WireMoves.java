@@ -11,7 +11,8 @@ public final class WireMoves {
 
     public static BlobMoveInfo move(BlobMove move) {
         return BlobMoveInfo.newBuilder().setPhase(phase(move.phase())).setSequence(move.sequence())
-                .setSource(store(move.source())).setTarget(store(move.target())).setOwnsSource(move.ownsSource()).build();
+                .setSource(store(move.source())).setTarget(store(move.target())).setOwnsSource(move.ownsSource())
+                .build();
     }
 
     public static BlobMove move(BlobMoveInfo move) {

@@ -277,7 +277,8 @@ public final class WireRequests {
     static NewInode newInode(SymlinkRequest q) {
         byte[] target = q.getTarget().toByteArray();
         return new NewInode(FileType.SYMLINK, 0777, q.getUid(), q.getGid(), target.length, 0,
-                q.hasTimes() ? times(q.getTimes()) : null, target, q.getInheritGroup()).omitting(omitted(q.getOmitted()));
+                q.hasTimes() ? times(q.getTimes()) : null, target, q.getInheritGroup())
+                .omitting(omitted(q.getOmitted()));
     }
 
     public static Mutation.SetAttr setAttr(SetAttrRequest q) {

@@ -164,7 +164,8 @@ public final class SiblingBatch {
         creates.forEach(MutationChecks::check);
         Attributes parent = Creation.parent(m, directory);
         return create(changes, creates.stream().map(c -> NewFile
-                .of(new Mutation.Create(c.mount(), c.parent(), c.name(), Creation.withOwner(c.inode(), parent)))).toList());
+                .of(new Mutation.Create(c.mount(), c.parent(), c.name(), Creation.withOwner(c.inode(), parent))))
+                .toList());
     }
 
     private static List<MutationResult> create(ChangeSet changes, List<NewFile> files) {

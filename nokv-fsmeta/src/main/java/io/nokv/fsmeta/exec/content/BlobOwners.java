@@ -98,7 +98,8 @@ public final class BlobOwners {
                 sharers.add(other.mount());
                 confirmed |= record.confirmed();
                 txn.put(ContentKeys.owner(other.mount()), new BlobOwnerRecord(record.owner(), record.confirmed(),
-                        Stream.concat(record.sharers().stream(), Stream.of(reads.mount)).toList(), record.move()).encode());
+                        Stream.concat(record.sharers().stream(), Stream.of(reads.mount)).toList(), record.move())
+                        .encode());
             }
         }
         txn.put(ContentKeys.owner(reads.mount), new BlobOwnerRecord(owner, confirmed, sharers, BlobMove.NONE).encode());

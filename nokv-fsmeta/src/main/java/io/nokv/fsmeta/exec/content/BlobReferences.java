@@ -69,7 +69,8 @@ public final class BlobReferences {
                 deltas.add(CounterRecord.Delta.set(BlobRecord.FIRST_USE, txn.version() + 1));
             }
             if (record.origin() != null) {
-                deltas.add(CounterRecord.Delta.set(record.isUpload() ? BlobRecord.FIRST_FILE : BlobRecord.LAST_FILE, inode));
+                deltas.add(CounterRecord.Delta.set(record.isUpload() ? BlobRecord.FIRST_FILE : BlobRecord.LAST_FILE,
+                        inode));
             }
             // The delta fails if the collector deletes the row first. Each concurrent first use has read below the commits of all the others.
             txn.add(ContentKeys.blob(mount, blob), deltas);

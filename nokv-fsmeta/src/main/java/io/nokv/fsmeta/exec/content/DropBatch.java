@@ -144,7 +144,8 @@ final class DropBatch {
                             CounterRecord.Delta.max(BlobRecord.LAST_USE, loss.version)));
             holders.keep(blob, 0);
         } else {
-            settle(blob, new BlobRecord(0, record.firstUse(), Math.max(record.lastUse(), loss.version), 0, record.origin()));
+            settle(blob,
+                    new BlobRecord(0, record.firstUse(), Math.max(record.lastUse(), loss.version), 0, record.origin()));
         }
     }
 

@@ -152,7 +152,8 @@ public final class UploadLeases {
     private static void insert(Txn txn, Anchors.Use anchors, long mount, BlobId blob, BlobRecord upload) {
         byte[] key = ContentKeys.blob(mount, blob);
         txn.insert(key, upload.encode());
-        txn.put(ContentKeys.upload(mount, anchors.of(mount, key), upload.leaseEndMillis(), blob), MarkerRecord.encode(RowKind.UPLOAD));
+        txn.put(ContentKeys.upload(mount, anchors.of(mount, key), upload.leaseEndMillis(), blob),
+                MarkerRecord.encode(RowKind.UPLOAD));
     }
 
     private static void extend(Txn txn, long mount, BlobId blob, BlobRecord record, long end) {

@@ -284,7 +284,8 @@ public final class Mounts {
         // The original of a restored database may have had a mount of this name.
         RestoreRecord.Skip skip = Restores.last(txn).total();
         txn.insert(Keys.groupFence(number), SkippedNumbers.ofNewMount(skip).encode());
-        InodeBody root = new InodeBody(FileType.DIRECTORY, ROOT_MODE, defaults.rootUid(), defaults.rootGid(), 0, 0, nowNs, 0, 0, nowNs, null,
+        InodeBody root = new InodeBody(FileType.DIRECTORY, ROOT_MODE, defaults.rootUid(), defaults.rootGid(), 0, 0,
+                nowNs, 0, 0, nowNs, null,
                 false);
         txn.insert(Keys.inode(number, Namespace.ROOT_INODE), new InodeRecord.Whole(root, 0, 0).encode());
         txn.insert(Keys.directory(number, Namespace.ROOT_INODE),

@@ -32,7 +32,8 @@ public record BlobOwnerRecord(String owner, boolean confirmed, List<Long> sharer
 
     public byte[] encode() {
         boolean hasMove = !move.equals(BlobMove.NONE);
-        ByteWriter out = ValueHeader.write(RowKind.BLOB_OWNER, hasMove ? WITH_MOVE : ValueHeader.VERSION).bytes(owner.getBytes(StandardCharsets.UTF_8))
+        ByteWriter out = ValueHeader.write(RowKind.BLOB_OWNER, hasMove ? WITH_MOVE : ValueHeader.VERSION)
+                .bytes(owner.getBytes(StandardCharsets.UTF_8))
                 .u8(confirmed ? 1 : 0).varint(sharers.size());
         sharers.forEach(out::varint);
         if (hasMove) {

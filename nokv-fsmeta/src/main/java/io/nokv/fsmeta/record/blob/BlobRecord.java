@@ -44,7 +44,8 @@ public record BlobRecord(long references, long firstUse, long lastUse, long leas
         return (origin == null
                 ? new CounterRecord(header, references, firstUse, lastUse, leaseEndMillis)
                 : new CounterRecord(header, references, firstUse, lastUse, leaseEndMillis, origin.creator(),
-                        origin.firstFile(), origin.lastFile())).encode();
+                        origin.firstFile(), origin.lastFile()))
+                .encode();
     }
 
     public static BlobRecord decode(byte[] value) {

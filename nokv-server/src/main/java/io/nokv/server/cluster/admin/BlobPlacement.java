@@ -48,7 +48,8 @@ public final class BlobPlacement {
     /** Queries the nodes, and returns a sentence about each mount whose store they do not all share. */
     public static List<String> findings(Nodes nodes, Map<Long, String> addresses) {
         Map<Long, Node> answers = nodes.askAll(addresses,
-                node -> node.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS).getNode(GetNodeRequest.newBuilder().setWithBlobStores(true).build()));
+                node -> node.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+                        .getNode(GetNodeRequest.newBuilder().setWithBlobStores(true).build()));
         return findings(answers.values().stream().filter(Objects::nonNull).toList());
     }
 
@@ -58,7 +59,9 @@ public final class BlobPlacement {
                 node -> Stream.concat(node.getLocalBlobStoresList().stream(), node.getAbsentBlobStoresList().stream()))
                 .distinct().sorted().toList()) {
             String local = ids(nodes, node -> node.getLocalBlobStoresList().contains(mount));
-            String holders = local.isEmpty() ? ids(nodes, node -> node.getPresentBlobStoresList().contains(mount)) : local;
+            String holders = local.isEmpty()
+                    ? ids(nodes, node -> node.getPresentBlobStoresList().contains(mount))
+                    : local;
             lines.add("The bytes of mount " + mount + (holders.isEmpty()
                     ? " are in a directory that none of the responding nodes has."
                     : " depend on " + holders + ": its blob store is a directory there, which the cluster does not "

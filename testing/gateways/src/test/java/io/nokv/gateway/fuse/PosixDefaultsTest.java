@@ -84,19 +84,22 @@ final class PosixDefaultsTest {
     }
 
     private static String python(Path directory, String script) throws Exception {
-        return ChildProcess.run(new ProcessBuilder("python3", "-c", """
-                import glob, os, random, struct
-                seed, directories, files = %d, [f"d{i}" for i in range(%d)], %d
-                def become(uid, gid, umask):
-                    os.seteuid(0); os.setegid(gid); os.seteuid(uid); os.umask(umask)
-                def touch(path, mode):
-                    os.close(os.open(path, os.O_CREAT | os.O_WRONLY, mode))
-                def acl(path, *entries):
-                    os.setxattr(path, "system.posix_acl_default",
-                        struct.pack("<I", 2) + b"".join(struct.pack("<HHi", tag, bits, 9 if tag in (2, 8) else -1) for tag, bits in entries))
-                become(0, 0, 0o22)
-                os.chmod(".", 0o755)
-                """.formatted(RunSeed.get(), DIRECTORIES, FILES) + script).directory(directory.toFile()));
+        return ChildProcess.run(new ProcessBuilder("python3", "-c",
+                """
+                        import glob, os, random, struct
+                        seed, directories, files = %d, [f"d{i}" for i in range(%d)], %d
+                        def become(uid, gid, umask):
+                            os.seteuid(0); os.setegid(gid); os.seteuid(uid); os.umask(umask)
+                        def touch(path, mode):
+                            os.close(os.open(path, os.O_CREAT | os.O_WRONLY, mode))
+                        def acl(path, *entries):
+                            os.setxattr(path, "system.posix_acl_default",
+                                struct.pack("<I", 2) + b"".join(struct.pack("<HHi", tag, bits, 9 if tag in (2, 8) else -1) for tag, bits in entries))
+                        become(0, 0, 0o22)
+                        os.chmod(".", 0o755)
+                        """
+                        .formatted(RunSeed.get(), DIRECTORIES, FILES) + script)
+                .directory(directory.toFile()));
     }
 
     private MountedNamespace mount(LocalServer server) throws IOException {
@@ -104,7 +107,8 @@ final class PosixDefaultsTest {
         return new MountedNamespace(scratch, _ -> new TestServer(server.connect(), () -> {}));
     }
 
-    private static void createWithoutOwner(LocalServer server, NamespaceClient client, String directory) throws Exception {
+    private static void createWithoutOwner(LocalServer server, NamespaceClient client, String directory)
+            throws Exception {
         try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT);
                 Statement sql = connection.createStatement()) {
             sql.execute("INSERT INTO files (path) VALUES " + IntStream.range(0, FILES)
@@ -121,7 +125,8 @@ final class PosixDefaultsTest {
         Path folder = Files.createTempDirectory(scratch, "folder");
         Files.setAttribute(folder, "unix:mode", 0750);
         Files.setAttribute(Files.writeString(folder.resolve("f"), "x"), "unix:mode", 0644);
-        CapturedRun.of("push", folder.toString(), directory + "/pushed", "--label", "v1", "--addr", server.grpcAddress())
+        CapturedRun
+                .of("push", folder.toString(), directory + "/pushed", "--label", "v1", "--addr", server.grpcAddress())
                 .expect(0);
     }
 
@@ -149,7 +154,8 @@ final class PosixDefaultsTest {
                 become(1, 9, 0o22); touch("team/%1$s", 0o666)
                 become(2, 9, 0o22); print(os.access("team/%1$s", os.W_OK, effective_ids=True))
                 """;
-        try (LocalServer server = LocalServer.startEarlier(scratch.resolve("data")); MountedNamespace t = mount(server)) {
+        try (LocalServer server = LocalServer.startEarlier(scratch.resolve("data"));
+                MountedNamespace t = mount(server)) {
             python(t.mounted, "os.mkdir('team'); os.chown('team', 5, 9); os.chmod('team', 0o775);"
                     + " acl('team', (1, 7), (4, 5), (8, 7), (16, 7), (32, 5))");
             assertEquals("False", python(t.mounted, share.formatted("before")).strip());

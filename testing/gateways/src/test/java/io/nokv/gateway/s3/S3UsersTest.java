@@ -140,18 +140,22 @@ class S3UsersTest {
         try (NamespaceClient user = NamespaceClient.connect(server.options("of_" + bucket, SecuredServer.PASSWORD));
                 MountContents bytes = MountContents.open(user, MOUNT, ContentOptions.DEFAULT);
                 S3Server local = S3Server.start(user, MOUNT, bytes, S3ServerOptions.onLoopback(0, null));
-                S3Client s3 = SecuredServer.s3("http://127.0.0.1:" + local.port(), new SecuredServer.Key("any", "any"))) {
+                S3Client s3 = SecuredServer.s3("http://127.0.0.1:" + local.port(),
+                        new SecuredServer.Key("any", "any"))) {
             put(s3, name, prefix + "small", "not inline");
             String id = begin(s3, name, key);
             String etag = s3.uploadPart(part -> part.bucket(name).key(key).uploadId(id).partNumber(1),
                     RequestBody.fromString("the only part")).eTag();
             assertEquals(List.of(prefix + "small"), list(s3, name, prefix));
-            assertEquals(List.of(), s3.listObjectsV2(list -> list.bucket(name).prefix(prefix).delimiter("/")).commonPrefixes());
-            assertEquals(id, s3.listMultipartUploads(list -> list.bucket(name).prefix(prefix)).uploads().getFirst().uploadId());
+            assertEquals(List.of(),
+                    s3.listObjectsV2(list -> list.bucket(name).prefix(prefix).delimiter("/")).commonPrefixes());
+            assertEquals(id,
+                    s3.listMultipartUploads(list -> list.bucket(name).prefix(prefix)).uploads().getFirst().uploadId());
             s3.completeMultipartUpload(complete -> complete.bucket(name).key(key).uploadId(id).multipartUpload(
                     parts -> parts.parts(CompletedPart.builder().partNumber(1).eTag(etag).build())));
             assertEquals("the only part", get(admin, name, key));
-            assertEquals(2, user.readDirPlus(MOUNT, EntryPath.of("/" + name + "/" + prefix), null, 10, 0).entries().size());
+            assertEquals(2,
+                    user.readDirPlus(MOUNT, EntryPath.of("/" + name + "/" + prefix), null, 10, 0).entries().size());
             fails("AccessDenied", () -> begin(s3, "private", "a/b"));
         }
     }

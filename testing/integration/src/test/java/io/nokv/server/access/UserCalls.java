@@ -33,7 +33,8 @@ final class UserCalls {
     static final ServiceDescriptor SERVICE = LookupRequest.getDescriptor().getFile().findServiceByName("FSMetadata");
 
     /** The calls whose client streams are understood. */
-    static final Set<String> CLIENT_STREAMS = Set.of("Pipeline", "Watch", "CopyDatabase", "CopyCluster", "WriteBlobs", "ProbeBlobStore");
+    static final Set<String> CLIENT_STREAMS = Set.of("Pipeline", "Watch", "CopyDatabase", "CopyCluster", "WriteBlobs",
+            "ProbeBlobStore");
 
     /** Statements by table or function. A word behind a colon is a random parameter. Every table is also read as a whole. */
     static final Map<String, List<String>> STATEMENTS = Map.ofEntries(

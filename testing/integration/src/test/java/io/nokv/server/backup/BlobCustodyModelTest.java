@@ -65,7 +65,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BlobCustodyModelTest {
     private static final String MOUNT = "default";
 
-    private enum Step { LABEL, RETIRE, BACK_UP, KILL_BACKUP, MOVE, KILL_MOVE, DELETE_SOURCE, RESTORE }
+    private enum Step {
+        LABEL, RETIRE, BACK_UP, KILL_BACKUP, MOVE, KILL_MOVE, DELETE_SOURCE, RESTORE
+    }
 
     /** A failure that no cleanup catches. */
     private static final class Killed extends Error {
@@ -87,7 +89,8 @@ final class BlobCustodyModelTest {
 
     /** An upload, of which each call takes one step. */
     private final class Writer {
-        private final DirectoryStore store = new DirectoryStore(Path.of(namespace().mount(MOUNT).storage().blobStore()));
+        private final DirectoryStore store = new DirectoryStore(
+                Path.of(namespace().mount(MOUNT).storage().blobStore()));
         private final String text = "text " + ++counter;
         private @Nullable BlobId blob;
         private boolean isWritten;
@@ -151,7 +154,8 @@ final class BlobCustodyModelTest {
         List<Step> taken = new ArrayList<>();
         try {
             namespace().contents().setStorage(MOUNT, MountStorage.NONE.withBlobStore(BlobDirectories
-                    .create(directory.resolve("machine/data"), NewMountsSection.LOCAL, namespace().contents().ownership(MOUNT).owner())));
+                    .create(directory.resolve("machine/data"), NewMountsSection.LOCAL,
+                            namespace().contents().ownership(MOUNT).owner())));
             for (int i = 0; i < 12; i++) {
                 files.add(namespace().apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("f" + i),
                         NewInode.file(0644)), null).entry().inode());
@@ -168,7 +172,8 @@ final class BlobCustodyModelTest {
                 }
             }
         } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("after " + taken + "; replay: ./nokv test BlobCustodyModelTest --seed " + RunSeed.get(), e);
+            throw new AssertionError(
+                    "after " + taken + "; replay: ./nokv test BlobCustodyModelTest --seed " + RunSeed.get(), e);
         } finally {
             database.close();
         }
@@ -185,8 +190,10 @@ final class BlobCustodyModelTest {
         switch (step) {
             case LABEL -> {
                 for (int i = 0; i < 2; i++) {
-                    state.versions.put(namespace().createFixedSnapshot(MOUNT, Namespace.ROOT_INODE, "v" + ++counter, "", "", false)
-                            .readVersion(), Map.copyOf(state.latest()));
+                    state.versions.put(
+                            namespace().createFixedSnapshot(MOUNT, Namespace.ROOT_INODE, "v" + ++counter, "", "", false)
+                                    .readVersion(),
+                            Map.copyOf(state.latest()));
                     write();
                 }
             }
@@ -242,7 +249,8 @@ final class BlobCustodyModelTest {
                 BackupJob.run(namespace(), backups, new BackupJob.Options("backups", 1 + random.nextInt(2),
                         BackupJob.DEFAULT_HOLD_MILLIS).withBlobs(S3Settings.DEFAULT), new SystemClock(), _ -> {
                             if (!hasInterfered.getAndSet(true)) {
-                                assertThrows(NokvException.class, () -> BackupDirectory.openOrCreate(location, "second"));
+                                assertThrows(NokvException.class,
+                                        () -> BackupDirectory.openOrCreate(location, "second"));
                                 write();
                                 retireAndCollect();
                             }
@@ -258,7 +266,8 @@ final class BlobCustodyModelTest {
 
     private static void assertOnlyNeededBlobs(BackupDirectory backups, Vfs location) {
         assertEquals(backups.names().stream().flatMap(name -> backups.read(name).blobs().stream())
-                .flatMap(mount -> mount.index().stream()).flatMap(part -> backups.blobs().readIndex(part).stream()).distinct().count(),
+                .flatMap(mount -> mount.index().stream()).flatMap(part -> backups.blobs().readIndex(part).stream())
+                .distinct().count(),
                 location.list("blobs").stream().filter(name -> !name.equals("index"))
                         .mapToLong(shard -> location.list("blobs/" + shard).size()).sum());
     }
@@ -338,7 +347,8 @@ final class BlobCustodyModelTest {
         Directories.delete(directory.resolve("machine"));
         try (BackupDirectory backups = BackupDirectory.open(directory.resolve("backups"))) {
             String name = backups.names().reversed().get(random.nextInt(Math.min(2, backups.names().size())));
-            database = Restore.whole(backups, RestorePoint.of(backups, name), directory.resolve("machine/data"), DatabaseOptions.defaults());
+            database = Restore.whole(backups, RestorePoint.of(backups, name), directory.resolve("machine/data"),
+                    DatabaseOptions.defaults());
             state = Objects.requireNonNull(saved.get(name)).copy();
         }
         namespace().contents().confirmOwnership(MOUNT);

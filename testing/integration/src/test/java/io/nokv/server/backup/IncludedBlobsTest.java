@@ -176,8 +176,10 @@ final class IncludedBlobsTest {
         new Random(1).nextBytes(bytes);
         BlobId blob = namespace.contents().beginUploads("default", 0, 1, 0).blobs().getFirst();
         new DirectoryStore(Path.of(store)).write(blob, bytes, bytes.length);
-        long file = namespace.apply(new Mutation.Create("default", namespace.stat("default", EntryPath.of("/ds"), 0).entry().inode(),
-                FileName.of("large"), NewInode.file(0644)), null).entry().inode();
+        long file = namespace
+                .apply(new Mutation.Create("default", namespace.stat("default", EntryPath.of("/ds"), 0).entry().inode(),
+                        FileName.of("large"), NewInode.file(0644)), null)
+                .entry().inode();
         namespace.apply(new Mutation.WriteContent("default", file, new ContentChange.Replace(
                 Content.ofExtents(bytes.length, List.of(new Extent(0, bytes.length, blob, 0))))), null);
         return bytes;

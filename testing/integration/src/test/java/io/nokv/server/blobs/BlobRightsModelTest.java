@@ -100,7 +100,8 @@ class BlobRightsModelTest {
                 case 0 -> upload(user);
                 case 1 -> {
                     Long directory = any(directories);
-                    boolean isGranted = !grants.get(user.name()).remove(directory) && grants.get(user.name()).add(directory);
+                    boolean isGranted = !grants.get(user.name()).remove(directory)
+                            && grants.get(user.name()).add(directory);
                     mount.admin.users().grant(user.name(), MOUNT, directory, isGranted ? Privilege.WRITE : null);
                 }
                 case 2, 3 -> change(any(List.copyOf(current.values())), any(directories));
@@ -166,7 +167,9 @@ class BlobRightsModelTest {
                 Extent part = file.extent.clip(0, 1 + random.nextLong(file.extent.length()));
                 mount.admin.transact(List.of(
                         new Mutation.SetAttr(MOUNT, inode, isPrivate ? 0622 : 0666, null, null, null, null, null, null),
-                        new Mutation.WriteContent(MOUNT, inode, new ContentChange.Replace(Content.ofExtents(part.end(), List.of(part))))), null);
+                        new Mutation.WriteContent(MOUNT, inode,
+                                new ContentChange.Replace(Content.ofExtents(part.end(), List.of(part))))),
+                        null);
                 record(inode, isNew ? directory : file.directory, isPrivate, part);
             }
         }
@@ -176,13 +179,16 @@ class BlobRightsModelTest {
     private Extent range(Extent of) {
         long start = random.nextLong(of.length());
         long limit = random.nextBoolean() ? of.length() : BLOB_BYTES - of.blobOffset();
-        return new Extent(start, 1 + random.nextLong(limit - start), of.blob(), of.blobOffset() + start, of.checksumOffset());
+        return new Extent(start, 1 + random.nextLong(limit - start), of.blob(), of.blobOffset() + start,
+                of.checksumOffset());
     }
 
     private boolean covers(Member user, Collection<FileState> files, Extent wanted) {
-        return LongStream.range(wanted.blobOffset(), wanted.blobOffset() + wanted.length()).allMatch(at -> files.stream()
-                .anyMatch(file -> file.extent.blob().equals(wanted.blob()) && mayRead(user, file) && file.extent.blobOffset() <= at
-                        && at < file.extent.blobOffset() + file.extent.length()));
+        return LongStream.range(wanted.blobOffset(), wanted.blobOffset() + wanted.length())
+                .allMatch(at -> files.stream()
+                        .anyMatch(file -> file.extent.blob().equals(wanted.blob()) && mayRead(user, file)
+                                && file.extent.blobOffset() <= at
+                                && at < file.extent.blobOffset() + file.extent.length()));
     }
 
     private boolean mayRead(Member user, FileState file) {
@@ -193,9 +199,11 @@ class BlobRightsModelTest {
         // A user can also name a readable file with the blob of another.
         Extent other = any(history).extent;
         Extent wanted = range(random.nextInt(4) == 0 && !other.blob().equals(file.extent.blob()) ? other : file.extent);
-        boolean expected = covers(user, Stream.concat(Stream.of(file), Stream.ofNullable(current.get(file.inode))).toList(), wanted);
+        boolean expected = covers(user,
+                Stream.concat(Stream.of(file), Stream.ofNullable(current.get(file.inode))).toList(), wanted);
         assertEquals(expected, succeeds("read", () -> assertArrayEquals(
-                Arrays.copyOfRange(blobs.get(wanted.blob()), (int) wanted.blobOffset(), (int) (wanted.blobOffset() + wanted.length())),
+                Arrays.copyOfRange(blobs.get(wanted.blob()), (int) wanted.blobOffset(),
+                        (int) (wanted.blobOffset() + wanted.length())),
                 user.read(file.inode, file.version, wanted))), () -> user.name() + " reads " + wanted + " of " + file);
     }
 
@@ -218,7 +226,8 @@ class BlobRightsModelTest {
                     && history.stream().anyMatch(old -> old.extent.blob().equals(wanted.blob()) && mayRead(user, old));
             assertTrue(isOwn || covers(user, history, wanted), story);
         } else {
-            assertFalse(covers(user, Stream.concat(current.values().stream(), inSnapshots.stream()).toList(), wanted), story);
+            assertFalse(covers(user, Stream.concat(current.values().stream(), inSnapshots.stream()).toList(), wanted),
+                    story);
         }
         if (succeeded && !way.equals("push")) {
             record(file, directory, false, wanted);
@@ -226,10 +235,13 @@ class BlobRightsModelTest {
     }
 
     private void update(Member user, long file, Extent extent) throws SQLException {
-        try (Connection sql = DriverManager.getConnection("jdbc:nokv://" + mount.server.jdbcAddress() + "/" + MOUNT, user.name(), ServedMount.PASSWORD);
-                PreparedStatement update = sql.prepareStatement("UPDATE files SET content = CAST(? AS jsonb) WHERE inode = ?")) {
-            update.setString(1, "{\"kind\":\"EXTENTS\",\"size\":%d,\"extents\":[[0,%d,\"%s\",%d,%d]]}".formatted(extent.end(),
-                    extent.length(), extent.blob(), extent.blobOffset(), extent.checksumOffset()));
+        try (Connection sql = DriverManager.getConnection("jdbc:nokv://" + mount.server.jdbcAddress() + "/" + MOUNT,
+                user.name(), ServedMount.PASSWORD);
+                PreparedStatement update = sql
+                        .prepareStatement("UPDATE files SET content = CAST(? AS jsonb) WHERE inode = ?")) {
+            update.setString(1,
+                    "{\"kind\":\"EXTENTS\",\"size\":%d,\"extents\":[[0,%d,\"%s\",%d,%d]]}".formatted(extent.end(),
+                            extent.length(), extent.blob(), extent.blobOffset(), extent.checksumOffset()));
             update.setLong(2, file);
             assertEquals(1, update.executeUpdate());
         }
@@ -245,7 +257,9 @@ class BlobRightsModelTest {
             outcomes.add(way + " succeeds");
             return true;
         } catch (NamespaceException | SQLException e) {
-            if (e instanceof NamespaceException failure ? failure.reason() != Reason.NOT_PERMITTED : !e.getMessage().contains("own upload")) {
+            if (e instanceof NamespaceException failure
+                    ? failure.reason() != Reason.NOT_PERMITTED
+                    : !e.getMessage().contains("own upload")) {
                 throw e;
             }
             outcomes.add(way + " fails");

@@ -20,7 +20,8 @@ class CopiedProjectTest {
         try (TestBed bed = new TestBed(directory, ClassArchive.nokv())) {
             Host server = bed.add("db");
             Host laptop = bed.add("laptop");
-            laptop.run("nokv init /tmp/project; cp -a /tmp/project .; mkdir data; head -c 100000 /dev/urandom > data/a");
+            laptop.run(
+                    "nokv init /tmp/project; cp -a /tmp/project .; mkdir data; head -c 100000 /dev/urandom > data/a");
             laptop.copyTo(server, "project");
             server.start("cp -a project /tmp; cd /tmp/project; nokv server --insecure --listen 0.0.0.0").readyLine();
             laptop.export("NOKV_URL", "nokv://" + server.address());
@@ -37,7 +38,8 @@ class CopiedProjectTest {
             assertEquals(1, unserved.code());
             assertContains("--serve-blobs=true", unserved.err());
             assertEquals("0\n", laptop.run(blobs));
-            assertEquals(laptop.run("cksum < data/a"), server.run("cd /tmp/project; nokv pull /data out > /dev/null; cat out/* | cksum"));
+            assertEquals(laptop.run("cksum < data/a"),
+                    server.run("cd /tmp/project; nokv pull /data out > /dev/null; cat out/* | cksum"));
         }
     }
 }

@@ -123,13 +123,15 @@ class ServedBlobsTest {
                             System.arraycopy(data, 0, expected, offset, data.length);
                             writes.write(ByteBuffer.wrap(data), offset);
                         }
-                        ann.client().apply(new Mutation.WriteContent(MOUNT, file, new ContentChange.Write(writes.seal())), null);
+                        ann.client().apply(
+                                new Mutation.WriteContent(MOUNT, file, new ContentChange.Write(writes.seal())), null);
                         writes.committed();
                     }
                     int from = round == 0 ? 0 : random.nextInt(expected.length);
                     for (MountContents way : List.of(direct, cached, ann.contents())) {
                         try (ContentReader reader = way.read(file, from, Long.MAX_VALUE, 0)) {
-                            assertArrayEquals(Arrays.copyOfRange(expected, from, expected.length), reader.readAllBytes());
+                            assertArrayEquals(Arrays.copyOfRange(expected, from, expected.length),
+                                    reader.readAllBytes());
                         }
                     }
                 }
@@ -159,8 +161,10 @@ class ServedBlobsTest {
         BlobTransfers.Write valid = ServedMount.sealed(blob, bytes(10));
         fails(Reason.TOO_LARGE, () -> ann.upload(blob, new byte[BlobTransfers.MAX_BYTES + 1]));
         for (List<BlobTransfers.Write> writes : List.of(List.of(valid, valid), List.<BlobTransfers.Write>of(),
-                List.of(new BlobTransfers.Write(blob, 10, new byte[14], 14)), List.of(new BlobTransfers.Write(blob, 10, valid.bytes(), 9)),
-                List.of(new BlobTransfers.Write(blob, 9, valid.bytes(), 14)), List.of(new BlobTransfers.Write(blob, -1, valid.bytes(), 0)))) {
+                List.of(new BlobTransfers.Write(blob, 10, new byte[14], 14)),
+                List.of(new BlobTransfers.Write(blob, 10, valid.bytes(), 9)),
+                List.of(new BlobTransfers.Write(blob, 9, valid.bytes(), 14)),
+                List.of(new BlobTransfers.Write(blob, -1, valid.bytes(), 0)))) {
             fails(Reason.INVALID_ARGUMENT, () -> ann.transfers().write(MOUNT, writes));
         }
         assertFalse(Files.exists(stored(blob)));
@@ -175,16 +179,19 @@ class ServedBlobsTest {
         Extent extent = ann.upload(ann.begin(), bytes(10));
         long file = committed(extent);
         Files.write(stored(extent.blob()), new byte[14]);
-        assertEquals(MissingBytesException.Kind.DAMAGED, assertThrows(MissingBytesException.class, () -> ann.contents().readAll(file, 0)).kind());
+        assertEquals(MissingBytesException.Kind.DAMAGED,
+                assertThrows(MissingBytesException.class, () -> ann.contents().readAll(file, 0)).kind());
         Files.delete(stored(extent.blob()));
-        assertEquals(MissingBytesException.Kind.MISSING, assertThrows(MissingBytesException.class, () -> ann.contents().readAll(file, 0)).kind());
+        assertEquals(MissingBytesException.Kind.MISSING,
+                assertThrows(MissingBytesException.class, () -> ann.contents().readAll(file, 0)).kind());
     }
 
     @Test
     void aLocationHasNoBytesAtTheServer() throws IOException {
         long file = mount.file(anns);
         Path secret = Files.write(scratch.resolve("secret"), bytes(10));
-        ann.client().apply(new Mutation.WriteContent(MOUNT, file, new ContentChange.Replace(Content.ofLocation(10, secret.toUri().toString()))), null);
+        ann.client().apply(new Mutation.WriteContent(MOUNT, file,
+                new ContentChange.Replace(Content.ofLocation(10, secret.toUri().toString()))), null);
         fails(Reason.NOT_PERMITTED, () -> ann.read(file, 0, new Extent(0, 10, ann.begin(), 0)));
     }
 
@@ -212,13 +219,15 @@ class ServedBlobsTest {
         mount.member("fay", anns);
         for (String user : List.of("ann", "fay")) {
             Files.write(folder.resolve(user), bytes(9_000));
-            ProcessBuilder push = Release.of("0.7.0").command(List.of("push", folder.toString(), "/ann/data", "--label", user, "--addr",
-                    mount.server.grpcAddress(), "--user", user));
+            ProcessBuilder push = Release.of("0.7.0")
+                    .command(List.of("push", folder.toString(), "/ann/data", "--label", user, "--addr",
+                            mount.server.grpcAddress(), "--user", user));
             push.environment().put("NOKV_PASSWORD", ServedMount.PASSWORD);
             ChildProcess.run(push);
         }
         List<Stat> files = Stream.of("ann", "fay")
-                .map(name -> ann.client().stat(MOUNT, EntryPath.of("/ann/data/" + name), Set.of(Stat.Part.CONTENT), 0)).toList();
+                .map(name -> ann.client().stat(MOUNT, EntryPath.of("/ann/data/" + name), Set.of(Stat.Part.CONTENT), 0))
+                .toList();
         assertEquals(files.getFirst().content().content().extents(), files.getLast().content().content().extents());
         assertArrayEquals(bytes(9_000), ann.contents().readAll(files.getLast().entry().inode(), 0));
     }
@@ -230,7 +239,8 @@ class ServedBlobsTest {
         Member dora = mount.member("dora", anns);
         mount.admin.users().setIdentity("dora", new Identity(1001, 1001, Set.of(), 0));
         try (ContentReader reader = dora.contents().read(dora.client().stat(MOUNT,
-                EntryPath.of("/ann/drop/" + mount.admin.lookupInode(MOUNT, file, 0).name().escaped()), Set.of(Stat.Part.CONTENT), 0))) {
+                EntryPath.of("/ann/drop/" + mount.admin.lookupInode(MOUNT, file, 0).name().escaped()),
+                Set.of(Stat.Part.CONTENT), 0))) {
             assertArrayEquals(bytes(9_000), reader.readAllBytes());
         }
     }
@@ -245,9 +255,12 @@ class ServedBlobsTest {
         fails(Reason.NOT_PERMITTED, () -> erin.commit(object, extent));
         long upload = mount.directory(mount.directory(UploadHeaders.MULTIPART_DIRECTORY), "id", 0700);
         mount.admin.transact(List.of(
-                new Mutation.WriteContent(MOUNT, mount.file(upload), new ContentChange.Replace(Content.ofExtents(10, List.of(extent)))),
+                new Mutation.WriteContent(MOUNT, mount.file(upload),
+                        new ContentChange.Replace(Content.ofExtents(10, List.of(extent)))),
                 new Mutation.SetXattr(MOUNT, upload, UploadHeaders.MULTIPART_TARGET,
-                        ("/erin/" + mount.admin.lookupInode(MOUNT, object, 0).name().escaped()).getBytes(UTF_8), Mutation.XattrMode.ANY)), null);
+                        ("/erin/" + mount.admin.lookupInode(MOUNT, object, 0).name().escaped()).getBytes(UTF_8),
+                        Mutation.XattrMode.ANY)),
+                null);
         fails(Reason.NOT_PERMITTED, () -> erin.commit(mount.file(home), extent));
         erin.commit(object, extent);
         assertArrayEquals(bytes(10), erin.contents().readAll(object, 0));
@@ -256,7 +269,8 @@ class ServedBlobsTest {
     @Test
     void aSharedDirectoryPassesTheChallengeAndACopyFails() throws IOException {
         Path store = scratch.resolve("blobs");
-        assertEquals(BlobTransfers.Match.SAME, ann.transfers().probe(MOUNT, "", name -> Files.exists(store.resolve(name))));
+        assertEquals(BlobTransfers.Match.SAME,
+                ann.transfers().probe(MOUNT, "", name -> Files.exists(store.resolve(name))));
         assertEquals(BlobTransfers.Match.ONLY_SERVER,
                 ann.transfers().probe(MOUNT, DirectoryProof.id(scratch), name -> Files.exists(scratch.resolve(name))));
         try (Stream<Path> files = Files.list(store)) {
@@ -267,7 +281,9 @@ class ServedBlobsTest {
     @Test
     void uploadsLeaveTheDiskReserve(@TempDir Path other) throws Exception {
         Path disk = Files.createDirectory(other.resolve("disk"));
-        assumeTrue(new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=50m", "tmpfs", disk.toString()).start().waitFor() == 0,
+        assumeTrue(
+                new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=50m", "tmpfs", disk.toString()).start()
+                        .waitFor() == 0,
                 "this user may not mount");
         try (ServedMount small = new ServedMount(other.resolve("data"), disk)) {
             long home = small.directory("ann");

@@ -63,7 +63,8 @@ final class ServedMount implements AutoCloseable {
 
         byte[] read(long file, long version, Extent extent) {
             byte[] bytes = new byte[(int) extent.length()];
-            transfers().read(MOUNT, List.of(new BlobTransfers.Read(new BlobTransfers.Range(file, version, extent), bytes, 0)));
+            transfers().read(MOUNT,
+                    List.of(new BlobTransfers.Read(new BlobTransfers.Range(file, version, extent), bytes, 0)));
             return bytes;
         }
     }
@@ -105,7 +106,8 @@ final class ServedMount implements AutoCloseable {
     Member member(String name, long directory) throws IOException {
         admin.users().create(name, ScramVerifier.of(PASSWORD, new byte[16]), false);
         admin.users().grant(name, MOUNT, directory, Privilege.WRITE);
-        NamespaceClient client = NamespaceClient.connect(NamespaceClientOptions.of(server.grpcAddress(), 1).withLogin(name, PASSWORD));
+        NamespaceClient client = NamespaceClient
+                .connect(NamespaceClientOptions.of(server.grpcAddress(), 1).withLogin(name, PASSWORD));
         opened.register(client);
         MountContents contents = MountContents.open(client, MOUNT, SERVED);
         opened.register(contents);
@@ -113,7 +115,8 @@ final class ServedMount implements AutoCloseable {
     }
 
     long directory(long parent, String name, int mode) {
-        return admin.apply(new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.directory(mode)), null).entry().inode();
+        return admin.apply(new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.directory(mode)), null)
+                .entry().inode();
     }
 
     long directory(String name) {
@@ -121,7 +124,8 @@ final class ServedMount implements AutoCloseable {
     }
 
     long file(long directory) {
-        return admin.apply(new Mutation.Create(MOUNT, directory, FileName.of("f" + files++), NewInode.file(0666)), null).entry().inode();
+        return admin.apply(new Mutation.Create(MOUNT, directory, FileName.of("f" + files++), NewInode.file(0666)), null)
+                .entry().inode();
     }
 
     @Override

@@ -63,7 +63,9 @@ class TransferFaultsTest {
         byte[] data = bytes(20 << 20);
         try (TestCluster cluster = new TestCluster(scratch);
                 NamespaceClient client = NamespaceClient.connect(
-                        IntStream.rangeClosed(1, 3).mapToObj(node -> cluster.node(node).grpcAddress()).collect(Collectors.joining(",")), 1)) {
+                        IntStream.rangeClosed(1, 3).mapToObj(node -> cluster.node(node).grpcAddress())
+                                .collect(Collectors.joining(",")),
+                        1)) {
             Namespace retrying = client.withRetries(RetryPolicy.persistent(Duration.ofMinutes(2)));
             ServedMount.useStore(retrying, scratch.resolve("blobs"));
             long file = newFile(retrying);
@@ -82,9 +84,12 @@ class TransferFaultsTest {
     @Test
     @Tag(Tier.SYSTEM)
     void stalledUploadsEndAndReleaseTheirMemory() throws Exception {
-        ChildProcess server = new ChildProcess(Jvm.nokv().with("-Xmx160m", "-XX:+ExitOnOutOfMemoryError", "-Dnokv.stallMillis=2000")
-                .command("server", "--data", scratch.resolve("data").toString(), "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0",
-                        "--postgres-port", "0"), scratch.resolve("log"));
+        ChildProcess server = new ChildProcess(
+                Jvm.nokv().with("-Xmx160m", "-XX:+ExitOnOutOfMemoryError", "-Dnokv.stallMillis=2000")
+                        .command("server", "--data", scratch.resolve("data").toString(), "--jdbc-port", "0",
+                                "--grpc-port", "0", "--http-port", "0",
+                                "--postgres-port", "0"),
+                scratch.resolve("log"));
         try (Closer opened = new Closer()) {
             opened.register(server::terminate);
             String address = server.awaitLine("ready").replaceFirst(".*grpc=(\\S+).*", "$1");
@@ -95,7 +100,8 @@ class TransferFaultsTest {
             ServedMount.useStore(client, scratch.resolve("blobs"));
             Queue<Reason> ends = new ConcurrentLinkedQueue<>();
             for (BlobId blob : client.contents().beginUploads(MOUNT, 0, STALLED_CALLS, 0).blobs()) {
-                ClientCall<WriteBlobsRequest, BlobsResponse> call = channel.newCall(Rpc.WRITE_BLOBS.method(), CallOptions.DEFAULT);
+                ClientCall<WriteBlobsRequest, BlobsResponse> call = channel.newCall(Rpc.WRITE_BLOBS.method(),
+                        CallOptions.DEFAULT);
                 call.start(new ClientCall.Listener<>() {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
@@ -103,7 +109,9 @@ class TransferFaultsTest {
                     }
                 }, new Metadata());
                 call.sendMessage(WriteBlobsRequest.newBuilder().setMount(MOUNT).addUploads(
-                        WriteBlobsRequest.Upload.newBuilder().setBlob(WireContents.blob(blob)).setDataBytes(BlobTransfers.MAX_BYTES)).build());
+                        WriteBlobsRequest.Upload.newBuilder().setBlob(WireContents.blob(blob))
+                                .setDataBytes(BlobTransfers.MAX_BYTES))
+                        .build());
             }
             long file = newFile(client);
             Await.until("the end of the stalled calls", () -> ends.size() == STALLED_CALLS);

@@ -77,7 +77,8 @@ final class ProjectBlobsInClusterTest {
             NokvConfig config = LocalServer.config();
             try (ClusterNode one = ClusterNode.start(project.file("nokv-data"), config);
                     ClusterNode two = ClusterNode.start(home.file("second"), config
-                            .withCluster(new ClusterSection(null, null, "127.0.0.1:" + ports.get(1), List.of(first))))) {
+                            .withCluster(
+                                    new ClusterSection(null, null, "127.0.0.1:" + ports.get(1), List.of(first))))) {
                 assertTrue(two.namespace().forClients().contents().ownership("default").confirmed());
                 Await.until("the warning", () -> home.run("cluster", "status", "--addr", first).out()
                         .contains("The bytes of mount default depend on node 1:"));
@@ -87,7 +88,8 @@ final class ProjectBlobsInClusterTest {
                 Directories.delete(home.file("shared"));
                 assertContains("none of the responding nodes", home.ok("cluster status --addr " + first).out());
             }
-            Files.writeString(home.file("node.json"), "{\"cluster\":{\"node\":1,\"members\":{\"1\":\"" + first + "\"}}}");
+            Files.writeString(home.file("node.json"),
+                    "{\"cluster\":{\"node\":1,\"members\":{\"1\":\"" + first + "\"}}}");
             home.ok("restore ./backups --as-node --data node --config ./node.json");
             try (ClusterNode node = ClusterNode.start(home.file("node"), config)) {
                 assertReads("--addr " + node.grpcAddress());

@@ -38,7 +38,8 @@ class GrpcReferenceTest {
 
     @Test
     void aPipelineTakesEveryCallThatIsNoStream() {
-        long unary = service.getMethods().stream().filter(m -> !m.isServerStreaming() && !m.isClientStreaming()).count();
+        long unary = service.getMethods().stream().filter(m -> !m.isServerStreaming() && !m.isClientStreaming())
+                .count();
         assertEquals(unary, PipelineCall.getDescriptor().getOneofs().getFirst().getFieldCount());
     }
 

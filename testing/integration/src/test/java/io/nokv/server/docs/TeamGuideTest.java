@@ -97,12 +97,14 @@ final class TeamGuideTest {
     /** Reads each file through another interface than the one that wrote it. */
     private static void assertReadsFilesOf(Host reader, Host author) throws IOException {
         assertRows(reader, "cat vision/" + author.name() + "-s3.txt", author);
-        assertRows(reader, "curl -fsS -K s3.curl https://10.0.0.1:9000/vision/" + author.name() + "-python.txt", author);
+        assertRows(reader, "curl -fsS -K s3.curl https://10.0.0.1:9000/vision/" + author.name() + "-python.txt",
+                author);
         assertRows(reader, python(author.name() + "-fuse.txt"), author);
     }
 
     private static String python(String file) {
-        return "python3 -c \"import fsspec, sys; sys.stdout.buffer.write(fsspec.filesystem('nokv').cat('/default/vision/" + file + "'))\"";
+        return "python3 -c \"import fsspec, sys; sys.stdout.buffer.write(fsspec.filesystem('nokv').cat('/default/vision/"
+                + file + "'))\"";
     }
 
     private static void assertRows(Host reader, String command, Host author) throws IOException {
@@ -116,7 +118,8 @@ final class TeamGuideTest {
         int start = output.length();
         for (Page.Block block : page.section(heading).blocks()) {
             List<String> lines = block.text().lines().toList();
-            List<Host> named = HOST.matcher(lines.getFirst().toLowerCase(Locale.ROOT)).results().map(name -> hosts.get(name.group())).toList();
+            List<Host> named = HOST.matcher(lines.getFirst().toLowerCase(Locale.ROOT)).results()
+                    .map(name -> hosts.get(name.group())).toList();
             assertFalse(named.isEmpty(), "no host in line " + block.line());
             for (Host host : named) {
                 for (String line : lines.subList(1, lines.size())) {
@@ -136,7 +139,8 @@ final class TeamGuideTest {
             return line.replace("KEY_ID:KEY_SECRET", printed(host.name() + " +(NK\\w+ +\\w+)").replaceAll(" +", ":"))
                     .replace("CA_FILE", printed("(/home/" + host.name() + "/.*\\.crt)"));
         }
-        return line.replace("ADDRESS", host.address()).replace("ACCESS_KEY", Minio.ACCESS_KEY).replace("SECRET_KEY", Minio.SECRET_KEY);
+        return line.replace("ADDRESS", host.address()).replace("ACCESS_KEY", Minio.ACCESS_KEY).replace("SECRET_KEY",
+                Minio.SECRET_KEY);
     }
 
     private String printed(String pattern) {

@@ -26,7 +26,8 @@ final class OrdinaryUserTest {
             Host ada = bed.add("ada");
             ada.run("mkdir own shared; head -c 5000 /dev/urandom > data; nokv init p");
             ada.start("cd p; nokv server").readyLine();
-            for (ChildProcess gateway : List.of(ada.start("cd p; nokv fuse ../own"), ada.start("cd p; nokv s3 --anonymous"),
+            for (ChildProcess gateway : List.of(ada.start("cd p; nokv fuse ../own"),
+                    ada.start("cd p; nokv s3 --anonymous"),
                     ada.startAsRoot("nokv fuse shared --addr 127.0.0.1:8090"))) {
                 gateway.awaitLine("");
             }

@@ -26,13 +26,16 @@ final class PackagedServerTest {
         try (TestBed bed = new TestBed(directory, ClassArchive.nokv())) {
             Host host = bed.add("ada");
             Files.copy(PACKAGE.resolve("nokv.json"), host.home().resolve("packaged.json"));
-            host.runAsRoot("""
-                    getent passwd nokv || { echo nokv:x:60999:60999::/var/lib/nokv:/bin/false >> /etc/passwd; echo nokv:x:60999: >> /etc/group; }
-                    install -D -m 644 packaged.json /etc/nokv/nokv.json
-                    """ + Files.readAllLines(PACKAGE.resolve("debian/postinst")).stream()
-                    .filter(line -> line.contains("install -d ")).collect(Collectors.joining("\n")));
+            host.runAsRoot(
+                    """
+                            getent passwd nokv || { echo nokv:x:60999:60999::/var/lib/nokv:/bin/false >> /etc/passwd; echo nokv:x:60999: >> /etc/group; }
+                            install -D -m 644 packaged.json /etc/nokv/nokv.json
+                            """
+                            + Files.readAllLines(PACKAGE.resolve("debian/postinst")).stream()
+                                    .filter(line -> line.contains("install -d ")).collect(Collectors.joining("\n")));
             assertContains("not running", host.attempt("nokv status").out());
-            host.startAsRoot("cd /var/lib/nokv; setpriv --reuid nokv --regid nokv --clear-groups nokv server --config /etc/nokv/nokv.json")
+            host.startAsRoot(
+                    "cd /var/lib/nokv; setpriv --reuid nokv --regid nokv --clear-groups nokv server --config /etc/nokv/nokv.json")
                     .readyLine();
             assertAll(() -> {
                 for (String status : List.of("nokv status", "nokv status --config /etc/nokv/nokv.json")) {

@@ -67,7 +67,8 @@ final class SecuredProjectTest {
     private void serve() {
         int http = HeldPorts.reserve();
         owner = owner.with("NOKV_HTTP_PORT", Integer.toString(http));
-        server = LocalServer.start(owner.file("nokv-data"), config().withPorts("127.0.0.1", 0, 0, http).withPostgresPort(0));
+        server = LocalServer.start(owner.file("nokv-data"),
+                config().withPorts("127.0.0.1", 0, 0, http).withPostgresPort(0));
         url = "nokv://" + server.grpcAddress().replace("127.0.0.1", "localhost");
     }
 
@@ -75,7 +76,8 @@ final class SecuredProjectTest {
     private List<String> serveAndInvite() {
         owner.ok("secure --host localhost");
         serve();
-        return owner.ok("user invite ada --path /teams/vision").out().replace("nokv login", "login").lines().skip(1).toList();
+        return owner.ok("user invite ada --path /teams/vision").out().replace("nokv login", "login").lines().skip(1)
+                .toList();
     }
 
     private Path otherProjectsSecrets() throws IOException {
@@ -111,7 +113,8 @@ final class SecuredProjectTest {
         for (String file : List.of("server.crt", "server.key")) {
             Files.copy(other.resolve(file), owner.file(file));
         }
-        Files.writeString(owner.file("nokv.json"), "{\"tls\": {\"certificate\": \"server.crt\", \"key\": \"server.key\"}}");
+        Files.writeString(owner.file("nokv.json"),
+                "{\"tls\": {\"certificate\": \"server.crt\", \"key\": \"server.key\"}}");
         owner.withInput("secret", "user create root --superuser").expect(0);
         String selected = owner.ok("push ./ /all --dry-run").out();
         assertTrue(selected.contains("server.crt") && !selected.contains("server.key"), selected);
@@ -190,7 +193,8 @@ final class SecuredProjectTest {
 
         Path stored = ada.file(".config/nokv/logins/" + url.replace("nokv://localhost:", "localhost_") + ".json");
         assertTrue(PrivateFiles.isPrivate(stored));
-        Files.writeString(stored, Files.readString(stored).replaceFirst("\\w+\\.crt", otherProjectsSecrets() + "/ca.crt"));
+        Files.writeString(stored,
+                Files.readString(stored).replaceFirst("\\w+\\.crt", otherProjectsSecrets() + "/ca.crt"));
         for (String weaker : List.of("sslmode=require", "sslrootcert=" + owner.file("nokv-secrets/ca.crt"))) {
             ada.fails(3, "cannot be reached", "user list --url " + url + "?" + weaker);
         }
@@ -223,7 +227,8 @@ final class SecuredProjectTest {
         String earlier = target.replace("verify-full", "verify-full&sslrootcert=" + ada.file("gone.crt"));
         Files.delete(ada.file("ca.crt"));
         for (String text : List.of(target, earlier)) {
-            UserShell laptop = account("laptop" + text.length()).with("NOKV_USER", "ada").with("NOKV_PASSWORD", password).cd("data");
+            UserShell laptop = account("laptop" + text.length()).with("NOKV_USER", "ada")
+                    .with("NOKV_PASSWORD", password).cd("data");
             Files.writeString(laptop.file(".nokv-push-target"), text);
             laptop.fails(2, "not accepted", "pull");
             laptop.ok("pull --accept --sslrootcert " + owner.file("nokv-secrets/ca.crt"));
@@ -236,7 +241,8 @@ final class SecuredProjectTest {
     void theAuthorityOfClientsNeedNotHaveSignedTheServer() throws Exception {
         owner.ok("secure --host localhost");
         Files.writeString(owner.file("nokv.json"),
-                Files.readString(owner.file("nokv.json")).replace("nokv-secrets/ca.crt", otherProjectsSecrets() + "/ca.crt"));
+                Files.readString(owner.file("nokv.json")).replace("nokv-secrets/ca.crt",
+                        otherProjectsSecrets() + "/ca.crt"));
         serve();
         assertEquals("admin", owner.sql(WHO));
         owner.ok("mount list");

@@ -53,7 +53,8 @@ final class TestBedTest {
             bed.add("right").start(RELAY).awaitLine("listening");
             Host leader = bed.add("leader");
             leader.start(RELAY + "10.0.0.2 10.0.0.3").awaitLine("listening");
-            assertEquals("uid=61001(ada) gid=61001(ada) groups=61001(ada)\nada\n", ada.run("id; ls /home; ip route show default"));
+            assertEquals("uid=61001(ada) gid=61001(ada) groups=61001(ada)\nada\n",
+                    ada.run("id; ls /home; ip route show default"));
             assertNotEquals(0, ada.attempt("ls " + leader.home()).code());
             client = ada.start("exec 3<>/dev/tcp/10.0.0.4/7000; while read -r run; do"
                     + " for _ in 1 2 3; do printf x >&3; read -rn1 <&3; done; echo $run.; done");
