@@ -2347,12 +2347,14 @@ class PipelineResponse(_message.Message):
     def __init__(self, replies: _Optional[_Iterable[_Union[PipelineReply, _Mapping]]] = ..., horizon: _Optional[int] = ...) -> None: ...
 
 class ProbeBlobStoreRequest(_message.Message):
-    __slots__ = ["directory_id", "mount"]
+    __slots__ = ["directory_id", "mount", "move_target"]
     DIRECTORY_ID_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
+    MOVE_TARGET_FIELD_NUMBER: _ClassVar[int]
     directory_id: str
     mount: str
-    def __init__(self, mount: _Optional[str] = ..., directory_id: _Optional[str] = ...) -> None: ...
+    move_target: bool
+    def __init__(self, mount: _Optional[str] = ..., directory_id: _Optional[str] = ..., move_target: bool = ...) -> None: ...
 
 class ProbeBlobStoreResponse(_message.Message):
     __slots__ = ["accessible", "challenge", "same_directory"]

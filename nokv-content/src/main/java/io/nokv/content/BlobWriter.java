@@ -168,6 +168,10 @@ final class BlobWriter implements AutoCloseable {
         BlobStore store = served == null ? stores.forWriting() : null;
         BlobId blob = contents.leases().begin(near, address);
         leased.add(blob);
+        // A move aborts all earlier leases, but this thread may have stalled across it before taking this one.
+        if (store != null && !address.isEmpty() && !address.equals(stores.storage().blobStore())) {
+            throw new IOException("the blob store of mount " + contents.mount() + " has changed; repeat the write");
+        }
         long blobOffset = 0;
         for (Run run : runs) {
             extents.add(new Extent(run.offset, run.length, blob, blobOffset, filled));

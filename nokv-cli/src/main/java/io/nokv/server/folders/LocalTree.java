@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
+import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.project.Project;
@@ -146,6 +147,7 @@ public final class LocalTree extends FileTree {
         String name = String.valueOf(directory.getFileName());
         Path mark = directory.resolve(BlobStore.OWNER);
         return own.contains(directory) || ProjectSecrets.isAt(directory) || DataDirectory.holdsDatabase(directory)
+                || BackupDirectory.hasBlobs(directory)
                 || (name.endsWith("-blobs") && DataDirectory
                         .holdsDatabase(directory.resolveSibling(name.substring(0, name.lastIndexOf('-')))))
                 || (Files.isRegularFile(mark) && Files.isReadable(mark) && Files.size(mark) <= BlobStore.MAX_OWNER_BYTES

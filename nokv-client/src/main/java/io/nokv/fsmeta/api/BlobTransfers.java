@@ -56,4 +56,7 @@ public interface BlobTransfers {
      * @param hasFile tests whether the client's directory has a file that the server has just created
      */
     Match probe(String mount, String directoryId, Predicate<String> hasFile);
+
+    /** Returns whether the server can access the target of the mount's {@link BlobMove}. Only for administrators. */
+    boolean reachesMoveTarget(String mount);
 }

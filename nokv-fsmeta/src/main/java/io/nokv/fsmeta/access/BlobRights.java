@@ -35,6 +35,12 @@ public final class BlobRights {
         rights.requireRead(mount);
     }
 
+    /** Requires the right to move the blobs of a mount. */
+    public void requireMove(String mount) {
+        requireMount(mount);
+        rights.requireAdministrator("move blobs");
+    }
+
     private void requireServed(NamespaceView latest, String mount) {
         requireMount(mount);
         if (!latest.servesBlobs(mount)) {

@@ -177,6 +177,11 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
 
     private static void probe(BlobService blobs, ProbeBlobStoreRequest request,
             WatchedClient<ProbeBlobStoreRequest, ProbeBlobStoreResponse> client) throws InterruptedException {
+        if (request.getMoveTarget()) {
+            client.send(ProbeBlobStoreResponse.newBuilder().setAccessible(blobs.reachesMoveTarget(WireRequests.mount(request.getMount()))).build());
+            client.awaitEnd();
+            return;
+        }
         blobs.probe(WireRequests.mount(request.getMount()), request.getDirectoryId(),
                 (isAccessible, isSame, challenge) -> {
                     client.send(ProbeBlobStoreResponse.newBuilder().setAccessible(isAccessible).setSameDirectory(isSame)

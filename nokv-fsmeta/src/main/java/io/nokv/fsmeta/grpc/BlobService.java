@@ -29,6 +29,9 @@ public interface BlobService {
     /** Receives blobs, and stores them durably. */
     void write(String mount, List<Upload> uploads, Sender client) throws InterruptedException;
 
+    /** Implements {@link BlobTransfers#reachesMoveTarget}. */
+    boolean reachesMoveTarget(String mount) throws InterruptedException;
+
     /** Implements {@link BlobTransfers#probe}. */
     void probe(String mount, String directoryId, Prober client) throws InterruptedException;
 }

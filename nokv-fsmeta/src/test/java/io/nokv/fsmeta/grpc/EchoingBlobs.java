@@ -24,6 +24,11 @@ record EchoingBlobs(Namespace namespace) implements BlobService {
     }
 
     @Override
+    public boolean reachesMoveTarget(String mount) {
+        return namespace.mount(mount) != null;
+    }
+
+    @Override
     public void probe(String mount, String directoryId, BlobService.Prober client) throws InterruptedException {
         namespace.mount(mount + directoryId);
         client.report(true, false, "challenge");

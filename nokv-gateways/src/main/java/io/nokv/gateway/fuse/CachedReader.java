@@ -31,7 +31,9 @@ final class CachedReader {
         try {
             current(opener, file).read(handle, offset, into);
         } catch (MissingBytesException | NamespaceException e) {
-            if (e instanceof NamespaceException rejected && rejected.reason() != Reason.VERSION_TOO_OLD) {
+            // A server that carries the bytes does not reveal whether a range is outdated or forbidden.
+            if (e instanceof NamespaceException rejected && rejected.reason() != Reason.VERSION_TOO_OLD
+                    && rejected.reason() != Reason.NOT_PERMITTED) {
                 throw e;
             }
             close(); // The extents may be older than the retention period.

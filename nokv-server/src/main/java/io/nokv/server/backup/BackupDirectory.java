@@ -90,6 +90,18 @@ public final class BackupDirectory implements AutoCloseable {
         return didTrust;
     }
 
+    /** Returns whether a directory has backups that include blobs, and so the bytes of all users. */
+    public static boolean hasBlobs(Path directory) {
+        return Files.exists(directory.resolve(MARK)) && Files.exists(directory.resolve(BlobArchive.ROOT));
+    }
+
+    /** Keeps a local directory out of a surrounding Git repository. */
+    void hideFromGit() {
+        if (!isRemote && isShareable() && !files.exists(".gitignore")) {
+            VfsIo.replace(files, "", ".gitignore", "*\n".getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
     BlobArchive blobs() {
         return new BlobArchive(files);
     }

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * {@code blobs/index} are sequences of ids. A file appears only when it is complete. Several threads can read and write different blobs.
  */
 final class BlobArchive {
-    private static final String ROOT = "blobs";
+    static final String ROOT = "blobs";
     private static final String INDEX = ROOT + "/index";
     private static final String UNFINISHED = ".tmp";
     /** The suffix of the empty file with which a verification marks a damaged blob. */

@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.system.SystemClock;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -32,6 +33,7 @@ final class BlobBackup implements BlobCopier.Sink {
     private final BlobArchive archive;
     private final S3Settings s3;
     private final LongConsumer fetched;
+    private final boolean isScheduled;
     private final BlobSet stored;
     private long newBlobs;
     private long newBytes;
@@ -42,7 +44,9 @@ final class BlobBackup implements BlobCopier.Sink {
     /** The blobs that the copier has stored since this was last cleared. */
     private final List<BlobId> written = new ArrayList<>();
 
-    BlobBackup(Namespace namespace, BackupDirectory backups, S3Settings s3, LongConsumer fetched) {
+    BlobBackup(Namespace namespace, BackupDirectory backups, S3Settings s3, LongConsumer fetched,
+            boolean isScheduled) {
+        this.isScheduled = isScheduled;
         this.namespace = namespace;
         this.backups = backups;
         this.archive = backups.blobs();
@@ -57,6 +61,7 @@ final class BlobBackup implements BlobCopier.Sink {
      * @param holdId empty if the backup has no hold
      */
     List<IncludedBlobs> run(Backup draft, String holdId) {
+        backups.hideFromGit();
         if (!holdId.isEmpty()) {
             try {
                 List<IncludedBlobs> all = copyAll(namespace);
@@ -95,7 +100,17 @@ final class BlobBackup implements BlobCopier.Sink {
     private IncludedBlobs copy(Namespace listed, Mount mount) {
         String name = mount.name();
         index.clear();
-        try (OpenStore source = open(name)) {
+        OpenStore source;
+        try {
+            source = open(name);
+        } catch (NokvException e) {
+            // A schedule must still protect the metadata and the other mounts.
+            if (mount.storage().blobStore().isEmpty() || (!isScheduled && MountBlobs.hasAny(listed, name))) {
+                throw e;
+            }
+            return withoutStore(listed, mount, e);
+        }
+        try (source) {
             BlobCopier copier = new BlobCopier(listed, name, source, this);
             MountBlobs.forEachPage(listed, name, page -> {
                 fetched.accept(0);
@@ -115,10 +130,37 @@ final class BlobBackup implements BlobCopier.Sink {
         }
     }
 
+    /** Includes the blobs that the location already has, and counts the others as lost. */
+    private IncludedBlobs withoutStore(Namespace listed, Mount mount, NokvException cause) {
+        int[] lost = {0};
+        MountBlobs.forEachPage(listed, mount.name(), page -> page.referenced().forEach(blob -> {
+            if (stored.contains(blob)) {
+                addToIndex(blob);
+            } else {
+                lost[0]++;
+            }
+        }));
+        flushIndex();
+        if (lost[0] > 0) {
+            System.getLogger(BlobBackup.class.getName()).log(System.Logger.Level.WARNING, cause.getMessage());
+        }
+        return new IncludedBlobs(mount.name(), listed.contents().ownership(mount.name()).owner(),
+                BlobMove.Store.of(mount.storage()), List.copyOf(index),
+                index.stream().mapToLong(Part::bytes).sum() / BlobId.BYTES, lost[0]);
+    }
+
     private OpenStore open(String mount) {
         try {
             return OpenStore.of(namespace, mount, s3);
         } catch (NokvException e) {
+            if (backups.isRemote()) {
+                // The settings may be those of another service, or be limited to the destination's bucket.
+                try {
+                    return OpenStore.of(namespace, mount, S3Settings.DEFAULT);
+                } catch (NokvException withDefaults) {
+                    e.addSuppressed(withDefaults);
+                }
+            }
             throw new NokvException(e.code(), "cannot back up the blobs of mount " + mount + ": " + e.getMessage()
                     + ". A backup with blobs needs direct access to the store; to omit them, use --no-blobs or \"backup.blobs\"",
                     e);

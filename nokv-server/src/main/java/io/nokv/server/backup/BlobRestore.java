@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The step of a restore that writes the included blobs. It deletes none, and a damaged one does not stop the others. Used once. */
 public final class BlobRestore {
@@ -59,7 +60,7 @@ public final class BlobRestore {
             }
             stores.put(mount.mount(), address);
         }
-        RestoredStores.write(data, stores);
+        RestoredStores.write(data, stores, backup.blobs().stream().collect(Collectors.toMap(IncludedBlobs::mount, mount -> mount.store().url())));
     }
 
     private void copy(BlobArchive archive, IncludedBlobs mount, OpenStore store) {

@@ -7,13 +7,17 @@ import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobMove.Phase;
 import io.nokv.fsmeta.api.BlobMove.Store;
 import io.nokv.fsmeta.api.BlobState;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sqlline.ControlCharacters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The move of a mount's blobs to another store. The phase is stored in the database and the copies are in the target, so a repeated move resumes. Used once.
@@ -115,6 +119,16 @@ public final class BlobMover {
             record(Phase.COPYING, target);
         }
         to.claim(owner);
+        requireServerAccess();
+    }
+
+    /** The server would otherwise fail all clients that have no direct access. */
+    private void requireServerAccess() {
+        BlobTransfers server = namespace.contents().transfers();
+        if (server != null && group().stream().anyMatch(one -> one.has(MountOption.SERVE_BLOBS)) && !server.reachesMoveTarget(mount)) {
+            throw NokvException.invalid("the server cannot access " + move.target().url() + ", and its log has the cause; give it the"
+                    + " credentials or the directory, or run nokv mount set-storage " + mount + " --serve-blobs=false");
+        }
     }
 
     private void copyAndSwitch(OpenStore from, OpenStore to) {
@@ -178,8 +192,12 @@ public final class BlobMover {
         });
     }
 
-    /** Deletes the blobs in the source of the finished move, and returns their number. It first compares each needed one with the target, and repairs that. */
-    public long deleteSource(String url) {
+    /**
+     * Deletes the blobs in the source of the finished move, and returns their number. It first compares each needed one with the target, and repairs that.
+     *
+     * @param deletesUnknown decides on each blob that this database does not know. A restored copy may have written it
+     */
+    public long deleteSource(String url, Predicate<BlobId> deletesUnknown) {
         requireDeletable(url);
         try (OpenStore from = new OpenStore(move.source(), s3); OpenStore to = OpenStore.of(namespace, mount, s3)) {
             to.requireOwner(owner);
@@ -194,6 +212,7 @@ public final class BlobMover {
                 throw NokvException.invalid("cannot delete " + url + ": it leads to the mount's current blob store");
             }
             return from.delete(blobs -> {
+                Set<BlobId> unknown = Set.copyOf(MountBlobs.inState(namespace, mount, blobs, BlobState.UNKNOWN));
                 // An upload here is that of a stalled writer. It must not commit after its bytes are deleted.
                 MountBlobs.batches(MountBlobs.inState(namespace, mount, blobs, BlobState.UPLOADING)).forEach(
                         late -> group().forEach(one -> namespace.contents().abortUploads(one.name(), late)));
@@ -208,7 +227,7 @@ public final class BlobMover {
                 if (!lost.isEmpty()) {
                     listener.lost(mount, lost);
                 }
-                return blobs;
+                return blobs.stream().filter(blob -> !unknown.contains(blob) || deletesUnknown.test(blob)).toList();
             });
         }
     }

@@ -66,14 +66,18 @@ public final class BlobServer implements AutoCloseable {
         return new UserTransfers(this, Principals.name(user), access.blobRights(user));
     }
 
+    /** Returns settings with which a request fails before the client's watchdog expires. The client retries it. */
+    static S3Settings s3Settings() {
+        return S3Settings.DEFAULT.withRetryMillis(Watchdog.timeoutMillis() / 4);
+    }
+
     synchronized HostedBlobs mount(String name) throws IOException {
         if (threads.isShutdown()) {
             throw closed();
         }
         HostedBlobs blobs = mounts.get(name);
         if (blobs == null) {
-            // A request must fail before the client's watchdog expires. The client retries it.
-            blobs = new HostedBlobs(namespace, name, S3Settings.DEFAULT.withRetryMillis(Watchdog.timeoutMillis() / 4));
+            blobs = new HostedBlobs(namespace, name, s3Settings());
             mounts.put(name, blobs);
         }
         return blobs;

@@ -47,6 +47,7 @@ public final class OpenStore implements AutoCloseable {
     /** Follows the owner in the mark of a deleted source. The lines of the target's address come next. */
     private static final String MOVED = ", which has moved to ";
     private static final String MOVE_NOTE = "move-target";
+    private static final int SETGID = 02000;
     private static final int MAX_FORWARDS = 100;
     private static final int DELETE_BATCH = 1_000;
 
@@ -193,9 +194,21 @@ public final class OpenStore implements AutoCloseable {
         create();
         String before = mark();
         if (before == null || isForward(before, owner)) {
+            run(this::restrict);
             run(() -> store.claim(owner, before != null));
         }
         requireOwner(owner);
+    }
+
+    /** Closes a directory that is about to receive the bytes of all users. The setgid bit shows that its group is meant to share it. */
+    private void restrict() throws IOException {
+        if (store instanceof DirectoryStore directory) {
+            int mode = (int) Files.getAttribute(directory.root(), "unix:mode") & 07777;
+            int restricted = mode & ((mode & SETGID) == 0 ? ~0077 : ~0007);
+            if (restricted != mode) {
+                Files.setAttribute(directory.root(), "unix:mode", restricted);
+            }
+        }
     }
 
     public void requireOwner(String owner) {

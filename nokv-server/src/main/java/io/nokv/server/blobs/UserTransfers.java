@@ -1,6 +1,7 @@
 package io.nokv.server.blobs;
 
 import io.nokv.base.error.Closer;
+import io.nokv.base.error.NokvException;
 import io.nokv.content.DirectoryProof;
 import io.nokv.content.HostedBlobs;
 import io.nokv.content.s3.S3RequestException;
@@ -9,8 +10,10 @@ import io.nokv.content.store.DirectoryStore;
 import io.nokv.content.store.StoreFullException;
 import io.nokv.fsmeta.access.BlobRights;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.BlobTransfers;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -103,6 +106,25 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
                 store.delete(released);
                 return released;
             });
+        }
+    }
+
+    @Override
+    public boolean reachesMoveTarget(String mount) throws InterruptedException {
+        rights.requireMove(mount);
+        Contents contents = server.namespace.contents();
+        BlobMove.Store target = contents.moveBlobs(mount, BlobMove.Phase.NONE, 0, BlobMove.Store.NONE).target();
+        String owner = contents.ownership(mount).owner();
+        try {
+            return !target.url().isEmpty() && run(() -> {
+                try (OpenStore store = new OpenStore(target, BlobServer.s3Settings())) {
+                    store.requireOwner(owner);
+                    return true;
+                }
+            });
+        } catch (IOException | NokvException e) {
+            LOG.log(System.Logger.Level.WARNING, "cannot access the new blob store of mount " + mount + ": " + e.getMessage());
+            return false;
         }
     }
 

@@ -22,14 +22,14 @@ public final class RestoredStores {
 
     private RestoredStores() {}
 
-    /** Replaces the file. {@code stores} has the store of each mount. */
-    public static void write(Path data, Map<String, Store> stores) {
+    /** Replaces the file. {@code stores} has the filled store of each mount, and {@code recorded} the address in its backup. */
+    public static void write(Path data, Map<String, Store> stores, Map<String, String> recorded) {
         Vfs files = new RealVfs(data);
         if (!stores.isEmpty()) {
             StringBuilder lines = new StringBuilder();
             stores.forEach((mount, store) -> {
                 store.applyTo(MountStorage.NONE).validate();
-                lines.append(String.join("\t", mount, store.url(), store.endpoint(), store.region())).append('\n');
+                lines.append(String.join("\t", mount, store.url(), store.endpoint(), store.region(), recorded.getOrDefault(mount, ""))).append('\n');
             });
             VfsIo.replace(files, "", FILE, lines.toString().getBytes(UTF_8));
         } else if (files.exists(FILE)) {
@@ -44,12 +44,18 @@ public final class RestoredStores {
             return;
         }
         Map<String, Store> stores = new HashMap<>();
+        Map<String, String> recorded = new HashMap<>();
         Files.readAllLines(data.resolve(FILE)).stream().map(line -> line.split("\t", -1))
-                .forEach(fields -> stores.put(fields[0], new Store(fields[1], fields[2], fields[3])));
+                .forEach(fields -> {
+                    stores.put(fields[0], new Store(fields[1], fields[2], fields[3]));
+                    recorded.put(fields[0], fields[4]);
+                });
         for (Mount mount : namespace.mounts()) {
             Store store = stores.get(mount.name());
             if (store != null) {
-                if (isAlone) {
+                // All nodes follow a deleted source to the same bucket, unless the mount has another store by now.
+                if (isAlone || (store.isBucket() && !store.url().equals(mount.storage().blobStore())
+                        && mount.storage().blobStore().equals(recorded.get(mount.name())))) {
                     namespace.contents().setStorage(mount.name(), store.applyTo(mount.storage()));
                 }
                 // A backup has no bytes of uploads, so a resumed push must not commit them.
@@ -57,6 +63,6 @@ public final class RestoredStores {
                         page -> MountBlobs.abortUploads(namespace, mount.name(), page));
             }
         }
-        write(data, Map.of());
+        write(data, Map.of(), Map.of());
     }
 }

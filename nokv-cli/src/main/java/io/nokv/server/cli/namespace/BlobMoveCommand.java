@@ -127,6 +127,11 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
         @Parameters(paramLabel = "STORE", description = "The old store, as nokv blobs move has printed it.")
         private String store = "";
 
+        @Option(names = "--unknown", description = "Also deletes the blobs that this database does not know. They were released after the move, or belong to a restored copy.")
+        private boolean deletesUnknown;
+
+        private long kept;
+
         DeleteSource(Terminal terminal) {
             super(terminal);
         }
@@ -134,7 +139,13 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
         @Override
         protected Table ask(Namespace namespace) {
             Table table = new Table("mount", "deleted");
-            table.row(mount(), new BlobMover(namespace, mount(), s3.settings(), this).deleteSource(absolute(store)));
+            table.row(mount(), new BlobMover(namespace, mount(), s3.settings(), this).deleteSource(absolute(store), _ -> {
+                kept += deletesUnknown ? 0 : 1;
+                return deletesUnknown;
+            }));
+            if (kept > 0) {
+                terminal.err().println("note: kept " + kept + " blobs that this database does not know; unless a restored copy uses this store, add --unknown");
+            }
             return table;
         }
     }

@@ -1,6 +1,7 @@
 package io.nokv.server.cli.transfer;
 
 import io.nokv.base.system.SystemClock;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
@@ -163,6 +164,9 @@ public final class BackupCommand implements Callable<Integer> {
                 terminal.err().println(
                         "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy "
                                 + blobs);
+            } else if (!includesBlobs() && !withoutBlobs && open.namespace().mounts().stream()
+                    .anyMatch(mount -> mount.has(MountOption.SERVE_BLOBS) && !mount.storage().blobStore().isEmpty())) {
+                terminal.err().println("note: this backup contains no blobs; to keep the bytes of the files, add --blobs");
             }
             List<String> losses = result.added().backup().losses();
             if (!losses.isEmpty()) {

@@ -205,7 +205,7 @@ final class BlobCustodyModelTest {
             case DELETE_SOURCE -> {
                 BlobMove move = mover(Phase.NONE).liftFence();
                 if (move.phase() == Phase.DONE) {
-                    mover(Phase.NONE).deleteSource(move.source().url());
+                    mover(Phase.NONE).deleteSource(move.source().url(), _ -> true);
                 }
             }
             case RESTORE -> restoreOnEmptyMachine();

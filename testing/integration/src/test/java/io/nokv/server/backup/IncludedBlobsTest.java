@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
@@ -164,6 +165,35 @@ final class IncludedBlobsTest {
         assertReads("--data new", 1);
     }
 
+    @Test
+    void theScheduleKeepsTheMetadataOfAnInaccessibleStore() throws IOException {
+        push(2);
+        NokvConfig config = new ConfigLayers().environment(Map.of("NOKV_BACKUP_DESTINATION",
+                home.file("scheduled").toString(), "NOKV_BACKUP_BLOBS", "true")).config();
+        try (Database database = Database.open(project.file("nokv-data"), DatabaseOptions.defaults());
+                BackupSchedule schedule = new BackupSchedule(config.backup(), database, () -> true)) {
+            Directories.delete(project.file("nokv-data-blobs"));
+            schedule.poll();
+        }
+        home.fails(1, "lacks 2 blobs", "restore ./scheduled --data new");
+        assertContains("v2", home.ok("snapshot list --data new").out());
+    }
+
+    @Test
+    void copiesOfBlobsStayPrivate() throws IOException {
+        project.ok("backup ./folder/backups");
+        assertEquals("*\n", Files.readString(project.file("folder/backups/.gitignore")));
+        push(2);
+        project.ok("pull /ds ./../pulled");
+        assertFalse(Files.exists(home.file("pulled/backups")));
+
+        Path store = blobsIn("project/nokv-data-blobs").getFirst().getParent().getParent();
+        Directories.delete(store);
+        Files.setPosixFilePermissions(Files.createDirectory(store), PosixFilePermissions.fromString("rwxr-xr-x"));
+        home.ok("restore ./project/folder/backups --data new --blobs recorded");
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(store)));
+    }
+
     private void swapWithCopy() throws IOException {
         Files.move(project.file("nokv-data-blobs"), home.file("swapped"));
         Files.move(home.file("copy/nokv-data-blobs"), project.file("nokv-data-blobs"));
@@ -200,6 +230,10 @@ final class IncludedBlobsTest {
                 large = addForeignBlob(namespace, old);
                 String at = " --addr " + server.grpcAddress() + s3;
                 home.fails(1, "no finished move", "blobs delete-source " + old + at);
+                // Only the command has the bucket's credentials.
+                home.fails(1, "the server cannot access", "blobs move s3://acme/blobs" + at);
+                assertEquals(old, namespace.mount("default").storage().blobStore());
+                namespace.mounts().forEach(mount -> namespace.contents().setOption(mount.name(), MountOption.SERVE_BLOBS, false));
                 assertContains("delete-source " + old, home.ok("blobs move s3://acme/blobs" + at).err());
                 home.ok("blobs move s3://acme/blobs/" + at);
                 assertEquals("s3://acme/blobs", namespace.mount("sharer").storage().blobStore());
@@ -208,7 +242,10 @@ final class IncludedBlobsTest {
                 swapWithCopy();
                 home.fails(1, "not the directory that was moved", "blobs delete-source " + old + at);
                 swapWithCopy();
-                home.ok("blobs delete-source " + old + at);
+                new DirectoryStore(Path.of(old)).write(new BlobId(1, 1), new byte[1], 1);
+                assertContains("kept 1 blobs", home.ok("blobs delete-source " + old + at).err());
+                assertEquals(1, blobsIn("project").size());
+                home.ok("blobs delete-source --unknown " + old + at);
                 assertEquals(List.of(), blobsIn("project"));
                 home.ok("backup s3://acme/backups --blobs" + at);
                 assertContains("in 0 blobs)", home.ok("backup s3://acme/backups --blobs --keep 1" + at).out());
