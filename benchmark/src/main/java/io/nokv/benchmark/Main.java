@@ -22,6 +22,7 @@ import io.nokv.benchmark.sql.ImportBenchmark;
 import io.nokv.benchmark.sql.LargeTreeBenchmark;
 import io.nokv.benchmark.sql.LoadBenchmark;
 import io.nokv.benchmark.sql.ReleaseComparison;
+import io.nokv.benchmark.sql.RightsBenchmark;
 import io.nokv.benchmark.sql.SqlBenchmark;
 import io.nokv.benchmark.sql.StatementsBenchmark;
 import io.nokv.benchmark.sql.TablesBenchmark;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Command;
         JmhBenchmark.class,
         LargeTreeBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,
-        ReleaseComparison.class, ScaleBenchmark.class, SparkBenchmark.class, SqlBenchmark.class,
+        ReleaseComparison.class, RightsBenchmark.class, ScaleBenchmark.class, SparkBenchmark.class, SqlBenchmark.class,
         Start.class, StatementsBenchmark.class,
         WarmUp.class,
         TablesBenchmark.class, TagBenchmark.class,

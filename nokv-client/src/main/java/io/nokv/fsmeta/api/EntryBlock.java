@@ -98,6 +98,7 @@ public final class EntryBlock {
     private int undecoded;
 
     private boolean boundsRejected;
+    private boolean boundsHidden;
     private boolean hasFacts;
     /** Null until the first text. */
     private TextDictionary dictionary;
@@ -133,6 +134,7 @@ public final class EntryBlock {
         count = rows;
         undecoded = -1;
         boundsRejected = false;
+        boundsHidden = false;
         names = null;
     }
 
@@ -174,12 +176,17 @@ public final class EntryBlock {
 
     /** Returns a lower bound on the values of a column, without reading it. */
     public long min(Field field) {
-        return shown == null ? Long.MIN_VALUE : shown.min(field);
+        return shown == null || boundsHidden ? Long.MIN_VALUE : shown.min(field);
     }
 
     /** Returns an upper bound on the values of a column, without reading it. */
     public long max(Field field) {
-        return shown == null ? Long.MAX_VALUE : shown.max(field);
+        return shown == null || boundsHidden ? Long.MAX_VALUE : shown.max(field);
+    }
+
+    /** Makes {@link #min} and {@link #max} return the widest bounds for the current entries. Otherwise they can depend on entries outside the block. */
+    public void hideBounds() {
+        boundsHidden = true;
     }
 
     /** Notes that the reader wants no entry between {@link #min} and {@link #max}. The producer may then omit other blocks with these bounds. */

@@ -87,6 +87,11 @@ public interface NamespaceView extends AutoCloseable {
     /** The path of one name of the inode, "/" for the root. NOT_FOUND. */
     byte[] pathOf(String mount, long inode);
 
+    /** Returns the paths of several directories by their numbers, with batched reads. It leaves out the directories that this view does not show. */
+    default Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories) {
+        throw NamespaceException.notImplemented(this, "pathsOf");
+    }
+
     /**
      * Entries of the whole mount in (parent, name) order, within the bounds. {@code attributes} false: only inode and type
      * are filled, everything else is 0 (cheaper for directories and hard links).
@@ -104,6 +109,31 @@ public interface NamespaceView extends AutoCloseable {
      */
     default Rows<EntryBlock> scanBlocksWithTrash(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
         return scanBlocks(mount, range, fields);
+    }
+
+    /**
+     * Works like {@link #scanBlocksWithTrash} for the entries of a list of directories. Its cost does not depend on the directories between them.
+     *
+     * @param directories ascending and distinct
+     */
+    default Rows<EntryBlock> scanDirectories(String mount, long[] directories, Set<EntryBlock.Field> fields) {
+        throw NamespaceException.notImplemented(this, "scanDirectories");
+    }
+
+    /**
+     * Returns the entries that walks of some directories return, each once and in no particular order. One directory may be below another. As with
+     * {@link #scanBlocksWithTrash}, the caller must leave out directories in the trash. It must not {@linkplain EntryBlock#rejectBounds reject} blocks.
+     */
+    default Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields) {
+        throw NamespaceException.notImplemented(this, "scanBelow");
+    }
+
+    /**
+     * Returns those of some directories whose own modes and ACLs let an identity list them, in the same order. The permissions may come from a cache,
+     * so the result can include a directory that has been removed.
+     */
+    default long[] listableBy(String mount, long[] directories, Identity who) {
+        throw NamespaceException.notImplemented(this, "listableBy");
     }
 
     /**

@@ -21,6 +21,7 @@ final class GrantedDirectories {
     private final boolean withTrash;
     /** Null until the first test, and after a change. */
     private @Nullable LongPredicate members;
+    private Memo<Boolean> memo = Memo.none();
     /** The directory of the current walk that may not exist. The others are known to, so their parents may come from the server's cache. */
     private long unverified;
     /** The directories of the latest path, whose parents need no read. */
@@ -40,12 +41,23 @@ final class GrantedDirectories {
     }
 
     boolean contains(long directory) {
-        if (members == null) {
-            // Earlier releases let users write the origin of a removed tree, so the way up can be a cycle.
-            members = Ancestors.endingAtCycles(this::openParent).atOrBelow(isRoot, Memo.ofBooleans());
-        }
         unverified = directory;
-        return members.test(directory);
+        return members().test(directory);
+    }
+
+    /** Records a subdirectory of an open member, so that its test needs no read. */
+    void add(long directory) {
+        members();
+        memo.put(directory, true);
+    }
+
+    private LongPredicate members() {
+        if (members == null) {
+            memo = Memo.ofBooleans();
+            // Earlier releases let users write the origin of a removed tree, so the way up can be a cycle.
+            members = Ancestors.endingAtCycles(this::openParent).atOrBelow(isRoot, memo);
+        }
+        return members;
     }
 
     /** Returns the directory from which another one inherits its membership, or 0 if there is none. */

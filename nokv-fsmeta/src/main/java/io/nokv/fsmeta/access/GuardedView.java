@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.FileContent;
 import io.nokv.fsmeta.api.FileExtent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OpenFile;
@@ -28,6 +29,7 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,10 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     private final Map<String, SubtreeView> parts = new TreeMap<>();
     /** Whether this view backs tables. Their rows must not depend on the lookups that came before. */
     private final boolean ofTables;
+    /** The last result of {@link #part}, and the user and mount for which it holds. The mount is null before the first call. */
+    private SubtreeView lastPart;
+    private User lastUser;
+    private String lastMount;
 
     GuardedView(V all, Rights rights) {
         this(all, rights, new ViewRights(rights), false);
@@ -57,8 +63,22 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     /** The part that the user may see; null for the whole mount. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged user is the same cached object.
     private SubtreeView part(String mount) {
         User user = kept.user();
+        if (user != lastUser || lastMount == null || !lastMount.equals(mount)) {
+            lastPart = part(user, mount);
+            lastUser = user;
+            lastMount = mount;
+        }
+        return lastPart;
+    }
+
+    private VisibleBlocks blocks(SubtreeView part) {
+        return new VisibleBlocks(all, part, kept::user);
+    }
+
+    private SubtreeView part(User user, String mount) {
         Set<Long> directories = Rights.requireRead(user, mount);
         if (directories == null) {
             return null;
@@ -196,6 +216,12 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories) {
+        SubtreeView part = part(mount);
+        return all.pathsOf(mount, part == null ? directories : directories.stream().filter(part::has).toList());
+    }
+
+    @Override
     public Rows<Entry> scanEntries(String mount, EntryRange range, boolean attributes) {
         SubtreeView part = part(mount);
         return part == null ? all.scanEntries(mount, range, attributes) : part.scanEntries(range, attributes);
@@ -203,9 +229,28 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public Rows<EntryBlock> scanBlocks(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
-        return part(mount) == null
-                ? all.scanBlocks(mount, range, fields)
-                : NamespaceView.super.scanBlocks(mount, range, fields);
+        SubtreeView part = part(mount);
+        Rows<EntryBlock> found = part == null ? all.scanBlocks(mount, range, fields) : blocks(part).in(range, fields);
+        return found != null ? found : NamespaceView.super.scanBlocks(mount, range, fields);
+    }
+
+    @Override
+    public Rows<EntryBlock> scanDirectories(String mount, long[] directories, Set<EntryBlock.Field> fields) {
+        SubtreeView part = part(mount);
+        return part == null ? all.scanDirectories(mount, directories, fields) : blocks(part).of(directories, fields);
+    }
+
+    @Override
+    public Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields) {
+        SubtreeView part = part(mount);
+        return part == null ? all.scanBelow(mount, directories, fields) : blocks(part).below(directories, fields);
+    }
+
+    @Override
+    public long[] listableBy(String mount, long[] directories, Identity who) {
+        SubtreeView part = part(mount);
+        return all.listableBy(mount,
+                part == null ? directories : Arrays.stream(directories).filter(part::has).toArray(), who);
     }
 
     @Override
@@ -219,8 +264,11 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         LongFunction<Rows<EntryBlock>> scans = all.directoryScans(mount, maxDepth, fields);
         return directory -> {
             SubtreeView part = part(mount);
-            return part == null || part.lists(directory)
-                    ? scans.apply(directory)
+            if (part == null) {
+                return scans.apply(directory);
+            }
+            return part.lists(directory)
+                    ? blocks(part).listing(scans.apply(directory), fields)
                     : scanBlocks(mount, EntryRange.of(directory), fields);
         };
     }

@@ -2,17 +2,20 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.exec.read.LevelScan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -46,8 +49,25 @@ final class SubtreeScans {
             forEachGranted(directory -> all.countBelow(mount, directory, 0), count -> found.add(count.directory()));
             directories = found.build().sorted().distinct().toArray();
         } else if (directories == null) {
-            findInodes();
+            directories = findListable();
         }
+    }
+
+    /** Returns the directories that a scan of the visible entries enters. */
+    private long[] findListable() {
+        LongStream.Builder found = LongStream.builder();
+        try (Rows<EntryBlock> blocks = new LevelScan(all, mount, roots(), Set.of(),
+                level -> {
+                    long[] listable = part.retainListable(level);
+                    Arrays.stream(listable).forEach(found);
+                    return listable;
+                })) {
+            EntryBlock block = blocks.next();
+            while (block != null) {
+                block = blocks.next();
+            }
+        }
+        return found.build().sorted().distinct().toArray();
     }
 
     private void findInodes() {
@@ -68,8 +88,13 @@ final class SubtreeScans {
         inodes = seen.build().sorted().distinct().toArray();
     }
 
+    /** Returns the granted directories that the view shows. A view for tables does not show those in the trash. */
+    private Collection<Long> roots() {
+        return granted.isEmpty() ? granted : all.pathsOf(mount, granted).keySet();
+    }
+
     private <T> void forEachGranted(LongFunction<Rows<T>> below, Consumer<T> action) {
-        for (long directory : granted) {
+        for (long directory : roots()) {
             if (!part.lists(directory)) {
                 continue;
             }

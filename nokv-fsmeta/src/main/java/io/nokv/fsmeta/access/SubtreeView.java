@@ -97,7 +97,7 @@ final class SubtreeView {
         this.all = all;
         this.mount = mount;
         this.granted = granted;
-        this.visible = new GrantedDirectories(all, mount, this::isRoot, this::isListable, who == null);
+        this.visible = new GrantedDirectories(all, mount, this::isRoot, this::isExistingListable, who == null);
         this.reachable = who == null
                 ? visible
                 : new GrantedDirectories(all, mount, this::isRoot, this::isSearchable, false);
@@ -170,7 +170,15 @@ final class SubtreeView {
 
     /** Whether the entries of a directory are there. */
     boolean lists(long directory) {
-        return has(directory) && isListable(directory);
+        // A granted directory is visible even if it has been removed.
+        return has(directory) && (isRoot(directory) || !Inodes.mayBeDirectory(directory)
+                ? isListable(directory)
+                : isExistingListable(directory));
+    }
+
+    /** Records that a listable directory has this subdirectory. */
+    void listed(long subdirectory) {
+        visible.add(subdirectory);
     }
 
     /** Returns whether names can be looked up in a directory. */
@@ -196,6 +204,18 @@ final class SubtreeView {
             // What is no directory has no entries to hide.
             return found == null || !found.isDirectory() || modes.mayList(found);
         });
+    }
+
+    /** Works like {@link #isListable} for a directory that is known to exist, whose permissions may come from the server's cache. */
+    private boolean isExistingListable(long directory) {
+        return modes == null || isOnPath(directory)
+                ? isListable(directory)
+                : listable.get(directory, _ -> retainListable(new long[]{directory}).length > 0);
+    }
+
+    /** Returns those of some existing directories whose own permissions allow listing them. */
+    long[] retainListable(long[] directories) {
+        return modes == null ? directories : all.listableBy(mount, directories, modes.who());
     }
 
     private boolean isSearchable(long directory) {
@@ -450,10 +470,13 @@ final class SubtreeView {
                 .raw(name.name().bytes()).toBytes();
     }
 
+    static boolean isOfOneDirectory(EntryRange range) {
+        return range.toParent() != 0 && (range.toParent() == range.fromParent()
+                || (range.toParent() == range.fromParent() + 1 && range.toName() == null));
+    }
+
     Rows<Entry> scanEntries(EntryRange range, boolean attributes) {
-        boolean ofOne = range.toParent() != 0 && (range.toParent() == range.fromParent()
-                || range.toParent() == range.fromParent() + 1 && range.toName() == null);
-        if (!ofOne) {
+        if (!isOfOneDirectory(range)) {
             return scans().entries(range, attributes);
         }
         return lists(range.fromParent())
@@ -479,7 +502,7 @@ final class SubtreeView {
         return scans().inodes(from, to);
     }
 
-    private SubtreeScans scans() {
+    SubtreeScans scans() {
         if (scans == null) {
             scans = new SubtreeScans(this, all, mount, granted);
         }

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.FileContent;
 import io.nokv.fsmeta.api.FileExtent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.JournalView;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
@@ -44,11 +45,14 @@ import io.nokv.fsmeta.exec.index.EntryEstimates;
 import io.nokv.fsmeta.exec.index.MountIndexes;
 import io.nokv.fsmeta.exec.index.XattrIndexScan;
 import io.nokv.fsmeta.exec.read.DirectoryCounts;
+import io.nokv.fsmeta.exec.read.DirectoryPaths;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.InodeScan;
+import io.nokv.fsmeta.exec.read.LevelScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
+import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.RowSamples;
 import io.nokv.fsmeta.exec.read.SubtreeEntries;
 import io.nokv.fsmeta.exec.read.TreeReadAhead;
@@ -69,6 +73,7 @@ import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads at one version, which cannot be collected before {@link #close}. */
@@ -246,6 +251,11 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
+    public final Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories) {
+        return call(() -> DirectoryPaths.of(reads(mount), directories));
+    }
+
+    @Override
     public final Rows<Entry> scanEntries(String mount, EntryRange range, boolean attributes) {
         return call(() -> new EntryScan(reads(mount), range, attributes));
     }
@@ -266,6 +276,22 @@ class ExecutorView implements NamespaceView {
                 }
             }, range, fields);
         });
+    }
+
+    @Override
+    public final Rows<EntryBlock> scanDirectories(String mount, long[] directories, Set<EntryBlock.Field> fields) {
+        return call(() -> columns.scan(reads(mount), directories, fields));
+    }
+
+    @Override
+    public final Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields) {
+        return call(() -> new LevelScan(this, mount, directories, fields, UnaryOperator.identity()));
+    }
+
+    @Override
+    public final long[] listableBy(String mount, long[] directories, Identity who) {
+        return call(() -> sources.directories().retainPermitted(reads(mount), directories, who,
+                Permissions.READ | Permissions.SEARCH));
     }
 
     @Override

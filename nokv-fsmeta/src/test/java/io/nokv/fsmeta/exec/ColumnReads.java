@@ -52,8 +52,13 @@ public final class ColumnReads {
 
     /** Returns the entries of a scan through the cache, in the form of {@link #shown(List, Set)}. */
     public static List<String> scan(NamespaceView view, EntryRange range, Set<Field> fields) {
+        return shown(view.scanBlocks(MOUNT, range, fields), fields);
+    }
+
+    /** Returns the entries of a scan in the same form, and closes the scan. */
+    public static List<String> shown(Rows<EntryBlock> blocks, Set<Field> fields) {
         List<String> cached = new ArrayList<>();
-        try (Rows<EntryBlock> blocks = view.scanBlocks(MOUNT, range, fields)) {
+        try (blocks) {
             for (EntryBlock block = blocks.next(); block != null; block = blocks.next()) {
                 for (int i = 0; i < block.count(); i++) {
                     cached.add(shown(block, i, fields));

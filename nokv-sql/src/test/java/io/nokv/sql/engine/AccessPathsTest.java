@@ -360,13 +360,10 @@ final class AccessPathsTest {
             }
         }
 
-        /** A user with a grant on a directory gets neither the totals nor a scan of a tree, and is not told whether an index of files is used. */
+        /** A user with a grant on a directory gets the same paths, but is not told whether an index of files is used. */
         private static String pathForPartOfMount(Query query, String forced) {
             boolean readsTree = query.sql.contains(" files ") || query.sql.contains("SUBTREE");
-            if (readsTree && forced.equals("index")) {
-                return "concealed";
-            }
-            return readsTree && !forced.equals("lookup") ? "walk" : forced;
+            return readsTree && forced.equals("index") ? "concealed" : forced;
         }
 
         private SqlSession open(NokvSqlEngine engine, String user, List<String> setup) {

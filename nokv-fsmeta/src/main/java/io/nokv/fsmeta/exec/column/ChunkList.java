@@ -37,6 +37,11 @@ final class ChunkList {
         return found < 0 ? -found - 1 : found + 1;
     }
 
+    /** Returns about the number of chunks in a range of groups. */
+    int count(long from, long to) {
+        return indexOf(to) - indexOf(from);
+    }
+
     List<Chunk> overlapping(Chunk chunk) {
         int first = indexOf(chunk.from);
         int end = first;

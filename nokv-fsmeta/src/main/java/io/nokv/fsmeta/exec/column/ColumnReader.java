@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.ScanMemory;
 import io.nokv.fsmeta.exec.read.SpanView;
+import io.nokv.fsmeta.exec.read.StoredDirectories;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.Txn;
@@ -80,6 +81,21 @@ public final class ColumnReader {
         return ColumnCache.isLocal(reads.view, reads.mount, ColumnScan.firstGroup(range), ColumnScan.endGroup(range))
                 ? new ColumnScan(from, reads, range, fields, spare)
                 : null;
+    }
+
+    /** Implements {@link io.nokv.fsmeta.api.NamespaceView#scanDirectories}. */
+    public Rows<EntryBlock> scan(NamespaceReads reads, long[] directories, Set<Field> fields) {
+        long[] groups = Arrays.stream(directories).filter(Inodes::mayBeDirectory).map(Inodes::group).toArray();
+        ColumnCache usable = groups.length > 0 && groups[groups.length - 1] < ColumnScan.END && reads.remote() == null
+                ? cacheFor(reads)
+                : null;
+        if (usable == null) {
+            return new StoredDirectories(reads, groups, 0, groups.length, fields, spare);
+        }
+        // The scan may build pages.
+        WaitFree.requireWaitingThread();
+        markUsed(usable, reads, fields);
+        return new DirectoryScan(usable, reads, groups, fields, spare);
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinals index an array in memory.

@@ -22,7 +22,7 @@ final class ColumnScan implements Rows<EntryBlock> {
     /** The first group that is never cached. The roots of the trash follow, whose entries no scan of several directories returns. */
     static final long END = Inodes.group(Inodes.ORPHANS);
     /** The cost of starting a scan of the store, in rows. */
-    private static final int SEEK_ROWS = 32;
+    static final int SEEK_ROWS = 32;
 
     private final ColumnCache cache;
     private final MountChunks mount;
@@ -196,7 +196,8 @@ final class ColumnScan implements Rows<EntryBlock> {
         return cache.writes().catchUp(mount, position, polledTo, version);
     }
 
-    private static long cost(Chunk chunk, long[] groups) {
+    /** Returns the cost, in rows, of reading some groups of a chunk from the store. It stops above the size of the chunk. */
+    static long cost(Chunk chunk, long[] groups) {
         long rows = 0;
         for (int i = 0; i < groups.length && rows <= chunk.rows; i++) {
             rows += SEEK_ROWS + chunk.rowsOf(groups[i]);

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.memory.BoundedCache;
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
@@ -8,10 +9,12 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.read.NameTable.Entry;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -34,6 +37,8 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
     private static final int ACCESS_SHARE = 16;
     /** The heap size of an {@link Access} and its number, without its ACL. */
     private static final int ACCESS_BYTES = 200;
+    /** The number of directories whose permissions are read together. */
+    private static final int ACCESS_BATCH = 2_048;
     /** The name under which the number of a directory's permissions is cached. No entry has it. */
     private static final byte[] ITSELF = {};
 
@@ -203,18 +208,74 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
 
     /** Returns the permissions of a directory that exists in the view of {@code reads}. */
     Access access(NamespaceReads reads, long directory) {
-        long version = reads.view.version();
-        boolean isCommitted = !isChangedBy(reads, directory);
-        Entry cached = isCommitted ? table.get(reads.mount, directory, ITSELF) : null;
-        Access known = cached != null && isCurrent(reads.mount, directory, cached, version)
+        Access access = cachedAccess(reads, directory);
+        access = access != null ? access : readAccess(reads, directory);
+        if (access == null) {
+            throw reads.damaged("directory " + directory + " is on a path, but has no inode row");
+        }
+        return access;
+    }
+
+    /** Returns those of some directories on which an identity has {@linkplain Permissions permissions}. It may keep one that has been removed. */
+    @SuppressWarnings("ReferenceEquality") // Equal permissions are mostly the same cached object.
+    public final long[] retainPermitted(NamespaceReads reads, long[] directories, Identity who, int wanted) {
+        long[] kept = new long[directories.length];
+        int count = 0;
+        Access last = null;
+        boolean permits = false;
+        for (int from = 0; from < directories.length; from += ACCESS_BATCH) {
+            @Nullable
+            Access[] batch = accesses(reads, directories, from, Math.min(ACCESS_BATCH, directories.length - from));
+            for (int i = 0; i < batch.length; i++) {
+                if (batch[i] != last) {
+                    last = batch[i];
+                    permits = last != null && last.permits(who, wanted);
+                }
+                kept[count] = directories[from + i];
+                count += permits ? 1 : 0;
+            }
+        }
+        return Arrays.copyOf(kept, count);
+    }
+
+    /** Returns the permissions of a range of directories, with null for a missing one. It reads those that are not cached in one batch. */
+    private @Nullable Access[] accesses(NamespaceReads reads, long[] directories, int from, int count) {
+        @Nullable
+        Access[] found = new Access[count];
+        List<byte[]> keys = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            long directory = directories[from + i];
+            found[i] = cachedAccess(reads, directory);
+            if (found[i] == null && Inodes.mayBeDirectory(directory)) {
+                keys.add(Keys.inode(reads.mount, directory));
+                keys.add(Keys.xattr(reads.mount, directory, PosixAcl.ACCESS));
+            }
+        }
+        if (!keys.isEmpty()) {
+            NamespaceReads fetched = withRows(reads, keys);
+            for (int i = 0; i < count; i++) {
+                if (found[i] == null && Inodes.mayBeDirectory(directories[from + i])) {
+                    found[i] = readAccess(fetched, directories[from + i]);
+                }
+            }
+        }
+        return found;
+    }
+
+    private @Nullable Access cachedAccess(NamespaceReads reads, long directory) {
+        Entry cached = isChangedBy(reads, directory) ? null : table.get(reads.mount, directory, ITSELF);
+        return cached != null && isCurrent(reads.mount, directory, cached, reads.view.version())
                 ? accesses.get(cached.value())
                 : null;
-        if (known != null) {
-            return known;
-        }
+    }
+
+    /** Reads and caches the permissions of a directory. Returns null if it does not exist. */
+    private @Nullable Access readAccess(NamespaceReads reads, long directory) {
+        long version = reads.view.version();
+        boolean isCommitted = !isChangedBy(reads, directory);
         NamespaceReads.FoundInode found = reads.inode(directory);
         if (found == null) {
-            throw reads.damaged("directory " + directory + " is on a path, but has no inode row");
+            return null;
         }
         Attributes attributes = reads.accessAttributes(directory, found);
         Access access = new Access(attributes, Permissions.acl(reads, attributes));
@@ -240,4 +301,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
      */
     abstract NamespaceReads prefetch(NamespaceReads reads, long start, Collection<byte[]> components,
             boolean usesCache);
+
+    /** Returns reads that have fetched these rows in one batch, if single reads would be slower. */
+    abstract NamespaceReads withRows(NamespaceReads reads, List<byte[]> keys);
 }

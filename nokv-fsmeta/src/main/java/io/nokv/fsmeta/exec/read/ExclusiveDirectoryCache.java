@@ -6,6 +6,7 @@ import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * The directory cache of a single server. It {@linkplain Topic#ofDirectoryRemoval announces} the removal of an empty directory, so a cached path needs
@@ -37,6 +38,11 @@ public final class ExclusiveDirectoryCache extends DirectoryCache {
 
     @Override
     NamespaceReads prefetch(NamespaceReads reads, long start, Collection<byte[]> components, boolean usesCache) {
+        return reads;
+    }
+
+    @Override
+    NamespaceReads withRows(NamespaceReads reads, List<byte[]> keys) {
         return reads;
     }
 }

@@ -76,6 +76,11 @@ public final class SharedDirectoryCache extends DirectoryCache {
         if (directory != 0) {
             keys.add(Keys.directory(reads.mount, directory));
         }
+        return withRows(reads, keys);
+    }
+
+    @Override
+    NamespaceReads withRows(NamespaceReads reads, List<byte[]> keys) {
         RemoteReads remote = reads.view instanceof Txn ? reads.remote() : null;
         if (remote != null) {
             // The rest of the transaction reads these rows too.

@@ -173,7 +173,8 @@ public abstract class EntryColumn {
 
         @Override
         public boolean isBigintIn(EntryBlock block) {
-            return fact == FactColumn.ALLOCATED_BYTES && block.min(field) >= 0;
+            return fact == FactColumn.ALLOCATED_BYTES && (block.min(field) >= 0
+                    || Arrays.stream(block.numbers(field), 0, block.count()).allMatch(bytes -> bytes >= 0));
         }
 
         @Override

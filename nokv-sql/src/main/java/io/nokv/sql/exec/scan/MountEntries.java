@@ -34,16 +34,34 @@ public final class MountEntries implements BatchCursor {
      *
      * @param base the text with which its paths start
      * @param root the directory that has this path
+     * @param isTable whether it stands for the table {@code files}, whose walk also starts at each directory that is granted to the user
      */
-    public record Tree(NamespaceView view, String mount, String base, long root) {
+    public record Tree(NamespaceView view, String mount, String base, long root, boolean isTable) {
         /** Returns the tree of a whole mount. */
         public static Tree of(NamespaceView view, String mount) {
-            return new Tree(view, mount, "", Namespace.ROOT_INODE);
+            return new Tree(view, mount, "", Namespace.ROOT_INODE, true);
         }
 
-        /** Returns whether the paths with a prefix are all entries below one directory of this tree, and the user may read the whole mount. */
+        /** Returns whether the paths with a prefix are all entries below one directory of this tree, and the user has a privilege in the mount. */
         public boolean coversDirectory(String prefix) {
-            return prefix.endsWith("/") && prefix.startsWith(base + "/") && canReplaceWalk(view, mount);
+            return prefix.endsWith("/") && prefix.startsWith(base + "/") && hasPrivilege();
+        }
+
+        private boolean hasPrivilege() {
+            try {
+                view.grantedDirectories(mount);
+                return true;
+            } catch (NamespaceException e) {
+                if (e.reason() != Reason.MOUNT_NOT_FOUND) {
+                    throw e;
+                }
+                return false;
+            }
+        }
+
+        /** Returns whether grants or file modes can hide entries from the user. */
+        public boolean isRestricted() {
+            return view.grantedDirectories(mount) != null;
         }
 
         /** Returns the directory of a prefix that {@link #coversDirectory}, or 0 if there is none. Like a walk, it follows no symlinks. */
@@ -97,18 +115,6 @@ public final class MountEntries implements BatchCursor {
                 BlockConditions.bind(plan.conditions, x, tree.mount));
     }
 
-    /** Returns whether a scan of a mount has the same entries as a walk from its root, which is not so if the user sees only parts of it. */
-    public static boolean canReplaceWalk(NamespaceView view, String mount) {
-        try {
-            return view.grantedDirectories(mount) == null;
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.MOUNT_NOT_FOUND) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
     @Override
     public Object @Nullable [] next() {
         if (current == null || at == current.count()) {
@@ -149,7 +155,7 @@ public final class MountEntries implements BatchCursor {
         whenLong = null;
         long version = tree.view.version();
         List<Operator> parts = source.handOver(PARTS).stream().<Operator>map(range -> part -> new MountEntries(part,
-                new Tree(part.views().tablesAt(version), tree.mount, tree.base, tree.root), plan, range)).toList();
+                new Tree(part.views().tablesAt(version), tree.mount, tree.base, tree.root, tree.isTable), plan, range)).toList();
         if (!parts.isEmpty()) {
             rest.accept(parts);
         }

@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.tree;
 
+import com.google.common.collect.Iterators;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
@@ -43,13 +44,13 @@ public final class FileCounts implements Operator {
         }, prefix, bytes);
     }
 
-    /** Returns whether the prefix selects a whole directory, and the user may read all of each mount. Only then may the operator be opened. */
+    /** Returns whether the prefix selects a whole directory, and no file modes hide entries from the user. Only then may the operator be opened. */
     public boolean isAvailable(Execution x) {
         if (!(prefix.eval(null, x) instanceof String text && text.endsWith("/"))) {
             return false;
         }
         List<MountEntries.Tree> all = roots.apply(x);
-        return all != null && all.stream().allMatch(root -> root.coversDirectory(text));
+        return all != null && all.stream().allMatch(root -> root.coversDirectory(text) && !root.view().checksModes(root.mount()));
     }
 
     @Override
@@ -63,11 +64,13 @@ public final class FileCounts implements Operator {
     private Cursor countsBelow(Execution x, MountEntries.Tree root, String text) {
         NamespaceView view = root.view();
         String mount = root.mount();
-        long directory = root.directoryOf(text, x);
-        if (directory == 0) {
+        List<Long> directories = ScanRoots.of(root, text, x).outermost();
+        if (directories.isEmpty()) {
             return Cursor.empty();
         }
-        return new SourceCursor(x, mount, CountSource.ofSubtree(x, view, mount, directory, bytes), CountSource.COLUMNS,
-                null);
+        CountSource counts = new CountSource(x, view, mount,
+                Iterators.transform(directories.iterator(), each -> CountSource.subtree(x, view, mount, each, bytes)),
+                bytes);
+        return new SourceCursor(x, mount, root.isRestricted() ? counts.merged() : counts, CountSource.COLUMNS, null);
     }
 }

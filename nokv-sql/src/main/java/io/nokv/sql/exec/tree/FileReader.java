@@ -44,8 +44,10 @@ public final class FileReader {
     private final NamespaceView view;
     private final String mount;
     private final boolean restricted;
-    /** The directories at which the user's part of the tree starts, by path. The path of the root is empty. */
-    private final Map<String, Long> roots = new HashMap<>();
+    /** Null if the user sees the whole mount. */
+    private final @Nullable Set<Long> granted;
+    /** Null until {@link #roots} is called. */
+    private @Nullable Map<String, Long> roots;
     private final BoundedCache<String, Long> inodes = new BoundedCache<>(MAX_CACHED_BYTES,
             (path, _) -> CACHE_ENTRY_BYTES + path.length());
     private final BoundedCache<Long, String> paths = new BoundedCache<>(MAX_CACHED_BYTES,
@@ -61,14 +63,8 @@ public final class FileReader {
         this.inodeMemory = memory.newSlot();
         this.view = view;
         this.mount = mount;
-        Set<Long> granted = view.grantedDirectories(mount);
-        restricted = granted != null;
-        for (long directory : granted == null ? Set.of(Namespace.ROOT_INODE) : granted) {
-            String path = pathOf(directory);
-            if (path != null) {
-                roots.put(path, directory);
-            }
-        }
+        this.granted = view.grantedDirectories(mount);
+        this.restricted = granted != null;
     }
 
     /** Returns the reader that an operator uses for the rest of an execution. */
@@ -78,7 +74,18 @@ public final class FileReader {
                 _ -> new FileReader(view, mount, x.rowMemory()));
     }
 
+    /** Returns the directories at which the user's part of the tree starts, by path. The path of the root is empty. */
     Map<String, Long> roots() {
+        if (roots == null) {
+            Map<String, Long> found = new HashMap<>();
+            if (granted == null) {
+                found.put("", Namespace.ROOT_INODE);
+            } else {
+                view.pathsOf(mount, granted).forEach((directory, path) -> found
+                        .put(directory == Namespace.ROOT_INODE ? "" : NameEscapes.escape(path), directory));
+            }
+            roots = found;
+        }
         return roots;
     }
 
@@ -203,7 +210,7 @@ public final class FileReader {
         Lookup(String path) {
             this.path = path;
             long directory = ABSENT;
-            for (Map.Entry<String, Long> root : roots.entrySet()) {
+            for (Map.Entry<String, Long> root : roots().entrySet()) {
                 int length = root.getKey().length();
                 if (length > end && path.startsWith(root.getKey()) && path.startsWith("/", length)) {
                     directory = root.getValue();

@@ -134,16 +134,16 @@ public final class FileScan implements Operator {
                 depth = path == null ? 0 : Math.min(depth, FileRow.depth(path) + 1L);
             }
             List<Condition> bound = BlockConditions.bind(filter, x, at.mount);
-            return walk(at, roots, bounds.ranges(x),
-                    at.walkOptions((block, i) -> at.accepts(bound, block, i), glob, depth));
+            Map<String, Long> starts = roots;
+            FileWalk.Options options = at.walkOptions((block, i) -> at.accepts(bound, block, i), glob, depth);
+            return FileRows.concat(bounds.ranges(x).iterator(), range -> walk(at, starts, range, options));
         };
     }
 
-    private static Rows<FileRow> walk(Target at, Map<String, Long> roots, List<PathRange> ranges,
-            FileWalk.Options options) {
-        return FileRows.concat(ranges.iterator(),
-                range -> FileRows.merge(roots.entrySet().stream().<Rows<FileRow>>map(root -> new FileWalk(at.view,
-                        at.mount, root.getValue(), root.getKey(), range, options, at.execution::tick)).toList()));
+    /** Returns the merged walks of some directories, which are given by their paths. */
+    static Rows<FileRow> walk(Target at, Map<String, Long> roots, PathRange range, FileWalk.Options options) {
+        return FileRows.merge(roots.entrySet().stream().<Rows<FileRow>>map(root -> new FileWalk(at.view, at.mount,
+                root.getValue(), root.getKey(), range, options, at.execution::tick)).toList());
     }
 
     /**

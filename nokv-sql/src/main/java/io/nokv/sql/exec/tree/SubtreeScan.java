@@ -59,7 +59,7 @@ public final class SubtreeScan implements Operator {
         }
 
         MountEntries.Tree tree() {
-            return new MountEntries.Tree(view, path.mount(), path.base(), root);
+            return new MountEntries.Tree(view, path.mount(), path.base(), root, false);
         }
     }
 

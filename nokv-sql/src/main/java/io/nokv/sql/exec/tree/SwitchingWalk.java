@@ -3,7 +3,6 @@ package io.nokv.sql.exec.tree;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.exec.AccessPath;
@@ -58,16 +57,9 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
         this.rule = rule;
     }
 
-    /**
-     * Returns a finder of all files that pass a filter.
-     *
-     * @param plainWalk serves a user who sees only parts of a mount
-     */
-    public static FileScan.Finder finder(List<Condition> filter, Function<Execution, Rule> rule,
-            FileScan.Finder plainWalk) {
-        return at -> MountEntries.canReplaceWalk(at.view(), at.mount())
-                ? new SwitchingWalk(at, filter, rule.apply(at.execution()))
-                : plainWalk.open(at);
+    /** Returns a finder of all files that pass a filter. */
+    public static FileScan.Finder finder(List<Condition> filter, Function<Execution, Rule> rule) {
+        return at -> new SwitchingWalk(at, filter, rule.apply(at.execution()));
     }
 
     @Override
@@ -87,8 +79,7 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     @Override
     public @Nullable FileRow next() {
         if (rows == null) {
-            rows = new FileWalk(at.view(), at.mount(), Namespace.ROOT_INODE, "", PathRange.ALL,
-                    at.walkOptions(this, null, Long.MAX_VALUE), x::tick);
+            rows = FileScan.walk(at, at.reader().roots(), PathRange.ALL, at.walkOptions(this, null, Long.MAX_VALUE));
             if (!rule.switches(0, 0)) {
                 AccessPath.WALK.record(x);
             }

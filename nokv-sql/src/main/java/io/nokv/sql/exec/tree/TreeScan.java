@@ -8,6 +8,7 @@ import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.scan.LevelEntries;
 import io.nokv.sql.exec.scan.MountEntries;
 import io.nokv.sql.exec.scan.SubtreeEntries;
 import io.nokv.sql.expr.Expr;
@@ -41,12 +42,7 @@ public final class TreeScan implements StreamingOperator {
     public boolean isAvailable(Execution x) {
         MountEntries.Tree from = root.apply(x);
         String text = from == null ? null : prefix(from, x);
-        if (from == null || text == null || !from.coversDirectory(text)) {
-            return false;
-        }
-        // A cluster spreads the directories of a subtree over its regions, which a walk reads in batches.
-        return (from.root() == Namespace.ROOT_INODE && text.equals(from.base() + "/"))
-                || !from.view().hasRegions();
+        return from != null && text != null && from.coversDirectory(text);
     }
 
     private @Nullable String prefix(MountEntries.Tree from, Execution x) {
@@ -67,12 +63,17 @@ public final class TreeScan implements StreamingOperator {
     public Cursor open(Execution x, ReadRequest request) {
         AccessPath.SCAN.record(x);
         MountEntries.Tree from = Objects.requireNonNull(root.apply(x));
-        long directory = from.directoryOf(Objects.requireNonNull(prefix(from, x)), x);
-        if (directory == 0) {
+        boolean isRestricted = from.isRestricted();
+        List<Long> roots = ScanRoots.of(from, Objects.requireNonNull(prefix(from, x)), x).all();
+        if (roots.isEmpty()) {
             return Cursor.empty();
         }
-        return directory == Namespace.ROOT_INODE
-                ? new MountEntries(x, from, scan, request)
-                : new SubtreeEntries(x, from, scan, directory);
+        if (!isRestricted && roots.contains(Namespace.ROOT_INODE)) {
+            return new MountEntries(x, from, scan, request);
+        }
+        // One pass over ranges needs all rights, and directories that are numbered after their parents. A cluster spreads the numbers.
+        return isRestricted || from.view().hasRegions()
+                ? new LevelEntries(x, from, scan, roots)
+                : new SubtreeEntries(x, from, scan, roots.getFirst());
     }
 }

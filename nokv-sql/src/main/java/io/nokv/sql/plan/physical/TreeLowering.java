@@ -86,7 +86,7 @@ final class TreeLowering {
         List<Condition> complete = plain || !walk.used().isEmpty() ? null : filter.complete();
         FileScan.Finder finder = FileScan.byWalk(walk.bounds(), filter.cheap());
         FileScan walked = scan
-                .apply(complete == null ? finder : SwitchingWalk.finder(complete, AccessChoice::switchRule, finder));
+                .apply(complete == null ? finder : SwitchingWalk.finder(complete, AccessChoice::switchRule));
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
         Scanned scanned = scanned(NamespaceTable.FILES.columns(), true);

@@ -76,6 +76,12 @@ class ClusterSimTest {
     }
 
     @Test
+    void usersScanExactlyTheirVisibleEntries() {
+        assertHappened(run(Scenario.RIGHTS, "usersScanExactlyTheirVisibleEntries", Tier.size(2, 20)), "Compared",
+                "Visible entries", "Splits");
+    }
+
+    @Test
     void nothingIsLostWhileMembersChange() {
         assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(1, 10)), "Member joined",
                 "Change done");

@@ -70,11 +70,17 @@ final class ClusterStory {
         PUBLICATIONS,
         /** Scans of a changing mount through the column cache of each store, with the coordinator. */
         COLUMNS,
+        /** The same for users who see a part of the mount, while their rights change. */
+        RIGHTS,
         /** Snapshots of a changing mount with the coordinator, under a very short retention. */
         SNAPSHOTS;
 
         boolean hasDrafts() {
             return this == DRAFTS || this == PUBLICATIONS;
+        }
+
+        boolean scansColumns() {
+            return this == COLUMNS || this == RIGHTS;
         }
 
         boolean hasOnlyKeys() {
@@ -105,6 +111,7 @@ final class ClusterStory {
             case PUBLICATIONS -> new PublishWorkload(cluster);
             case SNAPSHOTS -> new SnapshotWorkload(cluster);
             case COLUMNS -> new ColumnWorkload(cluster);
+            case RIGHTS -> new RightsWorkload(cluster);
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
@@ -142,7 +149,7 @@ final class ClusterStory {
                             .withTimestampWindowMillis(random.between(100, 500)),
                     NamespaceStory.anyExecutorOptions(random), coordinator, memtableBytes);
         }
-        if (scenario == Scenario.COLUMNS) {
+        if (scenario.scansColumns()) {
             return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(300, 8_000)),
                     ExecutorOptions.DEFAULT.withColumnCache(random.chance(0.5) ? 20_000 : 1 << 20, 8)
                             .withColumnFileBytes(1 << 20),
@@ -187,7 +194,7 @@ final class ClusterStory {
         world.run(() -> {
             cluster.begin();
             if (scenario == Scenario.NAMESPACE || scenario == Scenario.CONTENTS || scenario == Scenario.SNAPSHOTS
-                    || scenario == Scenario.COLUMNS || scenario == Scenario.MESSAGES || scenario.hasDrafts()) {
+                    || scenario.scansColumns() || scenario == Scenario.MESSAGES || scenario.hasDrafts()) {
                 cluster.moves().enforce();
                 stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
                         .forEach(id -> cluster.join(id, Member.State.ACTIVE));

@@ -29,6 +29,9 @@ class OperationCostTest {
     class Statements extends StatementBudgets {}
 
     @Nested
+    class Reports extends ReportBudgets {}
+
+    @Nested
     class Paths extends PathCosts {}
 
     private static void assertFileOperationsStayInTheirRegion(Map<String, Cost> costs) {
