@@ -58,6 +58,14 @@ public final class NumberOrderWalk {
         return ahead.size == 0 ? 0 : ahead.values[0];
     }
 
+    /** Removes the remaining directories of this pass, and returns them in ascending order. It does not change the reader's position. */
+    public long[] takeAhead() {
+        long[] sorted = Arrays.copyOf(ahead.values, ahead.size);
+        ahead.size = 0;
+        Arrays.sort(sorted);
+        return sorted;
+    }
+
     /** Returns whether this pass still needs a directory before {@code end}, other than the one that the reader has reached. */
     public boolean hasBefore(long end) {
         return ahead.size > 0 && ahead.values[0] < end;

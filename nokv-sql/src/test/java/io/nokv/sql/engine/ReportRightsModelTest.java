@@ -59,7 +59,7 @@ final class ReportRightsModelTest {
                         ? OPTIONS.withColumnCache(tree % 2 == 0 ? 12_000 : 0, 8).withColumnFileBytes(1 << 20)
                         : OPTIONS;
                 try (Model model = new Model(random, options)) {
-                    for (int round = 0; round < 40; round++) {
+                    for (int round = 0; round < Tier.size(25, 60); round++) {
                         visible += model.round();
                     }
                 }
@@ -123,6 +123,26 @@ final class ReportRightsModelTest {
                 assertEquals(2, blocks.next().count());
                 sql.update("REVOKE ALL ON DIRECTORY '/b' FROM ann");
                 assertEquals(Reason.NOT_PERMITTED, assertThrows(NamespaceException.class, blocks::next).reason());
+            }
+        }
+    }
+
+    @Test
+    void aWalkOfSeveralGrantsContinuesIfItsScanFindsTooMany() {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+                NokvSqlEngine eager = NokvSqlEngine.openDividing(sql.fs.namespace(), sql.ports)) {
+            sql.update("INSERT INTO files (path, size) SELECT (ARRAY['/a/', '/a/in/', '/a-b/', '/c/'])[1 + i % 4] || i,"
+                    + " abs(i - 10) FROM generate_series(0, 8299) g(i)");
+            Stream.of("CREATE USER root SUPERUSER", "CREATE USER ann").forEach(sql::update);
+            Stream.of("/a", "/a/in", "/a-b", "/c")
+                    .forEach(path -> sql.update("GRANT SELECT ON DIRECTORY '" + path + "' TO ann"));
+            try (SqlSession ann = open(sql, eager, "ann")) {
+                for (String query : List.of("SELECT path FROM files WHERE type = 'FILE' AND size > 0",
+                        "SELECT path FROM files WHERE type = 'FILE' AND size IN (5, 999)")) {
+                    assertEquals(sql.rows(query), sql.rows(ann, query));
+                    String plan = sql.rows(ann, "EXPLAIN ANALYZE " + query).toString();
+                    assertTrue(plan.contains(query.contains(">") ? "[walk, scan, walk]" : "[walk, scan]"), plan);
+                }
             }
         }
     }

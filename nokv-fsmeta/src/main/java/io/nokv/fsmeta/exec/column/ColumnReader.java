@@ -85,7 +85,7 @@ public final class ColumnReader {
 
     /** Implements {@link io.nokv.fsmeta.api.NamespaceView#scanDirectories}. */
     public Rows<EntryBlock> scan(NamespaceReads reads, long[] directories, Set<Field> fields) {
-        long[] groups = Arrays.stream(directories).filter(Inodes::mayBeDirectory).map(Inodes::group).toArray();
+        long[] groups = groupsOf(directories);
         ColumnCache usable = groups.length > 0 && groups[groups.length - 1] < ColumnScan.END && reads.remote() == null
                 ? cacheFor(reads)
                 : null;
@@ -96,6 +96,18 @@ public final class ColumnReader {
         WaitFree.requireWaitingThread();
         markUsed(usable, reads, fields);
         return new DirectoryScan(usable, reads, groups, fields, spare);
+    }
+
+    /** Returns the distinct groups of the directories among some ascending inode numbers. */
+    private static long[] groupsOf(long[] inodes) {
+        long[] groups = new long[inodes.length];
+        int count = 0;
+        for (long inode : inodes) {
+            if (Inodes.mayBeDirectory(inode) && (count == 0 || groups[count - 1] < Inodes.group(inode))) {
+                groups[count++] = Inodes.group(inode);
+            }
+        }
+        return count == groups.length ? groups : Arrays.copyOf(groups, count);
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinals index an array in memory.

@@ -8,7 +8,6 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -33,7 +32,8 @@ public final class LevelScan implements Rows<EntryBlock> {
     private final InodeSet roots = new InodeSet();
     /** The unfinished levels, the deepest first. */
     private final Deque<Rows<EntryBlock>> levels = new ArrayDeque<>();
-    private NumberOrderWalk pending;
+    /** The directories of the next level. */
+    private final NumberOrderWalk pending;
 
     /** @param filter returns those of some ascending directories that the scan may enter, in the same order */
     public LevelScan(NamespaceView view, String mount, Collection<Long> roots, Set<Field> fields,
@@ -54,7 +54,7 @@ public final class LevelScan implements Rows<EntryBlock> {
     public @Nullable EntryBlock next() {
         while (true) {
             if (pending.size() >= (levels.isEmpty() ? 1 : MAX_PENDING)) {
-                levels.push(view.scanDirectories(mount, filter.apply(takePending()), fields));
+                levels.push(view.scanDirectories(mount, filter.apply(pending.takeAhead()), fields));
             }
             if (levels.isEmpty()) {
                 return null;
@@ -66,17 +66,6 @@ public final class LevelScan implements Rows<EntryBlock> {
             }
             levels.pop().close();
         }
-    }
-
-    private long[] takePending() {
-        long[] directories = new long[pending.size()];
-        int count = 0;
-        for (long directory = pending.next(); directory != 0; directory = pending.next()) {
-            pending.reach(directory);
-            directories[count++] = directory;
-        }
-        pending = pending.fork();
-        return Arrays.copyOf(directories, count);
     }
 
     private void addSubdirectories(EntryBlock block) {
@@ -93,7 +82,7 @@ public final class LevelScan implements Rows<EntryBlock> {
 
     @Override
     public void close() {
-        pending = pending.fork();
+        pending.takeAhead();
         levels.forEach(Rows::close);
         levels.clear();
     }

@@ -29,11 +29,14 @@ import io.nokv.sql.exec.scan.MountEntries;
 import io.nokv.sql.exec.scan.RowReader;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.PathGlob;
+import io.nokv.sql.expr.TextOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -140,10 +143,22 @@ public final class FileScan implements Operator {
         };
     }
 
-    /** Returns the merged walks of some directories, which are given by their paths. */
+    /** Returns the rows below some directories, which are given by their paths. Only the walks of nested directories need to be merged. */
     static Rows<FileRow> walk(Target at, Map<String, Long> roots, PathRange range, FileWalk.Options options) {
-        return FileRows.merge(roots.entrySet().stream().<Rows<FileRow>>map(root -> new FileWalk(at.view, at.mount,
-                root.getValue(), root.getKey(), range, options, at.execution::tick)).toList());
+        Function<String, Rows<FileRow>> walk = path -> new FileWalk(at.view, at.mount,
+                Objects.requireNonNull(roots.get(path)), path, range, options, at.execution::tick);
+        if (roots.size() == 1) {
+            return walk.apply(roots.keySet().iterator().next());
+        }
+        List<List<String>> nests = new ArrayList<>();
+        for (String path : roots.keySet().stream().sorted(Comparator.comparing(each -> each + "/", TextOrder::compare))
+                .toList()) {
+            if (nests.isEmpty() || !path.startsWith(nests.getLast().getFirst() + "/")) {
+                nests.add(new ArrayList<>());
+            }
+            nests.getLast().add(path);
+        }
+        return FileRows.concat(nests.iterator(), nest -> FileRows.merge(nest.stream().map(walk).toList()));
     }
 
     /**

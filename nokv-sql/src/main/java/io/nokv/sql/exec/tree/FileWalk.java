@@ -30,8 +30,8 @@ final class FileWalk implements Rows<FileRow> {
     interface Filter {
         boolean accepts(EntryBlock block, int i);
 
-        /** Returns whether {@link FileWalk#next} should return null now. The next call continues the walk. */
-        default boolean pauses() {
+        /** Returns whether {@link FileWalk#next} should return null now, because the caller has got the remaining rows in another way. */
+        default boolean ends() {
             return false;
         }
     }
@@ -58,7 +58,7 @@ final class FileWalk implements Rows<FileRow> {
 
     @Override
     public @Nullable FileRow next() {
-        while (walk != null && !walk.isDone() && !options.filter.pauses()) {
+        while (walk != null && !walk.isDone() && !options.filter.ends()) {
             tick.run();
             if (walk.next() != Step.ENTRY) {
                 continue;

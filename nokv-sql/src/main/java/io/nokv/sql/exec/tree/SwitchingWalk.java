@@ -25,7 +25,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a whole mount that pass a filter, in the order of their paths. It starts as a walk. When its {@link Rule} says so, it scans the mount
+ * The visible files of a mount that pass a filter, in the order of their paths. It starts as a walk. When its {@link Rule} says so, it scans the mount
  * instead and sorts the paths of the matches. If the scan finds too many, the walk continues.
  */
 public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
@@ -45,7 +45,8 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private @Nullable Rows<FileRow> rows;
     private long visited;
     private long matched;
-    private boolean isPaused;
+    /** The matches of a successful scan, until they replace the walk. */
+    private @Nullable List<Entry> scanned;
     private boolean hasScanned;
     private String last = "";
 
@@ -70,10 +71,17 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
         return holds;
     }
 
+    /** Scans once the rule says so, and ends the walks of all roots if that succeeds. */
     @Override
-    public boolean pauses() {
-        isPaused = !hasScanned && rule.switches(visited, matched);
-        return isPaused;
+    public boolean ends() {
+        if (!hasScanned && rule.switches(visited, matched)) {
+            hasScanned = true;
+            scanned = scanAll();
+            if (scanned == null) {
+                AccessPath.WALK.record(x);
+            }
+        }
+        return scanned != null;
     }
 
     @Override
@@ -85,18 +93,12 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
             }
         }
         FileRow row = rows.next();
-        if (row == null && isPaused) {
-            isPaused = false;
-            hasScanned = true;
-            List<Entry> all = scanAll();
-            if (all == null) {
-                AccessPath.WALK.record(x);
-            } else {
-                rows.close();
-                rows = FileRows.of(at.reader().rowsOf(all, at.columns()).stream()
-                        .filter(each -> TextOrder.compare(each.path(), last) > 0)
-                        .sorted(Comparator.comparing(FileRow::path, TextOrder::compare)).toList());
-            }
+        if (scanned != null) {
+            rows.close();
+            rows = FileRows.of(at.reader().rowsOf(scanned, at.columns()).stream()
+                    .filter(each -> TextOrder.compare(each.path(), last) > 0)
+                    .sorted(Comparator.comparing(FileRow::path, TextOrder::compare)).toList());
+            scanned = null;
             row = rows.next();
         }
         last = row == null ? last : row.path();

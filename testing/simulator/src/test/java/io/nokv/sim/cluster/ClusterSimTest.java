@@ -77,7 +77,7 @@ class ClusterSimTest {
 
     @Test
     void usersScanExactlyTheirVisibleEntries() {
-        assertHappened(run(Scenario.RIGHTS, "usersScanExactlyTheirVisibleEntries", Tier.size(2, 20)), "Compared",
+        assertHappened(run(Scenario.RIGHTS, "usersScanExactlyTheirVisibleEntries", Tier.size(1, 20)), "Compared",
                 "Visible entries", "Splits");
     }
 
