@@ -137,13 +137,17 @@ public final class RightsBenchmark implements Callable<Integer> {
     private void load(Connection connection) throws SQLException {
         int count = files / PROJECTS;
         for (int project = 0; project < PROJECTS; project++) {
-            execute(connection, String.format(Locale.ROOT, """
-                    INSERT INTO files (path, size, uid)
-                    SELECT '/data/p%d/d' || i / %d || '/f' || i, (i + 1::bigint) * 654435761 %% 1000000007, 1000 + i %% %d
-                    FROM generate_series(%d, %d) g(i)""", project, FILES_PER_DIRECTORY, OWNERS, project * count,
-                    (project + 1) * count - 1));
+            execute(connection,
+                    String.format(Locale.ROOT,
+                            """
+                                    INSERT INTO files (path, size, uid)
+                                    SELECT '/data/p%d/d' || i / %d || '/f' || i, (i + 1::bigint) * 654435761 %% 1000000007, 1000 + i %% %d
+                                    FROM generate_series(%d, %d) g(i)""",
+                            project, FILES_PER_DIRECTORY, OWNERS, project * count,
+                            (project + 1) * count - 1));
             if (project % 2 == 1) {
-                execute(connection, "UPDATE files SET mode = " + 0750 + ", gid = 1 WHERE path = '/data/p" + project + "'");
+                execute(connection,
+                        "UPDATE files SET mode = " + 0750 + ", gid = 1 WHERE path = '/data/p" + project + "'");
             }
         }
     }

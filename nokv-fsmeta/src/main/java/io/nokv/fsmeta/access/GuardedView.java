@@ -182,12 +182,15 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public List<Entry> batchLookup(String mount, List<EntryKey> keys) {
         SubtreeView part = part(mount);
-        return part == null ? all.batchLookup(mount, keys) : part.batchLookup(keys);
+        List<Entry> found = all.batchLookup(mount, keys);
+        return part == null ? found : part.withoutHidden(keys, found);
     }
 
     @Override
     public List<Entry> batchLookup(String mount, List<EntryKey> keys, Set<EntryBlock.Field> fields) {
-        return part(mount) == null ? all.batchLookup(mount, keys, fields) : batchLookup(mount, keys);
+        SubtreeView part = part(mount);
+        List<Entry> found = all.batchLookup(mount, keys, fields);
+        return part == null ? found : part.withoutHidden(keys, found);
     }
 
     @Override

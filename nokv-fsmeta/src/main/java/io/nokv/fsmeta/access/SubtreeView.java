@@ -438,8 +438,9 @@ final class SubtreeView {
         return all.getAttr(mount, inode);
     }
 
-    List<Entry> batchLookup(List<EntryKey> keys) {
-        List<Entry> found = new ArrayList<>(all.batchLookup(mount, keys));
+    /** Returns the results of a lookup of some keys, with null for the hidden ones. */
+    List<Entry> withoutHidden(List<EntryKey> keys, List<Entry> results) {
+        List<Entry> found = new ArrayList<>(results);
         for (int i = 0; i < found.size(); i++) {
             if (found.get(i) != null && !lists(keys.get(i).parent())) {
                 found.set(i, null);

@@ -234,7 +234,8 @@ public final class RandomRights {
         some.retainAll(all.withoutTrash().pathsOf(MOUNT, some).keySet());
         long one = tree.directory();
         Rights before = Rights.of(view);
-        List<String> below = ColumnReads.shown(view.scanBelow(MOUNT, view.pathsOf(MOUNT, before.roots).keySet(), fields),
+        List<String> below = ColumnReads.shown(
+                view.scanBelow(MOUNT, view.pathsOf(MOUNT, before.roots).keySet(), fields),
                 fields);
         List<String> scanned = ColumnReads.scan(view, EntryRange.ALL, fields);
         List<String> listed = ColumnReads.scan(view, EntryRange.of(one), fields);

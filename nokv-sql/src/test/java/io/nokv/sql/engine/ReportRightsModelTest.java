@@ -88,9 +88,11 @@ final class ReportRightsModelTest {
             sql.rows("SELECT max(size) FROM files");
             List<String> seen = new ArrayList<>();
             try (SqlSession ann = open(sql, sql.engine, "ann")) {
-                assertEquals(List.of(List.of(20)), sql.rows(ann, "SELECT max(name::int) FROM files WHERE name::int > 0"));
+                assertEquals(List.of(List.of(20)),
+                        sql.rows(ann, "SELECT max(name::int) FROM files WHERE name::int > 0"));
                 // Each fails on a visible file, unless the bounds of its page let the scan skip it.
-                for (String query : List.of("SELECT size FROM files WHERE 1 / (size - 90) < 5 ORDER BY size DESC LIMIT 1",
+                for (String query : List.of(
+                        "SELECT size FROM files WHERE 1 / (size - 90) < 5 ORDER BY size DESC LIMIT 1",
                         "SELECT size FROM entries WHERE 1 / (size - 90) < 5 ORDER BY size DESC LIMIT 1",
                         "SELECT max(size) FROM files WHERE name::int / (size - 90) < 5 AND size > 5000")) {
                     try {
@@ -150,8 +152,10 @@ final class ReportRightsModelTest {
     @Test
     void aLevelWithVeryManyDirectoriesIsReadInParts() {
         try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
-            sql.update("INSERT INTO files (path, type) SELECT '/a/' || i, 'DIRECTORY' FROM generate_series(1, 34000) g(i)");
-            sql.update("INSERT INTO files (path, size) SELECT '/a/' || i || '/f', 1 FROM generate_series(1, 34000, 100) g(i)");
+            sql.update(
+                    "INSERT INTO files (path, type) SELECT '/a/' || i, 'DIRECTORY' FROM generate_series(1, 34000) g(i)");
+            sql.update(
+                    "INSERT INTO files (path, size) SELECT '/a/' || i || '/f', 1 FROM generate_series(1, 34000, 100) g(i)");
             Stream.of("CREATE USER root SUPERUSER", "CREATE USER ann", "ALTER USER ann UID 7 GID 7",
                     "GRANT SELECT ON DIRECTORY '/a' TO ann").forEach(sql::update);
             try (SqlSession ann = open(sql, sql.engine, "ann")) {

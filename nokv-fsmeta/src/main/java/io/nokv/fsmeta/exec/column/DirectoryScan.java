@@ -195,7 +195,8 @@ final class DirectoryScan implements Rows<EntryBlock> {
             long last = page.groups[page.groups.length - 1];
             if (reached > before) {
                 int next = indexOf(reached);
-                stops = credit + page.rows() < 0 || next == groups.length || groups[next] - reached > MAX_BRIDGED_GROUPS;
+                stops = credit + page.rows() < 0 || next == groups.length
+                        || groups[next] - reached > MAX_BRIDGED_GROUPS;
             } else {
                 stops = credit < 0 && isUnwanted(last);
                 reached = stops ? last + 1 : reached;

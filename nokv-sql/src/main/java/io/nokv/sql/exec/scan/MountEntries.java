@@ -2,6 +2,7 @@ package io.nokv.sql.exec.scan;
 
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -18,6 +19,7 @@ import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.EntryRows;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -72,7 +74,8 @@ public final class MountEntries implements BatchCursor {
                 FileName name = KeyRanges.nameShownAs(prefix.substring(start, slash));
                 Entry found = name == null
                         ? null
-                        : view.batchLookup(mount, List.of(new EntryKey(directory, name))).getFirst();
+                        : view.batchLookup(mount, List.of(new EntryKey(directory, name)),
+                                EnumSet.of(Field.INODE, Field.TYPE)).getFirst();
                 if (found == null || !found.attributes().isDirectory()) {
                     return 0;
                 }
@@ -155,7 +158,8 @@ public final class MountEntries implements BatchCursor {
         whenLong = null;
         long version = tree.view.version();
         List<Operator> parts = source.handOver(PARTS).stream().<Operator>map(range -> part -> new MountEntries(part,
-                new Tree(part.views().tablesAt(version), tree.mount, tree.base, tree.root, tree.isTable), plan, range)).toList();
+                new Tree(part.views().tablesAt(version), tree.mount, tree.base, tree.root, tree.isTable), plan, range))
+                .toList();
         if (!parts.isEmpty()) {
             rest.accept(parts);
         }

@@ -50,7 +50,8 @@ public final class FileCounts implements Operator {
             return false;
         }
         List<MountEntries.Tree> all = roots.apply(x);
-        return all != null && all.stream().allMatch(root -> root.coversDirectory(text) && !root.view().checksModes(root.mount()));
+        return all != null
+                && all.stream().allMatch(root -> root.coversDirectory(text) && !root.view().checksModes(root.mount()));
     }
 
     @Override

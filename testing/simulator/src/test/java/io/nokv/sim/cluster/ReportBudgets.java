@@ -40,10 +40,12 @@ import org.junit.jupiter.api.Test;
  * of all three. The tree has 100 projects, each with a subdirectory of 20 files. The caches are warm, except for the user with one small grant.
  */
 abstract class ReportBudgets {
-    private static final BudgetTable BUDGETS = new BudgetTable("reports.txt", new Column("count: rows", Tolerance.EXACT),
+    private static final BudgetTable BUDGETS = new BudgetTable("reports.txt",
+            new Column("count: rows", Tolerance.EXACT),
             new Column("owners: rows", Tolerance.EXACT), new Column("largest: rows", Tolerance.EXACT),
             new Column("calls", Tolerance.EXACT));
-    private static final List<String> REPORTS = List.of("SELECT count(*), sum(size) FROM files WHERE path LIKE '/data/%'",
+    private static final List<String> REPORTS = List.of(
+            "SELECT count(*), sum(size) FROM files WHERE path LIKE '/data/%'",
             "SELECT count(*), uid, sum(size) FROM files WHERE path LIKE '/data/%' GROUP BY uid",
             "SELECT path FROM files WHERE path LIKE '/data/%' ORDER BY size DESC LIMIT 10");
     private static final ExecutorOptions OPTIONS = ExecutorOptions.DEFAULT.withColumnCache(4 << 20, 128)
@@ -143,7 +145,8 @@ abstract class ReportBudgets {
         for (int i = 0; i < PROJECTS; i++) {
             long project = namespace.apply(SpreadMount.mkdir(data, "p" + i), null).entry().inode();
             long run = namespace.apply(SpreadMount.mkdir(project, "run"), null).entry().inode();
-            namespace.transact(IntStream.range(0, FILES).mapToObj(file -> SpreadMount.newFile(run, "f" + file)).toList(),
+            namespace.transact(
+                    IntStream.range(0, FILES).mapToObj(file -> SpreadMount.newFile(run, "f" + file)).toList(),
                     null);
             if (i % 2 == 1) {
                 namespace.apply(new Mutation.SetAttr(MOUNT, project, 0750, null, 1, null, null, null, null), null);
