@@ -206,7 +206,9 @@ class AccessControlTest {
                         "sources.change", "rollback", "drafts.create", "drafts.createPartial", "drafts.attach",
                         "drafts.merge", "drafts.drop", "drafts.stagePatch", "drafts.publishPatch",
                         "retention.keepsHistory", "retention.setKeepsHistory", "retention.narrow",
-                        "retention.estimateSpace"),
+                        "retention.estimateSpace", "view.blobUses", "view.versionsWithBlob", "txn.blobUses",
+                        "txn.versionsWithBlob", "txn.frozenView.blobUses", "txn.frozenView.versionsWithBlob",
+                        "view.withoutTrash.blobUses", "view.withoutTrash.versionsWithBlob"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }

@@ -53,7 +53,7 @@ final class RandomRequests {
             entry("mode", a -> a.any(List.of(0777, 0777, 0755, 0711, 0300, 0600))), entry("uid", Arguments::uid),
             entry("gid", Arguments::uid), entry("groups", Arguments::uid), entry("umask", _ -> 0),
             entry("size", Arguments::small),
-            entry("rdev", _ -> 0),
+            entry("rdev", _ -> 0), entry("masked_mode", a -> a.oneIn(2) ? 0 : 022),
             entry("atime_ns", Arguments::small), entry("mtime_ns", Arguments::small),
             entry("ctime_ns", Arguments::small), entry("leader", Arguments::small),
             entry("owner", Arguments::label), entry("label", Arguments::label), entry("client", Arguments::label),
