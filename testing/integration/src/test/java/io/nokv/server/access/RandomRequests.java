@@ -122,6 +122,8 @@ final class RandomRequests {
             entry("writer", Arguments::small),
             entry("batch", a -> a.oneIn(4) ? 1 : 0), entry("base_version", Arguments::pastVersion),
             entry("PatchStep.path", Arguments::newName), entry("PatchStep.target", Arguments::newName),
+            entry("Store.url", _ -> "/blobs"), entry("Store.endpoint", _ -> ""), entry("Store.region", _ -> ""),
+            entry("MoveBlobsRequest.sequence", Arguments::small), entry("ListBlobsRequest.token", _ -> ""),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}
