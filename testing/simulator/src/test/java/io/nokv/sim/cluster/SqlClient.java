@@ -1,0 +1,63 @@
+package io.nokv.sim.cluster;
+
+import static io.nokv.sim.namespace.Clients.MOUNT;
+
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SqlEngine.SessionOptions;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.engine.NokvSqlEngine;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A SQL session on a simulated node. It has an engine of its own, because the locks of a shared plan cache are outside the simulation. */
+final class SqlClient implements AutoCloseable {
+    private final SqlSession session;
+    private final Map<String, PreparedSql> prepared = new HashMap<>();
+
+    /** @param user empty while the database has no users */
+    SqlClient(ClusterProcess process, String user) {
+        AccessControl access = new AccessControl(process.namespace(), true);
+        this.session = NokvSqlEngine.open(process.namespace(), process.node().ports())
+                .forClients(access::as, access::isAdministrator)
+                .open(new SessionOptions(MOUNT, user, user, ZoneOffset.UTC, true));
+    }
+
+    /** Runs a statement that is prepared once. Returns its rows, or one row with its update count. */
+    List<List<Object>> run(String sql, Object... parameters) {
+        return execute(prepared.computeIfAbsent(sql, session::prepare), Arrays.asList(parameters));
+    }
+
+    /** Works like {@link #run}, but prepares the statement again. */
+    List<List<Object>> runText(String sql) {
+        return execute(session.prepare(sql), List.of());
+    }
+
+    /** Returns the first value of a statement as a number. */
+    long number(String sql, Object... parameters) {
+        return ((Number) run(sql, parameters).getFirst().getFirst()).longValue();
+    }
+
+    private List<List<Object>> execute(PreparedSql statement, List<Object> parameters) {
+        try (SqlResult result = session.execute(statement, parameters, 1, 0, 0)) {
+            if (!statement.returnsRows()) {
+                return List.of(List.of(result.updateCount()));
+            }
+            List<List<Object>> rows = new ArrayList<>();
+            for (Object[] row = result.next(); row != null; row = result.next()) {
+                rows.add(Arrays.asList(row.clone()));
+            }
+            return rows;
+        }
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}
