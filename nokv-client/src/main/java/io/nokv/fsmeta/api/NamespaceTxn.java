@@ -121,7 +121,28 @@ public interface NamespaceTxn extends NamespaceView {
      */
     default void noteFailure(String error, boolean isTransient) {}
 
-    /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
+    /**
+     * Lets a cluster postpone the next lock requests, so that one call acquires them all. A postponed request reports LOCKED. The caller must reveal
+     * nothing that it has read until {@link #acquireDeferredLocks} or {@link #commit} has succeeded. The commit fails with CONFLICT where the former
+     * would return false, and so may a lock request or a write. {@link #rollbackTo} discards the postponed requests.
+     *
+     * @return false if this transaction never postpones a request
+     */
+    default boolean deferLocks() {
+        return false;
+    }
+
+    /**
+     * Acquires the postponed locks without waiting, and postpones no further ones.
+     *
+     * @return false if one is busy, or its row has changed. The caller must then roll back to a mark from before {@link #deferLocks}, and can
+     *         repeat its work without that call
+     */
+    default boolean acquireDeferredLocks() {
+        return true;
+    }
+
+/** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
     default boolean holdsRowLocks() {
         return false;
     }

@@ -25,6 +25,11 @@ public interface TableReader {
     @Nullable
     StoredTable latest(StoredTable table);
 
+    /** Works like {@link #latest}, but may omit the commits that followed the start of the caller's SQL statement. */
+    default @Nullable StoredTable asOfStatement(StoredTable table) {
+        return latest(table);
+    }
+
     /**
      * Returns the caller's privileges on a table, as bits of {@link StoredTable}. They follow from the latest grants, also in a historical view. The
      * other methods require only some privilege, because a write reads too. A statement checks its exact privileges with {@link #require}.

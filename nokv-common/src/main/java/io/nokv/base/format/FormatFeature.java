@@ -110,6 +110,8 @@ public enum FormatFeature {
     MOUNT_OPTIONS(8, "an option of a mount"),
     /** An earlier release would ignore the fence. */
     BLOB_MOVES(8, "moving blobs"),
+    /** Nodes serve new calls and fields, and an earlier release would not announce its changes of tables and views. */
+    SHORT_STATEMENTS(8, "combining the calls of a SQL statement"),
     ;
 
     private final int format;

@@ -10,6 +10,7 @@ import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.TimestampMessages.Answer;
 import io.nokv.control.time.TimestampMessages.Request;
+import io.nokv.control.time.TimestampMessages.Response;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -32,11 +33,12 @@ public final class TimestampClient {
     private record Result(Timestamp version, List<Stamp> stamps) {}
 
     /** @param commits empty for a reader */
-    private record Waiter(List<Stamp.Request> commits, boolean present, Promise<Result> result) {}
+    private record Waiter(List<Stamp.Request> commits, boolean present, boolean wantsPosition, Promise<Result> result) {}
 
     private final Ports ports;
     private final Supplier<@Nullable TimestampService> local;
-    private final Router.Endpoint<Request, Answer> root;
+    private final RootPositions positions;
+    private final Router.Endpoint<Request, Response> root;
     private final ChangeMarks marks = new ChangeMarks(Timestamp.ZERO);
     private final LongAdder requests = new LongAdder();
     /** The marks are complete up to here. */
@@ -54,15 +56,17 @@ public final class TimestampClient {
     private long deliveredNanos;
 
     /** @param local the service while this node leads the root, else null */
-    public TimestampClient(Router router, Ports ports, Supplier<@Nullable TimestampService> local) {
-        this.ports = ports;
+    public TimestampClient(Router router, Ports ports, Supplier<@Nullable TimestampService> local, RootPositions positions) {
+ this.ports = ports;
+this.positions = positions;
         this.local = local;
         this.root = router.endpoint(TimestampMessages.CALL, (region, _, request) -> {
             TimestampService service = local.get();
             if (service == null) {
                 throw Router.notLeader(region);
             }
-            return answer(service, request);
+            Answer answer = answer(service, request);
+            return new Response(answer, request.wantsPosition() ? positions.describe(region, answer.version()) : null);
         });
     }
 
@@ -104,8 +108,13 @@ public final class TimestampClient {
 
     /** Returns a version that has every commit that was acknowledged before this call. */
     public Timestamp now(Patience patience) {
+        return now(false, patience);
+    }
+
+    /** Works like {@link #now(Patience)}. With {@code wantsPosition}, which needs format 8, it also requests the {@link RootPositions position}. */
+    public Timestamp now(boolean wantsPosition, Patience patience) {
         Timestamp version = localVersion();
-        return version != null ? version : await(List.of(), true, patience).version;
+        return version != null ? version : await(List.of(), true, wantsPosition, patience).version;
     }
 
     /** Returns null unless this node leads the root and knows all its marks. */
@@ -158,7 +167,7 @@ public final class TimestampClient {
 
     /** Learns the newest marks, without making the root write anything. */
     public void poll(Patience patience) {
-        await(List.of(), false, patience);
+        await(List.of(), false, false, patience);
     }
 
     /** Returns a timestamp above {@code readTs} that no other transaction of the cluster gets. */
@@ -176,11 +185,11 @@ public final class TimestampClient {
 
     /** Returns the timestamps of {@code commits}, in their order. They need not ascend. */
     public List<Stamp> stamp(List<Stamp.Request> commits, Patience patience) {
-        return await(commits, true, patience).stamps;
+        return await(commits, true, false, patience).stamps;
     }
 
-    private Result await(List<Stamp.Request> commits, boolean present, Patience patience) {
-        Waiter mine = new Waiter(commits, present, ports.scheduler().promise());
+    private Result await(List<Stamp.Request> commits, boolean present, boolean wantsPosition, Patience patience) {
+Waiter mine = new Waiter(commits, present, wantsPosition, ports.scheduler().promise());
         if (!answerLocally(mine)) {
             WaitFree.refuse();
             enqueue(mine);
@@ -227,7 +236,12 @@ public final class TimestampClient {
         for (List<Waiter> batch = take(List.of()); !batch.isEmpty(); batch = take(batch)) {
             Patience patience = new Patience(ports, () -> false, ATTEMPT_NANOS);
             try {
-                deliver(batch, ports.clock().monotonicNanos(), root.call(Bytes.EMPTY, request(batch), patience));
+                long requestedNanos = ports.clock().monotonicNanos();
+                Response response = root.call(Bytes.EMPTY, request(batch), patience);
+                if (response.position() != null) {
+                    positions.learn(response.position(), ports.clock().monotonicNanos() - requestedNanos);
+                }
+                deliver(batch, requestedNanos, response.answer());
                 if (!batch.stream().allMatch(waiter -> waiter.result.isDone())) {
                     patience.pause();
                 }
@@ -256,11 +270,13 @@ public final class TimestampClient {
 
     private Request request(List<Waiter> batch) {
         boolean present = false;
+boolean wantsPosition = false;
         int plain = 0;
         int spare = SPARE;
         List<Stamp.Request> announcing = new ArrayList<>(0);
         for (Waiter waiter : batch) {
             present |= waiter.present;
+wantsPosition |= waiter.wantsPosition;
             spare += Math.max(1, waiter.commits.size());
             for (Stamp.Request commit : waiter.commits) {
                 if (commit.topics().announced().isEmpty()) {
@@ -270,8 +286,8 @@ public final class TimestampClient {
                 }
             }
         }
-        return new Request(latest, present, present ? spare : 0, plain, announcing);
-    }
+        return new Request(latest, present, present ? spare : 0, plain, announcing, wantsPosition);
+}
 
     private void deliver(List<Waiter> batch, long requestedNanos, Answer answer) {
         requests.increment();

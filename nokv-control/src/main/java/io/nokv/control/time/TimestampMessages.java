@@ -19,8 +19,9 @@ final class TimestampMessages {
      * @param spare how many start timestamps the node would like
      * @param plain how many timestamps the commits take that announce nothing
      * @param announcing the other commits, which the root checks itself
+     * @param wantsPosition whether the node would read its own replica of the root; needs format 8
      */
-    record Request(Timestamp known, boolean present, int spare, int plain, List<Stamp.Request> announcing) {}
+    record Request(Timestamp known, boolean present, int spare, int plain, List<Stamp.Request> announcing, boolean wantsPosition) {}
 
     /** The timestamps from {@code last - count + 1} to {@code last}. */
     record Run(long last, int count) {
@@ -36,7 +37,11 @@ final class TimestampMessages {
     record Answer(Timestamp version, Run spare, Run plain, List<Stamp> announcing, @Nullable NokvException refusal,
             Timestamp through, Timestamp floor, Map<Long, Timestamp> marks, long lifetimeMillis) {}
 
-    private static final Codec<Run> RUN = new Codec<>((out, run) -> out.varint(run.last).varint(run.count),
+    /** @param position see {@link RootPositions#describe}; null unless the request wants it */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Response(Answer answer, byte @Nullable [] position) {}
+
+private static final Codec<Run> RUN = new Codec<>((out, run) -> out.varint(run.last).varint(run.count),
             in -> new Run(in.varint(), in.varint(Integer.MAX_VALUE)));
     private static final Codec<NokvException> FAILURE = new Codec<>(Rpc::writeFailure, Rpc::readFailure);
     private static final Codec<List<Stamp.Request>> REQUESTS = new Codec<Stamp.Request>(
@@ -49,23 +54,33 @@ final class TimestampMessages {
         }
     }, in -> in.u8() == 0 ? new Stamp.Issued(new Timestamp(in.u64())) : new Stamp.Outdated(in.u64())).list();
 
-    static final Call<Request, Answer> CALL = new Call<>(2, "timestamps",
+    static final Call<Request, Response> CALL = new Call<>(2, "timestamps",
             new Codec<>(TimestampMessages::write, TimestampMessages::readRequest),
-            new Codec<>(TimestampMessages::write, TimestampMessages::readAnswer));
+            new Codec<>(TimestampMessages::write, in -> new Response(readAnswer(in), in.remaining() > 0 ? in.bytes() : null)));
 
     private TimestampMessages() {}
 
     private static void write(ByteWriter out, Request request) {
         out.u64(request.known.value()).u8(request.present ? 1 : 0).varint(request.spare).varint(request.plain);
         REQUESTS.write(out, request.announcing);
+if (request.wantsPosition) {
+out.u8(1);
+}
     }
 
     private static Request readRequest(ByteReader in) {
         return new Request(new Timestamp(in.u64()), in.u8() != 0, in.varint(Integer.MAX_VALUE),
-                in.varint(Integer.MAX_VALUE), REQUESTS.read(in));
+                in.varint(Integer.MAX_VALUE), REQUESTS.read(in), in.remaining() > 0 && in.u8() != 0);
     }
 
-    private static void write(ByteWriter out, Answer answer) {
+    private static void write(ByteWriter out, Response response) {
+        write(out, response.answer);
+        if (response.position != null) {
+            out.bytes(response.position);
+        }
+    }
+
+private static void write(ByteWriter out, Answer answer) {
         out.u64(answer.version.value());
         RUN.write(out, answer.spare);
         RUN.write(out, answer.plain);

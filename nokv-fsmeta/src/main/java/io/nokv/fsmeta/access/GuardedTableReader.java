@@ -29,7 +29,7 @@ class GuardedTableReader<T extends TableReader> implements TableReader {
             return StoredTable.ALL | StoredTable.OWN;
         }
         rights.requireRead(mount);
-        StoredTable latest = all.latest(table);
+        StoredTable latest = all.asOfStatement(table);
         int privileges = 0;
         // Only superusers read a dropped table, because nobody could revoke its grants.
         if (latest != null && rights.isAmong(List.of(latest.owner()))) {

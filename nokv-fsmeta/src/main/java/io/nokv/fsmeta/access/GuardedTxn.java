@@ -229,6 +229,16 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
+    public boolean deferLocks() {
+        return all.deferLocks();
+    }
+
+    @Override
+    public boolean acquireDeferredLocks() {
+        return all.acquireDeferredLocks();
+    }
+
+@Override
     public boolean holdsRowLocks() {
         return all.holdsRowLocks();
     }

@@ -344,11 +344,18 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return call(() -> tables.computeIfAbsent(mount,
                 _ -> new TableChanges(
                         new TableChanges.Context(runner, changes, tableBudget, sources.tableCounters(),
-                                () -> changes.limitMemory(savepoints), this::locksWithRoom, this::requireOpen),
+                                this::afterTableWrite, this::locksWithRoom, this::requireOpen),
                         sources.mounts().number(txn, mount), mount)));
     }
 
-    @Override
+    private void afterTableWrite() {
+        if (locks != null) {
+            locks.deferred().endIfLong();
+        }
+        changes.limitMemory(savepoints);
+    }
+
+@Override
     public List<JournalEntry> claimChanges(String mount, String consumer, int limit) {
         return call(() -> {
             ChangeClaim.checkLimit(limit);
@@ -416,6 +423,20 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     }
 
     @Override
+    public boolean deferLocks() {
+        return rowLocks.batches() != null && call(() -> {
+            locksWithRoom(0).defer();
+            return true;
+        });
+    }
+
+    @Override
+    public boolean acquireDeferredLocks() {
+        // A failed commit has closed the transaction.
+        return locks == null || (isClosed() ? !locks.deferred().isRejected() : call(locks.deferred()::finish));
+    }
+
+@Override
     public boolean holdsRowLocks() {
         return locks != null && locks.hasExplicitLocks();
     }
@@ -432,6 +453,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         call(() -> {
             try {
                 if (!prepared) {
+                    if (locks != null) {
+                        locks.deferred().prepareCommit();
+                    }
                     if (locks != null && !txn.isReadOnly()) {
                         locks.prepareCommit();
                     }
@@ -472,7 +496,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                         beforeWrite.run();
                     }
                     tableBudget.prepareCommit();
-                    CommitOutcome outcome = changes.commit();
+                    CommitOutcome outcome = locks == null ? changes.commit() : locks.commit(changes::commit);
                     if (outcome instanceof CommitOutcome.Committed committed) {
                         changes.shared.counters.changes.increment();
                         commitVersion = committed.version();

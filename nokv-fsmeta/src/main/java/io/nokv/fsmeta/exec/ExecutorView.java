@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobUse;
@@ -77,6 +78,8 @@ class ExecutorView implements NamespaceView {
     private final View view;
     private final Retention retention;
     private final ColumnReader columns;
+/** The statement that has opened this view; null for a transaction. */
+    private final @Nullable StatementScope statement;
     private RemoteReads charged;
     private Runnable releaseCache = () -> {};
     private boolean closed;
@@ -91,6 +94,7 @@ class ExecutorView implements NamespaceView {
         this.view = view;
         this.retention = retention;
         this.columns = new ColumnReader(cache);
+this.statement = this instanceof ExecutorTxn ? null : StatementScope.current();
         if (retention != null) {
             chargeCache();
         }
@@ -130,7 +134,7 @@ class ExecutorView implements NamespaceView {
     @Override
     public TableReader tables(String mount) {
         return call(() -> new StoredTableReader(sources.runner(), view, sources.mounts().number(view, mount),
-                this::requireOpen));
+                this::requireOpen, statement));
     }
 
     NamespaceReads reads(String mount) {

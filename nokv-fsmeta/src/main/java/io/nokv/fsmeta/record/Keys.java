@@ -70,7 +70,25 @@ public final class Keys {
         return new ByteReader(key, MAGIC.length + 1, key.length - MAGIC.length - 1).orderedUnsigned();
     }
 
-    /** Every row of a group begins with this. */
+    /** Returns the number of the mount if a key leads from a name or an id to a table or a view, and otherwise 0. */
+    public static long mountOfDefinition(byte[] key) {
+        int mountAt = MAGIC.length + 1;
+        int groupAt = key.length > mountAt && isNamespaceKey(key) ? endOfNumber(key, mountAt) : key.length;
+        int kindAt = groupAt < key.length ? endOfNumber(key, groupAt) : key.length;
+        if (kindAt + 1 >= key.length) {
+            return 0;
+        }
+        if (key[kindAt] == RowKind.VIEW.letter()) {
+            return new ByteReader(key, groupAt, key.length - groupAt).orderedUnsigned();
+        }
+        return key[kindAt] == RowKind.TABLE.letter() && (key[kindAt + 1] == TableKeys.NAME || key[kindAt + 1] == TableKeys.BY_ID) ? mountOf(key) : 0;
+    }
+
+    private static int endOfNumber(byte[] key, int start) {
+        return start + 1 + (key[start] & 0xFF);
+    }
+
+/** Every row of a group begins with this. */
     public static byte[] groupPrefix(long mount, long group) {
         return start(mount, group).toBytes();
     }

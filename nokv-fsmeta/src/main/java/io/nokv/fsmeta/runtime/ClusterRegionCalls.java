@@ -3,6 +3,8 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.Span;
+import io.nokv.kv.cluster.ClusterKv;
+import io.nokv.kv.cluster.CommitRelay;
 import io.nokv.kv.cluster.LeaderCalls;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.raft.region.KeyRange;
@@ -13,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** The {@link RegionCalls} of a cluster node. */
-record ClusterRegionCalls(LeaderCalls calls) implements RegionCalls {
+record ClusterRegionCalls(ClusterKv kv, LeaderCalls calls) implements RegionCalls {
     /** Sorts after every key of the namespace, and stands for the end of the last region. */
     private static final byte[] END = {(byte) 0xFF};
 
@@ -53,7 +55,39 @@ record ClusterRegionCalls(LeaderCalls calls) implements RegionCalls {
         }
     }
 
-    private static Span span(KeyRange keys) {
+    /** A relay as the store sees it. */
+    record StoreRelay(Relay relay) implements CommitRelay {
+        @Override
+        public List<byte[]> keys() {
+            return relay.keys();
+        }
+
+        @Override
+        public boolean isRequired() {
+            return relay.isRequired();
+        }
+
+        @Override
+        public byte[] request() {
+            return relay.request();
+        }
+
+        @Override
+        public void rejected() {
+            relay.rejected();
+        }
+
+        @Override
+        public void committed(KeyRange region) {
+            relay.committed(span(region));
+        }
+    }
+
+    ClusterRegionCalls(ClusterKv kv) {
+        this(kv, kv.leaderCalls());
+    }
+
+private static Span span(KeyRange keys) {
         byte[] to = keys.to();
         return new Span(keys.from(), to == null ? END : to);
     }
@@ -81,5 +115,21 @@ record ClusterRegionCalls(LeaderCalls calls) implements RegionCalls {
     @Override
     public List<Span> writtenSince(long version) {
         return calls.writtenRanges(new Timestamp(version)).stream().map(ClusterRegionCalls::span).toList();
+    }
+
+@Override
+    public boolean supportsShortStatements() {
+        return kv.supportsShortStatements();
+    }
+
+    @Override
+    public List<LastChange> lastChanges(List<byte[]> keys, long atLeast) {
+        return calls.lastChanges(keys, new Timestamp(atLeast)).stream()
+                .map(change -> new LastChange(change.version().value(), change.exists())).toList();
+    }
+
+    @Override
+    public void serveRelays(RelayHandler handler) {
+        calls.serveRelays((region, request, commit) -> handler.around(new Led(region), request, commit));
     }
 }

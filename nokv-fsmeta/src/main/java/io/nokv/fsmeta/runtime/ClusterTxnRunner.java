@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     private final ClusterKv kv;
     private final boolean readOnly;
+private final CatalogCache catalog;
     private final @Nullable Engine engine;
 
     /** @param readOnly whether every change is READ_ONLY, as on the ports for reads */
@@ -43,6 +44,7 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
         this.engine = engine;
         this.kv = kv;
         this.readOnly = readOnly;
+this.catalog = new CatalogCache(kv);
         kv.useChangeFormat(new AnnotationFormat());
         ClusterView.serve(kv, Fsck.FRAGMENT_KIND, Fsck::checkFragment);
         kv.nameRegionsWith(new RegionNames(kv)::forError);
@@ -50,7 +52,7 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
 
     @Override
     View view(RowReader reader) {
-        return new ClusterView(kv, reader);
+        return new ClusterView(kv, reader, catalog);
     }
 
     /** Makes {@code handler} run the fragments that arrive at a node. */
@@ -128,7 +130,7 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
 
     @Override
     public @Nullable RegionCalls regionCalls() {
-        return readOnly ? null : new ClusterRegionCalls(kv.leaderCalls());
+        return readOnly ? null : new ClusterRegionCalls(kv);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.ForwardingView;
 import io.nokv.fsmeta.txn.FragmentHandler;
 import io.nokv.fsmeta.txn.RemoteReads;
@@ -30,14 +31,16 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     private final ClusterKv kv;
     private final View stored;
+private final @Nullable CatalogCache catalog;
     private volatile @Nullable RowCache cache;
     /** Null while the cache is not charged. Guarded by this. */
     private @Nullable MemoryPool pool;
 
-    ClusterView(ClusterKv kv, RowReader reader) {
+    ClusterView(ClusterKv kv, RowReader reader, @Nullable CatalogCache catalog) {
+this.catalog = catalog;
         this.kv = kv;
         this.stored = new KvView(kv::requireOpen, reader,
-                () -> new ClusterView(kv, kv.readerAtReadVersion(kv.readVersion())));
+                () -> new ClusterView(kv, kv.readerAtReadVersion(kv.readVersion()), catalog));
     }
 
     /** Makes {@code handler} run the fragments that arrive at this node. */
@@ -48,7 +51,7 @@ final class ClusterView extends ForwardingView implements RemoteReads {
     static void serve(ClusterKv kv, int kind, FragmentHandler handler) {
         kv.fragments().serve(kind, (reader, ranges, request) -> {
             ByteReader in = new ByteReader(request);
-            View view = BufferedTxn.withWrites(new ClusterView(kv, reader), in.bytes());
+            View view = BufferedTxn.withWrites(new ClusterView(kv, reader, null), in.bytes());
             FragmentHandler.Output output = handler.run(view, spans(ranges), in.rest());
             return output == null
                     ? RegionFragments.Output.DECLINED
@@ -67,6 +70,18 @@ final class ClusterView extends ForwardingView implements RemoteReads {
     }
 
     @Override
+    public byte @Nullable [] get(byte[] key) {
+        Versioned row = getVersioned(key);
+        return row == null ? null : row.value();
+    }
+
+    @Override
+    public @Nullable Versioned getVersioned(byte[] key) {
+        long mount = Keys.mountOfDefinition(key);
+        return catalog == null || mount == 0 ? delegate().getVersioned(key) : catalog.read(stored, mount, key);
+    }
+
+@Override
     public long version() {
         return stored.version();
     }

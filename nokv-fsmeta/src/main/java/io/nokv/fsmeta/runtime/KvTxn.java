@@ -7,6 +7,7 @@ import io.nokv.base.memory.Reservation;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.Staging;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.MutationRefusal;
 import io.nokv.kv.store.Annotation;
@@ -57,6 +59,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
     private DiskSpace tolerated = DiskSpace.LOW;
     private Consumer<Timestamp> ordered;
     private @Nullable Consumer<Runnable> durability;
+/** Null unless the next commit passes the leader of its row locks. */
+private RegionCalls.@Nullable Relay relay;
     /** Null until the spilled writes are being staged. */
     private @Nullable LargeCommit large;
     /** The keys that the commit checks by their topics. */
@@ -107,6 +111,11 @@ final class KvTxn extends BufferedTxn implements Spillable {
     }
 
     @Override
+    public void commitThrough(RegionCalls.Relay next) {
+        relay = next;
+    }
+
+@Override
     public void checkByTopic(Supplier<byte[]> key, long topic) {
         requireOpen();
         // Staged writes have only one attempt to commit, so it cannot fall back from the topic to the key.
@@ -162,6 +171,11 @@ final class KvTxn extends BufferedTxn implements Spillable {
     }
 
     @Override
+    public boolean isSpilled() {
+        return buffer.isSpilled();
+    }
+
+@Override
     public boolean isFull() {
         return buffer.isFull(kv.staging().options().bufferedWrites())
                 || (memory != null && memory.bytes() > MIN_SPILL_BYTES && isUnderPressure());
@@ -280,8 +294,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
         try {
             CommitOutcome outcome = commitWrites();
             staysOpen = attempt != null && !(outcome instanceof CommitOutcome.Committed);
-            return outcome;
-        } finally {
+return outcome;
+} finally {
+relay = null;
             if (!staysOpen) {
                 close();
             }
@@ -300,6 +315,10 @@ final class KvTxn extends BufferedTxn implements Spillable {
         if (hopeless != null) {
             return new CommitOutcome.Missing(hopeless);
         }
+        if (large != null && relay != null && relay.isRequired()) {
+            relay.rejected();
+            return new CommitOutcome.Conflict(relay.keys().getFirst());
+        }
         if (large != null) {
             return outcome(large.commit(writes(topics())));
         }
@@ -316,6 +335,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
     }
 
     private CommitAnswer commit(WriteSet writes) {
+        if (relay != null) {
+            return ((ClusterKv) kv).commitThrough(writes, new ClusterRegionCalls.StoreRelay(relay));
+        }
         return durability == null ? kv.commit(writes, ordered) : kv.commitDeferred(writes, durability);
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** The means to run work at the leaders of a cluster's regions. Nodes of release 0.3.0 do not support these calls. Thread-safe. */
@@ -36,7 +37,46 @@ public interface RegionCalls {
                 BiConsumer<List<T>, UnaryOperator<byte[]>> call);
     }
 
-    Service rowLocks();
+    /**
+     * The newest write or deletion of a key.
+     *
+     * @param version 0 if there is none, or if garbage collection has removed it
+     */
+    record LastChange(long version, boolean exists) {}
+
+    /** A transaction's request for the leader of its row locks, which forwards the commit; see {@link Txn#commitThrough}. */
+    interface Relay {
+        /** Returns one key of each region that has locks of the transaction. */
+        List<byte[]> keys();
+
+        /** Returns whether the commit must pass the leader of the only key. Otherwise it does so only if that saves a call. */
+        boolean isRequired();
+
+        byte[] request();
+
+        /** Reports that the handler has not forwarded the commit. */
+        void rejected();
+
+        /** Reports that the handler of the region with these keys has seen the commit succeed. */
+        void committed(Span region);
+    }
+
+    /** The leader's end of a {@link Relay}. */
+    interface RelayHandler {
+        /** @param commit forwards the commit, and returns its version, or 0 if it has failed; the handler calls it at most once */
+        void around(Region region, byte[] request, LongSupplier commit);
+    }
+
+    /** Returns whether every node is known to serve {@link #lastChanges}, relays and batches of locks. Does not wait. */
+    boolean supportsShortStatements();
+
+    /** Returns the last change of each key, as of a version that includes {@code atLeast} and every commit that was acknowledged before the call. */
+    List<LastChange> lastChanges(List<byte[]> keys, long atLeast);
+
+    /** Sets the handler of relayed commits for the regions that this node leads. */
+    void serveRelays(RelayHandler handler);
+
+Service rowLocks();
 
     Service reclaiming();
 

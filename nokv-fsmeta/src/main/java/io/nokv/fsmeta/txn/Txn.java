@@ -144,7 +144,12 @@ public interface Txn extends View, AutoCloseable {
     /** Frees the rows of {@link #prefetch}. */
     default void dropPrefetched() {}
 
-    /** Returns null if all writes must stay in memory. */
+    /** Returns whether some writes are in a temporary file. */
+    default boolean isSpilled() {
+        return false;
+    }
+
+/** Returns null if all writes must stay in memory. */
     default @Nullable Spillable spillable() {
         return null;
     }
@@ -185,7 +190,12 @@ public interface Txn extends View, AutoCloseable {
      */
     default void deferDurability(Consumer<Runnable> durability) {}
 
-    /** Drops everything; also after commit, without effect. */
+    /** Sends the next commit through a relay. Only a cluster supports it. A rejected commit is a conflict, and spilled writes reject a required relay. */
+    default void commitThrough(RegionCalls.Relay relay) {
+        throw new UnsupportedOperationException("this type of transaction cannot relay its commit");
+    }
+
+/** Drops everything; also after commit, without effect. */
     @Override
     void close();
 }

@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.txn;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.format.FormatGate;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Identifiers;
 import java.util.List;
@@ -18,6 +21,19 @@ public interface TxnRunner extends FormatGate, AutoCloseable {
     /** {@link #viewAt}({@link #readVersion}). */
     default View latest() {
         return viewAt(readVersion());
+    }
+
+    /** Returns a view with every commit that was acknowledged before a statement arrived. Without a statement, it returns {@link #latest}. */
+    default View latestFor(@Nullable StatementScope statement) {
+        long version = statement == null ? 0 : statement.version();
+        try {
+            return version == 0 ? latest() : viewAt(version);
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.VERSION_TOO_OLD) {
+                throw e;
+            }
+            return latest();
+        }
     }
 
     /**

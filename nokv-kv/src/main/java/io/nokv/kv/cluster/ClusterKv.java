@@ -1,8 +1,11 @@
 package io.nokv.kv.cluster;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.FormatGate;
+import io.nokv.base.port.StatementScope;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.regions.Boundary;
@@ -69,8 +72,11 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     private final RegionSamples samples;
     private final Speculation speculation;
     private final RangeErasure erasure;
+private final PolledCondition shortStatements;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
+/** A version that was issued after the activation of {@link FormatFeature#SHORT_STATEMENTS}. */
+    private volatile Timestamp shortStatementsSince = Timestamp.MAX;
     private volatile Consumer<byte[]> leadershipListener = _ -> {};
     private volatile boolean closed;
 
@@ -101,6 +107,25 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         this.samples = new RegionSamples(regions);
         this.speculation = new Speculation(regions, timestamps, reads, host);
         this.erasure = new RangeErasure(regions);
+        this.shortStatements = new PolledCondition(regions.ports(), this::checkShortStatements);
+    }
+
+    private boolean checkShortStatements() {
+        if (!host.isActive(FormatFeature.SHORT_STATEMENTS)) {
+            return false;
+        }
+        shortStatementsSince = timestamps.now(regions.clientPatience());
+        return true;
+    }
+
+    /** Returns whether {@link FormatFeature#SHORT_STATEMENTS} is known to be active. Does not wait. */
+    public boolean supportsShortStatements() {
+        return shortStatements.holds();
+    }
+
+    /** Returns whether the marks are complete up to {@code version}, and every later commit announces the topics of format 8. Does not wait. */
+    public boolean hasMarksOfShortStatements(long version) {
+        return shortStatements.holds() && version >= shortStatementsSince.value() && version <= timestamps.latest().value();
     }
 
     @Override
@@ -123,7 +148,14 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     @Override
     public Timestamp readVersion() {
         requireOpen();
-        return timestamps.now(regions.clientPatience());
+        StatementScope statement = StatementScope.current();
+        if (statement == null) {
+            return timestamps.now(regions.clientPatience());
+        }
+        Route root = supportsShortStatements() ? regions.router().routes().get(Bytes.EMPTY) : null;
+        Timestamp version = timestamps.now(root != null && reads.hasReplica(root), regions.clientPatience());
+        statement.record(version.value());
+        return version;
     }
 
     /** Returns a version with every commit that was acknowledged more than {@code maxStalenessNanos} ago, if possible without asking another node. */
@@ -222,7 +254,8 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     @Override
     public RowReader readerAtReadVersion(Timestamp version) {
         requireOpen();
-        return new ClusterReader(regions, reads, version);
+        return new ClusterReader(regions, reads, version,
+version.value() == StatementScope.currentVersion() && supportsShortStatements());
     }
 
     /**
@@ -247,7 +280,13 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         return commits.commit(writes);
     }
 
-    @Override
+    /** Commits through the leader of the transaction's row locks. The result is {@link CommitAnswer.Busy} if that leader rejects the commit. */
+    public CommitAnswer commitThrough(WriteSet writes, CommitRelay relay) {
+        requireOpen();
+        return commits.commit(writes, relay);
+    }
+
+@Override
     public long maxBatchBytes() {
         return RaftStore.MAX_COMMAND_BYTES;
     }

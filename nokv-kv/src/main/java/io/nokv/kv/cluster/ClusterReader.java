@@ -16,8 +16,15 @@ final class ClusterReader implements RowReader {
     private final Regions regions;
     private final RegionReads reads;
     private final Timestamp at;
+private final boolean ofStatement;
 
     ClusterReader(Regions regions, RegionReads reads, Timestamp at) {
+        this(regions, reads, at, false);
+    }
+
+    /** @param ofStatement whether a SQL statement has just requested the version, so that its reads prefer the local replicas; needs format 8 */
+    ClusterReader(Regions regions, RegionReads reads, Timestamp at, boolean ofStatement) {
+        this.ofStatement = ofStatement;
         this.regions = regions;
         this.reads = reads;
         this.at = at;
@@ -32,7 +39,7 @@ final class ClusterReader implements RowReader {
     public @Nullable StoredRow get(byte[] key) {
         Patience patience = regions.clientPatience();
         return regions.router().retry(Regions.place(key), patience,
-                route -> reads.get(route, List.of(key), at, patience, ReadMeter.current())).getFirst();
+                route -> reads.get(route, List.of(key), at, ofStatement, patience, ReadMeter.current())).getFirst();
     }
 
     @Override
@@ -55,11 +62,11 @@ final class ClusterReader implements RowReader {
     private void read(List<byte[]> keys, Patience patience, List<StoredRow> into) {
         ReadMeter.Listener meter = ReadMeter.current();
         regions.forEach(keys, key -> key, patience, Router::isTransient,
-                (group, own) -> reads.get(group.route(), group.items(), at, own, meter)).forEach(into::addAll);
+                (group, own) -> reads.get(group.route(), group.items(), at, ofStatement, own, meter)).forEach(into::addAll);
     }
 
     @Override
     public Rows scan(byte[] from, byte @Nullable [] to, boolean reverse) {
-        return new ClusterScan(regions, reads, new KeyRange(from, to), reverse, at);
+        return new ClusterScan(regions, reads, new KeyRange(from, to), reverse, at, ofStatement);
     }
 }

@@ -24,6 +24,7 @@ final class ClusterScan implements RowReader.Rows {
     private final RegionReads reads;
     private final boolean reverse;
     private final Timestamp at;
+private final boolean ofStatement;
     /** What lies beyond the open part; null if nothing does. */
     private @Nullable KeyRange rest;
     private RowReader.Rows part = new PageRows(List.of());
@@ -33,7 +34,8 @@ final class ClusterScan implements RowReader.Rows {
     private @Nullable Route unfinished;
     private RegionReads.@Nullable Page page;
 
-    ClusterScan(Regions regions, RegionReads reads, KeyRange range, boolean reverse, Timestamp at) {
+    ClusterScan(Regions regions, RegionReads reads, KeyRange range, boolean reverse, Timestamp at, boolean ofStatement) {
+this.ofStatement = ofStatement;
         this.regions = regions;
         this.reads = reads;
         this.reverse = reverse;
@@ -82,14 +84,14 @@ final class ClusterScan implements RowReader.Rows {
     private KeyRange open(Route route, KeyRange range, Patience patience) {
         RegionReads.Page last = route.equals(unfinished) ? page : null;
         unfinished = null;
-        RowReader local = last == null ? reads.localReader(route, range, at) : reads.replicaAfter(route, last, at);
+        RowReader local = last == null ? firstReader(route, range) : reads.replicaAfter(route, last, at);
         // A scan over segments does not outlive the leadership, so it is read in pages, which can be repeated.
         if (local instanceof SnapshotReader) {
             ReadMeter.current().read(route.region().id(), 0, false);
             part = local.scan(range.from(), range.to(), reverse);
             return range;
         }
-        RegionReads.Page next = reads.page(route, range, reverse, at, pageBytes, patience);
+        RegionReads.Page next = reads.page(route, range, reverse, at, pageBytes, ofStatement, patience);
         part = new PageRows(next.rows());
         ReadMeter.current().read(route.region().id(), next.rows().stream().mapToLong(RegionReads.KeyedRow::bytes).sum(),
                 false);
@@ -105,7 +107,18 @@ final class ClusterScan implements RowReader.Rows {
         return reverse ? new KeyRange(key, range.to()) : new KeyRange(range.from(), Bytes.successor(key));
     }
 
-    @Override
+    /** Returns a reader of this node's rows, or null if the leader should read the first page. */
+    private @Nullable RowReader firstReader(Route route, KeyRange range) {
+        if (ofStatement && !regions.router().isLocal(route)) {
+            if (reads.hasDeletedRun(range)) {
+                return null;
+            }
+            reads.awaitReplica(route, at);
+        }
+        return reads.localReader(route, range, at);
+    }
+
+@Override
     public boolean next() {
         while (!part.next()) {
             part.close();

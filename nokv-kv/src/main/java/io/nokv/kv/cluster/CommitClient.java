@@ -3,6 +3,7 @@ package io.nokv.kv.cluster;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.control.route.Route;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampClient;
@@ -23,25 +24,33 @@ final class CommitClient {
     private final Regions regions;
     private final TimestampClient timestamps;
     private final HomeCommits homes;
+private final RelayedCommits relayed;
     private final LockResolver resolver;
     private final ChangePlacement changes;
 
-    CommitClient(Regions regions, TimestampClient timestamps, HomeCommits homes, LockResolver resolver,
+    CommitClient(Regions regions, TimestampClient timestamps, HomeCommits homes, RelayedCommits relayed, LockResolver resolver,
             ChangePlacement changes) {
         this.changes = changes;
         this.regions = regions;
         this.timestamps = timestamps;
         this.homes = homes;
+this.relayed = relayed;
         this.resolver = resolver;
     }
 
     /** UNKNOWN_OUTCOME if the home has no leader that could tell in time. Any other failure changed nothing. */
     CommitAnswer commit(WriteSet unsorted) {
+        return commit(unsorted, null);
+    }
+
+    /** Works like {@link #commit(WriteSet)}. The result is {@link CommitAnswer.Busy} if the relay rejects the commit. */
+    CommitAnswer commit(WriteSet unsorted, @Nullable CommitRelay relay) {
         List<Mutation> sorted = new ArrayList<>(unsorted.mutations());
         sorted.sort(BY_KEY);
         WriteSet writes = new WriteSet(unsorted.readTs(), sorted, unsorted.annotation(), unsorted.topics());
         Patience patience = regions.clientPatience();
         Timestamp age = null;
+boolean hasFailed = false;
         while (true) {
             List<Regions.Group<Mutation>> groups = regions.group(sorted, Mutation::key, patience);
             Timestamp startTs = timestamps.start(writes.readTs(), patience);
@@ -49,8 +58,12 @@ final class CommitClient {
             ChangePlacement.Placed placed = changes.place(writes, groups, home(groups), startTs, patience);
             Regions.Group<Mutation> home = placed.home();
             HomeCommits.Attempt attempt = new HomeCommits.Attempt(placed.writes(), primary(home.items()), startTs, age);
+            Route via = relay == null || (hasFailed && !relay.isRequired()) ? null : relayed.choose(relay, home.route(), patience);
             try {
-                CommitAnswer answer = homes.send(home.route(), attempt, patience);
+                CommitAnswer answer = via == null || relay == null ? homes.send(home.route(), attempt, patience) : relayed.send(via, relay, home.route(), attempt, patience);
+                if (answer == null) {
+                    return new CommitAnswer.Busy(attempt.primary());
+                }
                 if (!(answer instanceof CommitAnswer.Busy) || patience.isOver()) {
                     return answer;
                 }
@@ -60,7 +73,11 @@ final class CommitClient {
                 if (commitTs != null) {
                     return new CommitAnswer.Committed(commitTs);
                 }
-                regions.router().recover(Regions.place(attempt.primary()), home.route(), e, patience);
+                hasFailed = true;
+                if (via != null && via.region().id() != home.route().region().id()) {
+                    regions.router().recover(via.region().range().from(), via, e, patience);
+                }
+regions.router().recover(Regions.place(attempt.primary()), home.route(), e, patience);
                 // The home reports a prewrite without a response as a passing failure.
                 regions.group(sorted, Mutation::key, patience)
                         .forEach(group -> regions.router().outages().check(group.route().region(), patience));

@@ -38,11 +38,11 @@ final class HomeCommits {
      */
     record Attempt(WriteSet writes, byte[] primary, Timestamp startTs, Timestamp age) {}
 
-    private static final Call<Attempt, CommitAnswer> COMMIT = new Call<>(18, "commit", new Codec<>((out, attempt) -> {
+    static final Codec<Attempt> ATTEMPT = new Codec<>((out, attempt) -> {
         Wire.WRITE_SET.write(out, attempt.writes);
         out.bytes(attempt.primary).u64(attempt.startTs.value()).u64(attempt.age.value());
-    }, in -> new Attempt(Wire.WRITE_SET.read(in), in.bytes(), Wire.TIMESTAMP.read(in), Wire.TIMESTAMP.read(in))),
-            Wire.COMMIT_ANSWER);
+    }, in -> new Attempt(Wire.WRITE_SET.read(in), in.bytes(), Wire.TIMESTAMP.read(in), Wire.TIMESTAMP.read(in)));
+    private static final Call<Attempt, CommitAnswer> COMMIT = new Call<>(18, "commit", ATTEMPT, Wire.COMMIT_ANSWER);
     /** The answer is empty if the keys are locked. */
     private static final Call<Prewrite.Request, List<CommitAnswer>> PREWRITE = new Call<>(19, "prewrite",
             new Codec<>(

@@ -139,8 +139,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         Router router = new Router(rpc, routes, new RegionOutages(host::isUnreachable, host::silentNanos, ports),
                 host::id);
         this.regions = new Regions(router, ports, () -> closed || host.isIsolated(), this::led);
-        this.timestamps = new TimestampClient(router, ports, () -> service);
-        this.replicas = new Replicas(engine, () -> store, timestamps::lifetimeMillis, ports.scheduler());
+        this.replicas = new Replicas(engine, () -> store, this::lifetimeMillis, ports);
+        this.timestamps = new TimestampClient(router, ports, () -> service, new RootReplica(regions, replicas, this::led));
         this.resolver = new LockResolver(regions, counters, () -> isFormatActive);
         StoreQueries stores = new StoreQueries(regions, activity, () -> store);
         ReplicaCatchUp catchUp = new ReplicaCatchUp(() -> store, replicas,
@@ -153,8 +153,9 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         ChangePlacement placement = new ChangePlacement(regions, timestamps, host, options.lockTtlMillis());
         FilteredChangeLog filteredLog = new FilteredChangeLog(regions, stores, activity, resolver, log, placement,
                 timestamps.marks(), rpc);
-        CommitClient commits = new CommitClient(regions, timestamps,
-                new HomeCommits(regions, resolver, counters, options), resolver, placement);
+        HomeCommits homes = new HomeCommits(regions, resolver, counters, options);
+        RelayedCommits relayed = new RelayedCommits(regions, homes, replicas);
+        CommitClient commits = new CommitClient(regions, timestamps, homes, relayed, resolver, placement);
         this.staging = new ClusterStaging(regions, timestamps, commits, resolver, options);
         this.space = new ClusterSpace(engine.diskReserve(), rpc, routes, host, ports);
         this.spaceRecovery = new SpaceRecovery(engine, ports, this::needsSpace, this::collectGarbage);
@@ -164,14 +165,18 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
                 log, filteredLog,
                 garbage, claims,
                 () -> ClusterExport.open(regions, exports, garbage, timestamps, sliceWriters),
-                new SurvivingReplicas(rpc, engine, host), space, new LeaderCalls(regions, rpc, host, activity), host);
+                new SurvivingReplicas(rpc, engine, host), space, new LeaderCalls(regions, rpc, host, activity, new LastChanges(regions, timestamps, resolver), relayed), host);
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged, staging,
                 new FairMutex(ports.scheduler())), this::lead);
         this.progress = new ProgressWatch(engine, leaderships, ports.clock());
     }
 
-    /** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
+    private long lifetimeMillis() {
+return timestamps.lifetimeMillis();
+}
+
+/** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
     public void start(@Nullable RaftStore opened) {
         if (opened != null) {
             store = opened;

@@ -11,6 +11,7 @@ import io.nokv.control.rpc.Parallel;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
+import io.nokv.kv.leader.LastChange;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.leader.RegionActivity;
 import io.nokv.raft.region.KeyRange;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -39,19 +41,29 @@ public final class LeaderCalls {
         }
     }
 
-    private static final Call<byte[], byte[]> HELD_LOCKS = new Call<>(102, "held row locks", Codec.BYTES, Codec.BYTES);
+    /** The leader's end of a {@link CommitRelay}. */
+    public interface RelayHandler {
+        /** @param commit forwards the commit, and returns its version, or 0 if it has failed; the handler calls it at most once */
+        void around(LedRegion region, byte[] request, LongSupplier commit);
+    }
+
+private static final Call<byte[], byte[]> HELD_LOCKS = new Call<>(102, "held row locks", Codec.BYTES, Codec.BYTES);
 
     private final Regions regions;
     private final Rpc rpc;
     private final KvNode.Host host;
     private final RegionActivity activity;
+private final LastChanges lastChanges;
+private final RelayedCommits relayed;
     private final Map<Service, BiFunction<LedRegion, byte[], byte[]>> handlers = new ConcurrentHashMap<>();
     private final Map<Service, Router.Endpoint<byte[], byte[]>> endpoints = new EnumMap<>(Service.class);
     private volatile UnaryOperator<byte[]> heldLocks = _ -> {
         throw notOpen();
     };
 
-    LeaderCalls(Regions regions, Rpc rpc, KvNode.Host host, RegionActivity activity) {
+    LeaderCalls(Regions regions, Rpc rpc, KvNode.Host host, RegionActivity activity, LastChanges lastChanges, RelayedCommits relayed) {
+this.lastChanges = lastChanges;
+this.relayed = relayed;
         this.regions = regions;
         this.rpc = rpc;
         this.host = host;
@@ -63,7 +75,7 @@ public final class LeaderCalls {
         rpc.serve(HELD_LOCKS, request -> heldLocks.apply(request));
     }
 
-    private static NokvException notOpen() {
+    static NokvException notOpen() {
         return new NokvException(FailureCode.OVERLOADED,
                 "the leader of the region has not opened the database yet; try again");
     }
@@ -130,7 +142,20 @@ public final class LeaderCalls {
         return groups;
     }
 
-    /** Sets the handler of {@link #collectLocks} on this node. */
+    /** Sets the handler of relayed commits for the regions that this node leads. */
+    public void serveRelays(RelayHandler handler) {
+        relayed.serveWith(handler);
+    }
+
+    /**
+     * Returns the last change of each key. The result includes every commit up to {@code atLeast}, and every commit that was acknowledged before
+     * this call. Needs format 8.
+     */
+    public List<LastChange> lastChanges(List<byte[]> keys, Timestamp atLeast) {
+        return lastChanges.of(keys, atLeast);
+    }
+
+/** Sets the handler of {@link #collectLocks} on this node. */
     public void serveHeldLocks(UnaryOperator<byte[]> handler) {
         heldLocks = handler;
     }

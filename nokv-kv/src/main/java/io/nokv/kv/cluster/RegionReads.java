@@ -31,15 +31,17 @@ final class RegionReads {
     private static final long REPLICA_NANOS = 1_000_000_000L;
     private static final int PAGE_KEYS = 4_096;
 
-    private record Get(List<byte[]> keys, Timestamp at) {}
+    /** @param awaitsCommit whether the caller would read on from its replica, which then needs the commit index; needs format 8 */
+    private record Get(List<byte[]> keys, Timestamp at, boolean awaitsCommit) {}
 
     private record Got(List<StoredRow> rows, Position position) {}
 
     /**
      * @param maxBytes the page ends with the row that reaches this size; with 0 it is empty
      * @param hasReplica whether the caller would read the rest from its replica
+     * @param awaitsCommit as in {@link Get}
      */
-    private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica) {}
+    private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica, boolean awaitsCommit) {}
 
     record KeyedRow(byte[] key, StoredRow row) {
         long bytes() {
@@ -56,15 +58,19 @@ final class RegionReads {
             (out, one) -> Wire.ROW.write(out.bytes(one.key), one.row),
             in -> new KeyedRow(in.bytes(), Wire.ROW.read(in))).list();
     private static final Call<Get, Got> GET = new Call<>(20, "get",
-            new Codec<>((out, get) -> Wire.KEYS.write(out.u64(get.at.value()), get.keys), in -> {
+            new Codec<>((out, get) -> {
+Wire.KEYS.write(out.u64(get.at.value()), get.keys);
+writeOptional(out, get.awaitsCommit);
+}, in -> {
                 Timestamp at = Wire.TIMESTAMP.read(in);
-                return new Get(Wire.KEYS.read(in), at);
+                return new Get(Wire.KEYS.read(in), at, readOptional(in));
             }), new Codec<>(RegionReads::write, RegionReads::readGot));
     private static final Call<Scan, Page> SCAN = new Call<>(21, "scan", new Codec<>((out, scan) -> {
         Wire.RANGE.write(out, scan.range);
         out.u8(scan.reverse ? 1 : 0).u64(scan.at.value()).varint(scan.maxBytes).u8(scan.hasReplica ? 1 : 0);
+writeOptional(out, scan.awaitsCommit);
     }, in -> new Scan(Wire.RANGE.read(in), in.u8() != 0, Wire.TIMESTAMP.read(in), in.varint(Integer.MAX_VALUE),
-            in.u8() != 0)),
+            in.u8() != 0, readOptional(in))),
             new Codec<>((out, page) -> {
                 KEYED_ROWS.write(out, page.rows);
                 Wire.POSITION.write(out.u8(page.more ? 1 : 0).u8(page.isComplete ? 1 : 0), page.position);
@@ -98,7 +104,18 @@ final class RegionReads {
         this.changed = regions.endpoint(CHANGED, this::serve);
     }
 
-    private static void write(ByteWriter out, Got got) {
+    /** Writes the last field of a request, which earlier releases lack. */
+    private static void writeOptional(ByteWriter out, boolean flag) {
+        if (flag) {
+            out.u8(1);
+        }
+    }
+
+    private static boolean readOptional(ByteReader in) {
+        return in.remaining() > 0 && in.u8() != 0;
+    }
+
+private static void write(ByteWriter out, Got got) {
         out.varint(got.rows.size());
         got.rows.forEach(row -> Wire.ROW.writeNullable(out, row));
         Wire.POSITION.write(out, got.position);
@@ -115,7 +132,10 @@ final class RegionReads {
     private Got serve(LedRegion region, Get request) {
         List<StoredRow> rows = region.get(request.keys, request.at, MAX_GET_BYTES,
                 resolver.forReader(region, request.at));
-        return new Got(rows, region.position());
+        if (request.awaitsCommit) {
+replicas.tellCommit(region.region().id());
+}
+return new Got(rows, region.position());
     }
 
     private Page serve(LedRegion region, Scan request) {
@@ -137,7 +157,7 @@ final class RegionReads {
                 }
             }
         }
-        if (more && request.hasReplica) {
+        if ((more && request.hasReplica) || request.awaitsCommit) {
             replicas.tellCommit(region.region().id());
         }
         return new Page(page, more, reader instanceof SnapshotReader, position);
@@ -182,8 +202,27 @@ final class RegionReads {
         return replicas.has(route.region());
     }
 
-    /** Reads keys of one region; null where there is no row. */
-    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, Patience patience, ReadMeter.Listener meter) {
+    /** Waits until a statement can read the local replica at {@code at}, unless a call to the leader is probably faster. */
+    void awaitReplica(Route route, Timestamp at) {
+        if (!regions.router().isLocal(route)) {
+            replicas.awaitReported(route.region(), at);
+        }
+    }
+
+    /** Returns whether a scan of the local replica would walk through many deleted rows. */
+    boolean hasDeletedRun(KeyRange range) {
+        return replicas.deletedRuns().startsIn(range);
+    }
+
+    /**
+     * Reads keys of one region; null where there is no row.
+     *
+     * @param ofStatement whether further reads are likely to follow, which the local replica should serve
+     */
+    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, boolean ofStatement, Patience patience, ReadMeter.Listener meter) {
+        if (ofStatement) {
+            awaitReplica(route, at);
+        }
         SnapshotReader replica = resolvedReader(route, at);
         meter.read(route.region().id(), 0, false);
         if (replica != null) {
@@ -195,16 +234,22 @@ final class RegionReads {
         }
         List<StoredRow> rows = new ArrayList<>(keys.size());
         while (rows.size() < keys.size()) {
-            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at), patience);
+            long sentNanos = nanos();
+            boolean awaitsCommit = ofStatement && hasReplica(route);
+            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at, awaitsCommit), patience);
             counters.remoteReads.increment();
-            replicas.learn(route.region(), got.position);
+            replicas.learn(route.region(), got.position, awaitsCommit ? nanos() - sentNanos : 0);
             rows.addAll(got.rows);
             got.rows.forEach(row -> meter.read(route.region().id(), row == null ? 0 : row.value().length, false));
         }
         return rows;
     }
 
-    /** Returns the keys for one request. */
+    private long nanos() {
+return regions.ports().clock().monotonicNanos();
+}
+
+/** Returns the keys for one request. */
     private static List<byte[]> firstKeys(List<byte[]> keys) {
         long bytes = 0;
         int count = 0;
@@ -231,10 +276,13 @@ final class RegionReads {
     }
 
     /** Has the leader read the first rows of {@code range}. */
-    Page page(Route route, KeyRange range, boolean reverse, Timestamp at, int maxBytes, Patience patience) {
-        Page page = scan.once(route, new Scan(range, reverse, at, maxBytes, replicas.has(route.region())), patience);
+    Page page(Route route, KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean ofStatement, Patience patience) {
+        long sentNanos = nanos();
+        boolean hasReplica = hasReplica(route);
+        boolean awaitsCommit = ofStatement && hasReplica;
+        Page page = scan.once(route, new Scan(range, reverse, at, maxBytes, hasReplica, awaitsCommit), patience);
         counters.remoteReads.increment();
-        replicas.learn(route.region(), page.position);
+        replicas.learn(route.region(), page.position, awaitsCommit ? nanos() - sentNanos : 0);
         return page;
     }
 
@@ -247,7 +295,7 @@ final class RegionReads {
     /** Waits until the local replica of a region has everything up to {@code at}. OVERLOADED if it stays behind, or is not here. */
     void catchUp(Route route, Timestamp at, Patience patience) {
         RegionDescriptor region = route.region();
-        long index = page(route, VersionedKey.userRange(region.range()), false, at, 0, patience).position.index();
+        long index = page(route, VersionedKey.userRange(region.range()), false, at, 0, false, patience).position.index();
         if (replicas.awaitReader(region, index, at, Math.min(REPLICA_NANOS, patience.leftNanos())) == null) {
             throw new NokvException(FailureCode.OVERLOADED, "cannot read yet: "
                     + "the replicas of this node have not caught up with version "

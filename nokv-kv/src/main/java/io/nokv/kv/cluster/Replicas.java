@@ -2,6 +2,8 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
+import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.rpc.Patience;
@@ -10,7 +12,6 @@ import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.gc.SafePoints;
 import io.nokv.kv.gc.VersionRanges;
 import io.nokv.kv.leader.Position;
-import io.nokv.kv.mvcc.DeadRows;
 import io.nokv.kv.replica.RegionFences;
 import io.nokv.kv.replica.RegionLayout;
 import io.nokv.kv.store.KvStore;
@@ -27,13 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the replicas of this node, up to the versions that their leaders have reported as resolved. Thread-safe. */
 final class Replicas {
-    /** What is learned of deleted rows must hear of every write; the leader alone does that. */
-    private static final DeadRows UNKNOWN = new DeadRows(Integer.MAX_VALUE, _ -> {});
+    /** Statements do not wait for a replica during this time after it has missed a deadline. */
+    private static final long LAGGING_NANOS = 100_000_000L;
 
     private static final int CACHED_SETS = 16;
 
-    /** @param version of the region's range */
-    private record Known(long version, Position position) {}
+    /**
+     * @param version of the region's range
+     * @param dueNanos the time until which it is worth waiting for the replica to reach the position
+     */
+    private record Known(long version, Position position, long dueNanos) {}
 
     /** The last position that the replica has reached, and a newer one that it may not have reached yet. */
     private record Positions(@Nullable Known reached, Known reported) {}
@@ -42,16 +46,22 @@ final class Replicas {
     private final Supplier<@Nullable RaftStore> store;
     private final LongSupplier lifetimeMillis;
     private final Scheduler scheduler;
+    private final Clock clock;
+    private final DeletedRuns deletedRuns;
+    /** The time at which each replica last missed a deadline. */
+    private final Map<Long, Long> laggedNanos = new ConcurrentHashMap<>();
     private final Map<Long, Positions> positions = new ConcurrentHashMap<>();
     /** The kept versions of the replicas by digest, so that a read of a snapshot does not decode them. Most replicas have the same ones. */
     private final Map<Long, VersionRanges> keptSets = new ConcurrentHashMap<>();
 
     /** @param store null while the node hosts no replicas */
-    Replicas(Engine engine, Supplier<@Nullable RaftStore> store, LongSupplier lifetimeMillis, Scheduler scheduler) {
+    Replicas(Engine engine, Supplier<@Nullable RaftStore> store, LongSupplier lifetimeMillis, Ports ports) {
         this.engine = engine;
         this.store = store;
         this.lifetimeMillis = lifetimeMillis;
-        this.scheduler = scheduler;
+        this.scheduler = ports.scheduler();
+this.clock = ports.clock();
+this.deletedRuns = new DeletedRuns(clock);
     }
 
     /** Returns the status of this node's replica if it serves, and has the range of {@code region}. */
@@ -68,16 +78,22 @@ final class Replicas {
 
     /** Notes what the leader of {@code region} has reported. */
     void learn(RegionDescriptor region, Position position) {
+        learn(region, position, 0);
+    }
+
+    /** @param waitNanos how long {@link #awaitReported} may wait; 0 unless the leader has also sent its commit index */
+    void learn(RegionDescriptor region, Position position, long waitNanos) {
         RegionStatus status = serving(region);
         if (status == null) {
             return;
         }
-        Known news = new Known(region.epoch().version(), position);
+        Known news = new Known(region.epoch().version(), position, clock.monotonicNanos() + waitNanos);
         positions.merge(region.id(), new Positions(null, news), (old, fresh) -> {
             if (old.reported.version != news.version) {
                 return fresh;
             }
             return position.resolved().isAfter(old.reported.position.resolved())
+            || (waitNanos > 0 && position.equals(old.reported.position))
                     ? new Positions(old.reported.position.index() <= status.applied() ? old.reported : old.reached,
                             news)
                     : old;
@@ -86,6 +102,27 @@ final class Replicas {
 
     void forget(long region) {
         positions.remove(region);
+        laggedNanos.remove(region);
+    }
+
+    DeletedRuns deletedRuns() {
+        return deletedRuns;
+    }
+
+    /** Waits briefly until the replica has everything up to {@code at}, if the leader has reported a position for that version. */
+    void awaitReported(RegionDescriptor region, Timestamp at) {
+        Positions known = positions.get(region.id());
+        if (known == null || at.isAfter(known.reported.position.resolved())) {
+            return;
+        }
+        long now = clock.monotonicNanos();
+        Long lagged = laggedNanos.get(region.id());
+        RegionStatus status = serving(region);
+        if (status != null && known.reported.dueNanos - now > 0 && !covers(known.reached, status, at)
+                && (lagged == null || now - lagged > LAGGING_NANOS)
+                && await(region, known.reported.position.index(), known.reported.dueNanos - now) == null) {
+            laggedNanos.put(region.id(), now);
+        }
     }
 
     /** Returns a reader of the replica if that is known to have everything up to {@code at}. Its reads are OVERLOADED once the replica is gone. */
@@ -159,7 +196,7 @@ final class Replicas {
 
     private SnapshotReader reader(RegionDescriptor region, RegionStatus before, Timestamp at) {
         RegionLayout layout = new RegionLayout(region.range());
-        return new SnapshotReader(new KvStore(engine, engine, UNKNOWN, () -> {
+        return new SnapshotReader(new KvStore(engine, engine, deletedRuns.observer(), () -> {
             SafePoints safePoints = safePoints(layout, at);
             RegionStatus now = serving(region);
             if (now == null || now.peerId() != before.peerId()) {

@@ -226,7 +226,19 @@ final class CommitQueue {
         }
     }
 
-    /** Waits until the commits up to {@code version} are durable; they have their places. Fails if the leadership ends first. */
+    /** Works like {@link #awaitPlaced} if that needs no wait, and otherwise does nothing. */
+    void markPlaced(Timestamp version) {
+        guard.lock();
+        try {
+            if (batch == null) {
+                placed = Timestamp.max(placed, version);
+            }
+        } finally {
+            guard.unlock();
+        }
+    }
+
+/** Waits until the commits up to {@code version} are durable; they have their places. Fails if the leadership ends first. */
     void awaitDurable(Timestamp version) {
         WriteTicket last = null;
         guard.lock();

@@ -236,12 +236,16 @@ public final class LedRegion implements AutoCloseable {
     }
 
     private void beginRead(Timestamp at) {
+        confirmLease(at);
+        queue.awaitPlaced(at);
+    }
+
+    private void confirmLease(Timestamp at) {
         requireLease();
         if (at.isAfter(leased)) {
             // A lost update only lowers the resolved version.
             leased = at;
-        }
-        queue.awaitPlaced(at);
+}
     }
 
     /**
@@ -270,7 +274,23 @@ public final class LedRegion implements AutoCloseable {
         return rows;
     }
 
-    /** Returns the newest version up to {@code at} of keys that are never staged, deletions included; {@link Timestamp#ZERO} where there is none. */
+    /** Returns the last change up to {@code at} of each key, without its value. The result may include commits that are not durable yet. */
+    public List<LastChange> lastChanges(List<byte[]> wanted, Timestamp at, LockHandler handler) {
+        beginRead(at);
+        List<LastChange> found = new ArrayList<>(wanted.size());
+        Set<Timestamp> cleared = new HashSet<>(0);
+        for (byte[] key : wanted) {
+            clearLocks(locks.on(key), at, cleared, handler);
+            WriteRecord record = staged().isEmpty() ? null : staged().versionAt(key, at);
+            record = record == null ? store.versionAt(key, at) : record;
+            found.add(record == null ? LastChange.NONE : new LastChange(record.commitTs(), record.isPresentAt(at.millis())));
+        }
+        engine.requireRows(term);
+        safePoint.ofRows().checkHistory(at, wanted);
+        return found;
+    }
+
+/** Returns the newest version up to {@code at} of keys that are never staged, deletions included; {@link Timestamp#ZERO} where there is none. */
     public List<Timestamp> newestVersions(List<byte[]> wanted, Timestamp at, LockHandler handler) {
         beginRead(at);
         List<Timestamp> versions = new ArrayList<>(wanted.size());
@@ -396,7 +416,14 @@ public final class LedRegion implements AutoCloseable {
         return new Position(writes.resolutionsAreDurable() ? resolved : Timestamp.ZERO, engine.durableIndex());
     }
 
-    /** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */
+    /** Returns a {@link #position} that reaches {@code at} unless an earlier commit is still in flight. Does not wait for commits. */
+    public Position positionAt(Timestamp at) {
+        confirmLease(at);
+        queue.markPlaced(at);
+        return position();
+    }
+
+/** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */
     public Timestamp oldestLock() {
         requireLease();
         Timestamp oldest = Timestamp.min(locks.oldest(), staged().oldest());

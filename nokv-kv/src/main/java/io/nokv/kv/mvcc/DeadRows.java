@@ -83,7 +83,9 @@ public final class DeadRows implements WriteObserver {
 
     private final int leastRows;
     private final Consumer<Deleted> scanner;
-    private final ConcurrentSkipListMap<byte[], Run> runs = new ConcurrentSkipListMap<>(Bytes.ORDER);
+    private final long reportedRows;
+    private final Consumer<byte[]> longRuns;
+private final ConcurrentSkipListMap<byte[], Run> runs = new ConcurrentSkipListMap<>(Bytes.ORDER);
 
     /** Guards what follows, and all changes of {@link #runs}; memory only. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -103,11 +105,33 @@ public final class DeadRows implements WriteObserver {
      * @param scanner is asked to scan where many rows were deleted, once they are so for readers; must not wait
      */
     public DeadRows(int leastRows, Consumer<Deleted> scanner) {
+        this(leastRows, scanner, Long.MAX_VALUE, _ -> {});
+    }
+
+    private DeadRows(int leastRows, Consumer<Deleted> scanner, long reportedRows, Consumer<byte[]> longRuns) {
+        this.reportedRows = reportedRows;
+        this.longRuns = longRuns;
         this.leastRows = leastRows;
         this.scanner = scanner;
     }
 
-    int leastRows() {
+    /**
+     * Returns an instance that learns nothing, for rows whose writes it cannot observe.
+     *
+     * @param longRuns receives the first user key of each run of {@code rows} deleted rows that a scan walks through
+     */
+    public static DeadRows reporting(long rows, Consumer<byte[]> longRuns) {
+        return new DeadRows(Integer.MAX_VALUE, _ -> {}, rows, longRuns);
+    }
+
+    /** Notes that a scan has walked through so many deleted rows from {@code first} on. */
+    void walked(StoredKey first, long rows) {
+        if (rows == reportedRows) {
+            longRuns.accept(VersionedKey.userKeyOf(first.copy()));
+        }
+    }
+
+int leastRows() {
         return leastRows;
     }
 

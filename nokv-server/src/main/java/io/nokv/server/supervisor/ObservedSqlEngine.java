@@ -348,6 +348,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public void joinPreparation() {
+            executor.joinPreparation();
+        }
+
+@Override
         public boolean hasVersion() {
             return executor.hasVersion();
         }

@@ -131,4 +131,10 @@ public interface SqlExecutor extends AutoCloseable {
     /** Rolls back and closes open results. */
     @Override
     void close();
+
+    /**
+     * Declares that the client had already requested the execution of the statement that was prepared last when its preparation began. Both then
+     * share one request for the latest version. Call it right before {@link #execute}.
+     */
+    default void joinPreparation() {}
 }

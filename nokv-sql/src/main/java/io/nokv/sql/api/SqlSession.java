@@ -136,4 +136,7 @@ public interface SqlSession extends AutoCloseable {
     /** Rolls back and closes open results. */
     @Override
     void close();
+
+    /** See {@link SqlExecutor#joinPreparation}. */
+    default void joinPreparation() {}
 }

@@ -14,6 +14,7 @@ import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The execution of a statement that locks rows. It reads the latest version, and starts again at a later one if a row has changed before it was
@@ -24,8 +25,17 @@ final class LockingAttempts {
     private static final int MAX_REREADS = 3;
     /** The beginnings of the SQLSTATEs for which claimed changes are not at fault: conflicts, deadlocks, lock timeouts and outages of the server. */
     private static final List<String> TRANSIENT_STATES = List.of("40", "55P03", "08", "53000", "53100", "57P", "58");
+/** The beginnings of the SQLSTATEs that end a statement whatever its locks are: cancellations and outages. */
+    private static final List<String> INTERRUPTIONS = List.of("57", "08", "53000", "58");
 
-    private final SessionContext context;
+    /** When the first attempt acquires its locks in a cluster. The later ones acquire each lock at once, and wait for it. */
+    enum Timing {
+        AT_ONCE, AT_END,
+        /** The caller commits next, and runs the statement again after 40001. */
+        WITH_COMMIT
+    }
+
+private final SessionContext context;
     private final Clock clock;
 
     LockingAttempts(SessionContext context) {
@@ -48,9 +58,9 @@ final class LockingAttempts {
      *
      * @param mark the start of the statement in the transaction
      */
-    SqlResult run(Run run, NamespaceTxn txn, int mark, LockEscalation escalation, Function<Run, SqlResult> attempt) {
-        try {
-            return runUntilSettled(run, txn, mark, escalation, attempt);
+    SqlResult run(Run run, NamespaceTxn txn, int mark, LockEscalation escalation, Timing timing, Function<Run, SqlResult> attempt) {
+try {
+return runUntilSettled(run, txn, mark, escalation, timing, attempt);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             SqlFailure failure = SqlErrors.of(e);
             txn.noteFailure(failure.sqlState() + ": " + failure.getMessage(),
@@ -76,7 +86,7 @@ final class LockingAttempts {
     }
 
     private SqlResult runUntilSettled(Run run, NamespaceTxn txn, int mark, LockEscalation escalation,
-            Function<Run, SqlResult> attempt) {
+            Timing timing, Function<Run, SqlResult> attempt) {
         context.advisoryLocks.restartStatement();
         if (!run.plan().locks()
                 && !run.plan().hasPart(LockingAttempts::takesLocks)) {
@@ -89,6 +99,8 @@ final class LockingAttempts {
                 || (!context.keepsSnapshot() && (!inBlock || transaction.mayAdvance()));
         long start = clock.monotonicNanos();
         int rereads = 0;
+        // A repetition would count as a failed attempt of the claimed changes.
+        boolean mayDefer = timing != Timing.AT_ONCE && !run.plan().claims();
         for (long spentMillis = 0;; spentMillis = (clock.monotonicNanos() - start) / 1_000_000L) {
             if (run.timeoutMillis() > 0 && spentMillis >= run.timeoutMillis()) {
                 throw SqlState.CANCELLED
@@ -99,8 +111,16 @@ final class LockingAttempts {
             }
             StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS,
                     context.isReadCommitted() ? transaction.exclusiveLocksLeft() : 0, escalation);
+            Run current = run.with(locks, spentMillis);
+            boolean defers = mayDefer && txn.deferLocks();
+            mayDefer = false;
             try {
-                SqlResult result = attempt.apply(run.with(locks, spentMillis));
+                SqlResult result = defers ? deferring(current, txn, timing, attempt) : attempt.apply(current);
+                if (result == null) {
+                    txn.rollbackTo(mark);
+                    context.advisoryLocks.restartStatement();
+                    continue;
+                }
                 transaction.lockedExclusively(locks.lockedExclusively());
                 return inBlock ? advanced(result, locks) : result;
             } catch (SqlFailure e) {
@@ -118,6 +138,32 @@ final class LockingAttempts {
             context.advisoryLocks.restartStatement();
             if (inBlock) {
                 transaction.restarted();
+            }
+        }
+    }
+
+/** Runs an attempt whose locks are deferred. Returns null if it must be repeated, because it would have waited or met a changed row. */
+    private static @Nullable SqlResult deferring(Run run, NamespaceTxn txn, Timing timing, Function<Run, SqlResult> attempt) {
+        SqlResult result;
+        try {
+            result = attempt.apply(run);
+        } catch (RuntimeException e) {
+            // An error such as a duplicate key counts only if no holder of a lock is about to remove its cause.
+            if (INTERRUPTIONS.stream().anyMatch(SqlErrors.of(e).sqlState()::startsWith) || txn.acquireDeferredLocks()) {
+                throw e;
+            }
+            if (timing == Timing.WITH_COMMIT) {
+                throw SqlState.CONFLICT.failure("could not serialize access due to concurrent update; run the statement again");
+            }
+            return null;
+        }
+        boolean isValid = false;
+        try {
+            isValid = timing == Timing.WITH_COMMIT || txn.acquireDeferredLocks();
+            return isValid ? result : null;
+        } finally {
+            if (!isValid) {
+                result.close();
             }
         }
     }

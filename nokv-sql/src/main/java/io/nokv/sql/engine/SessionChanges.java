@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.port.Ports;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.DirectChange;
@@ -12,6 +13,7 @@ import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.ChangeParts;
 import io.nokv.sql.change.Changes;
 import io.nokv.sql.change.QuotaProgress;
+import io.nokv.sql.engine.LockingAttempts.Timing;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
@@ -29,6 +31,7 @@ import io.nokv.sql.temp.TempSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -100,23 +103,24 @@ final class SessionChanges {
         if (run.plan().claims()) {
             return changeAlone(run, statement);
         }
-        try (NamespaceTxn alone = context.namespace.begin()) {
-            return attempts.run(run, alone, alone.mark(), new LockEscalation(),
+        try (NamespaceTxn alone = context.namespace.begin(StatementScope.claimVersion())) {
+            return attempts.run(run, alone, alone.mark(), new LockEscalation(), Timing.AT_END,
                     attempt -> statement.apply(attempt, alone));
         }
     }
 
     private SqlResult changeAlone(Run whole, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
         LockEscalation escalation = new LockEscalation();
+AtomicBoolean isFirst = new AtomicBoolean(true);
         return retrying(whole, run -> {
             escalation.escalate();
             SqlResult result = null;
-            try (NamespaceTxn alone = context.namespace.begin()) {
+            try (NamespaceTxn alone = context.namespace.begin(StatementScope.claimVersion())) {
                 if (run.plan().locks()) {
                     // The items that other workers have just claimed are then gone, instead of locked until the next sync.
                     alone.readUnsynced();
                 }
-                result = attempts.run(run, alone, alone.mark(), escalation, each -> statement.apply(each, alone));
+                result = attempts.run(run, alone, alone.mark(), escalation, isFirst.getAndSet(false) ? Timing.WITH_COMMIT : Timing.AT_ONCE, each -> statement.apply(each, alone));
                 context.advisoryLocks.requireNotLost();
                 alone.commit();
                 return result;
@@ -158,7 +162,7 @@ final class SessionChanges {
         NamespaceTxn txn = attempts.join(run);
         int mark = txn.mark();
         try {
-            SqlResult result = attempts.run(run, txn, mark, new LockEscalation(),
+            SqlResult result = attempts.run(run, txn, mark, new LockEscalation(), Timing.AT_END,
                     attempt -> statement.apply(attempt, txn));
             transaction.changed(run.plan().claims() ? 1 : 0);
             return result;

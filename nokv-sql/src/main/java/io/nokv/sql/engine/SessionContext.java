@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
@@ -54,6 +55,8 @@ final class SessionContext {
     /** The collector of the running statement's calls of setval, or null. */
     private @Nullable AssignedSequences assigned;
     private boolean forbidsStaleReads;
+/** The last statement for which a READ COMMITTED transaction has advanced. */
+    private @Nullable StatementScope advancedFor;
     private @Nullable SessionRules rules;
     /** The settings from which {@link #rules} was derived. */
     private Map<String, String> settingsOfRules = Map.of();
@@ -154,7 +157,7 @@ final class SessionContext {
             return reader.apply(txn);
         }
         try (NamespaceView view = namespace
-                .view(pin.isSet() ? pin.version(namespace, options.mount(), engine.ports().clock()) : 0)) {
+                .view(pin.isSet() ? pin.version(namespace, options.mount(), engine.ports().clock()) : StatementScope.currentVersion())) {
             return reader.apply(view);
         }
     }
@@ -231,8 +234,9 @@ final class SessionContext {
         if (transaction.inBlock()) {
             return transaction.isDirty() ? null : namespace.view(transaction.begin().version());
         }
-        return CallContext.current().withMaxStalenessMillis(forbidsStaleReads ? 0 : options.maxStalenessMillis())
-                .call(() -> namespace.view(0));
+        long stalenessMillis = forbidsStaleReads ? 0 : options.maxStalenessMillis();
+        return CallContext.current().withMaxStalenessMillis(stalenessMillis)
+                .call(() -> namespace.view(stalenessMillis == 0 ? StatementScope.claimVersion() : 0));
     }
 
     /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */
@@ -258,8 +262,11 @@ final class SessionContext {
     /** Moves to the version of the next statement. The planner also calls it, so that it finds the tables of that version. */
     void advanceForStatement(boolean continuesBatch) {
         boolean hasNewLock = advisoryLocks.takeAcquired();
-        if ((isReadCommitted() && !continuesBatch) || (hasNewLock && !keepsSnapshot())) {
+        StatementScope statement = StatementScope.current();
+        boolean hasAdvanced = continuesBatch || (statement != null && statement.equals(advancedFor));
+        if ((isReadCommitted() && !hasAdvanced) || (hasNewLock && !keepsSnapshot())) {
             transaction.advance();
+            advancedFor = statement;
         }
     }
 

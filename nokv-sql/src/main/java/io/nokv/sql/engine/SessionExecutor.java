@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.port.StatementScope;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -48,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +91,12 @@ final class SessionExecutor implements SqlExecutor {
     private boolean inBatch;
     /** Whether the next execution is a later row of a batch. All its rows start from one version. */
     private boolean continuesBatch;
-    private boolean closed;
+    /** The scope of the last preparation, or of the last execution in a batch. */
+    private StatementScope lastScope = new StatementScope();
+    /** The result of the last preparation, until the next execution. */
+    private @Nullable PreparedSql lastPrepared;
+    private boolean joinsPreparation;
+private boolean closed;
 
     /**
      * @param namespace as the session may see it
@@ -124,6 +131,32 @@ final class SessionExecutor implements SqlExecutor {
     @Override
     public PreparedSql prepare(String sql, List<Column.Type> declared) {
         requireOpen();
+        joinsPreparation = false;
+        lastPrepared = null;
+        lastScope = new StatementScope();
+        PreparedSql prepared = lastScope.run(() -> plan(sql, declared));
+        lastPrepared = prepared;
+        return prepared;
+    }
+
+    @Override
+    public void joinPreparation() {
+        joinsPreparation = true;
+    }
+
+    /** Runs a query or a change with its scope. The rows of a batch in a transaction count as one statement. */
+    @SuppressWarnings("ReferenceEquality") // An equal statement may have been prepared earlier.
+    private <T> T inScope(PreparedSql statement, Supplier<T> work) {
+        boolean continues = (joinsPreparation && statement == lastPrepared) || (continuesBatch && transaction.inBlock());
+        joinsPreparation = false;
+        lastPrepared = null;
+        lastScope = continues ? lastScope : new StatementScope();
+        // Definitions, and calls of setval, read the catalog after their own commits.
+        Prepared planned = statement instanceof SharedStatement shared ? shared.shared() : statement instanceof Prepared own ? own : null;
+        return planned == null || planned.setsSequence() ? work.get() : lastScope.run(work);
+    }
+
+    private PreparedSql plan(String sql, List<Column.Type> declared) {
         return switch (StatementParser.definition(sql)) {
             case ParsedStatement.EnablePostgresMode enable -> new EnablePostgresMode(sql, enable.isPreview());
             case ParsedStatement.SetRegexRules set -> new SetRegexRules(sql, set.usesRe2());
@@ -169,6 +202,10 @@ final class SessionExecutor implements SqlExecutor {
     public SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
         requireOpen();
+        return inScope(statement, () -> dispatch(statement, parameters, statementId, maxRows, timeoutMillis));
+    }
+
+    private SqlResult dispatch(PreparedSql statement, List<Object> parameters, long statementId, long maxRows, long timeoutMillis) {
         try {
             context.beginStatement(continuesBatch);
             continuesBatch = inBatch;
@@ -201,7 +238,7 @@ final class SessionExecutor implements SqlExecutor {
         inBatch = true;
         try {
             long[] counts = statement instanceof Prepared prepared && rows.size() > 1 && transaction.inBlock()
-                    ? insertAll(prepared, rows, statementId, timeoutMillis)
+                    ? inScope(prepared, () -> insertAll(prepared, rows, statementId, timeoutMillis))
                     : null;
             return counts != null
                     ? counts
@@ -451,6 +488,8 @@ final class SessionExecutor implements SqlExecutor {
 
     @Override
     public void commit() {
+// The version of an earlier preparation lacks this commit.
+lastPrepared = null;
         translated(() -> transaction.end(true));
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.error.Invariant;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.RowLockRequest;
@@ -52,7 +53,7 @@ final class SessionTransaction {
     /** Returns the transaction of the namespace, and begins it if necessary. */
     NamespaceTxn begin() {
         if (txn == null) {
-            txn = namespace.begin();
+            txn = namespace.begin(StatementScope.claimVersion());
             dirty = false;
             hadLockingClause = false;
             lockedForWrite = 0;

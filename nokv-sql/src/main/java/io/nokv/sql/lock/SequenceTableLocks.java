@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.SequenceLocks;
 import java.util.Objects;
@@ -53,7 +54,11 @@ public final class SequenceTableLocks implements SequenceLocks {
             // The statement has the lock, and its commit checks the definition.
             return holder;
         }
-        TableWriter storage = tables().forConstraints();
+        // No commit validates what is read below, so the lock must be held first.
+        if (!transaction().acquireDeferredLocks()) {
+            throw SqlState.CONFLICT.failure("another transaction has locked or changed a row that the statement needs; run the statement again");
+        }
+TableWriter storage = tables().forConstraints();
         new StatementLocks(transaction(), clock, execution.terms().session().lockTimeoutMillis())
                 .awaitTable(execution, storage, holder, Mode.WRITE, Policy.WAIT);
         return storage.latest(holder);

@@ -398,6 +398,9 @@ final class PostgresSession implements AutoCloseable {
                     transaction.beginImplicit();
                 }
                 Statement statement = preparer.prepare(current, Preparer.NO_TYPES);
+                if (statement.command() == null) {
+                    session.joinPreparation();
+                }
                 executes(statement);
                 boolean isLong = statement.mayTakeLong(false);
                 if (!severalStatements && statement.prepared() != null) {

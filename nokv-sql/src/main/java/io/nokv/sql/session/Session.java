@@ -127,6 +127,11 @@ public final class Session implements SqlSession {
     }
 
     @Override
+    public void joinPreparation() {
+        executor.joinPreparation();
+    }
+
+@Override
     public void checkSyntax(String sql) {
         executor.checkSyntax(sql);
     }

@@ -89,7 +89,28 @@ final class HeldLocks {
         return true;
     }
 
-    /** Returns those of {@code locks} that an owner does not hold. */
+    /** Returns the keys at which an owner may have locks, in order. */
+    synchronized List<byte[]> keysOf(long id) {
+        Owner owner = owners.get(id);
+        return owner == null ? List.of() : List.copyOf(owner.groups.keySet());
+    }
+
+    /** Voids the requests of an owner, because a renewal is about to restore its locks. */
+    synchronized void voidRequests(long id) {
+        pending.forEach(request -> request.isVoid |= request.owner == id);
+    }
+
+    /** Forgets the locks that the leader of {@code keys} has released for a request, unless a table may have received them again meanwhile. */
+    synchronized void released(Pending request, Span keys) {
+        Owner owner = owners.get(request.owner);
+        if (owner != null && !request.isVoid) {
+            Map<byte[], Set<Lock>> groups = owner.groups.subMap(keys.from(), keys.to());
+            groups.values().forEach(locks -> owner.count -= locks.size());
+            groups.clear();
+        }
+    }
+
+/** Returns those of {@code locks} that an owner does not hold. */
     synchronized List<Lock> notHeld(long id, List<Lock> locks) {
         Owner owner = owners.get(id);
         return locks.stream()

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks of a store with several servers. One leader has the table, and this class renews the leases of the local owners and restores their locks at
@@ -59,6 +60,11 @@ public final class LeasedRowLocks extends RowLocks {
     }
 
     @Override
+    public @Nullable LockBatches batches() {
+        return service instanceof RegionalLocks regional ? regional.batches() : null;
+    }
+
+@Override
     public byte[] serve(byte[] request) {
         try {
             return LockMessages.serve(local, request);

@@ -27,6 +27,8 @@ final class LockMessages implements LockService {
     private static final int BLOCKERS = 7;
     private static final int USAGE = 8;
     private static final int REPORT_WAIT = 9;
+/** The call of {@link LockBatchMessages}, which needs format 8. */
+static final int BATCH = 10;
 
     // The positions in these lists are the codes in messages.
     private static final List<Mode> MODES = List.of(Mode.SHARE, Mode.WRITE, Mode.EXCLUSIVE);
@@ -74,12 +76,12 @@ final class LockMessages implements LockService {
         return service instanceof LockLeader root ? root.table() : (LockTable) service;
     }
 
-    private static Request request(ByteReader in) {
+    static Request request(ByteReader in) {
         return new Request(in.u64(), in.u64(), in.varint(), list(in, ByteReader::u64), code(in, MODES),
                 code(in, POLICIES), in.varint(Integer.MAX_VALUE));
     }
 
-    private static void writeOutcomes(ByteWriter out, List<Outcome> outcomes) {
+    static void writeOutcomes(ByteWriter out, List<Outcome> outcomes) {
         out.varint(outcomes.size());
         outcomes.forEach(outcome -> out.varint(OUTCOMES.indexOf(outcome)));
     }
@@ -141,10 +143,17 @@ final class LockMessages implements LockService {
     }
 
     private List<Outcome> send(int call, Request request) {
-        ByteWriter out = new ByteWriter().u8(call).u64(request.owner()).u64(request.version()).varint(request.mount());
+        return outcomes(send(write(new ByteWriter().u8(call), request)));
+    }
+
+    static List<Outcome> outcomes(ByteReader in) {
+        return list(in, each -> code(each, OUTCOMES));
+    }
+
+    static ByteWriter write(ByteWriter out, Request request) {
+        out.u64(request.owner()).u64(request.version()).varint(request.mount());
         write(out, request.inodes());
-        out.varint(MODES.indexOf(request.mode())).varint(POLICIES.indexOf(request.policy())).varint(request.wanted());
-        return list(send(out), in -> code(in, OUTCOMES));
+        return out.varint(MODES.indexOf(request.mode())).varint(POLICIES.indexOf(request.policy())).varint(request.wanted());
     }
 
     @Override
@@ -196,7 +205,7 @@ final class LockMessages implements LockService {
         return values.get(in.varint(values.size() - 1));
     }
 
-    private static <T> List<T> list(ByteReader in, Function<ByteReader, T> element) {
+    static <T> List<T> list(ByteReader in, Function<ByteReader, T> element) {
         List<T> values = new ArrayList<>();
         for (int left = in.varint(in.remaining()); left > 0; left--) {
             values.add(element.apply(in));

@@ -11,7 +11,11 @@ interface LockService {
     record Lock(long mount, long inode, Mode mode) {}
 
     /** A request of an owner that reads at {@code version}. */
-    record Request(long owner, long version, long mount, List<Long> inodes, Mode mode, Policy policy, int wanted) {}
+    record Request(long owner, long version, long mount, List<Long> inodes, Mode mode, Policy policy, int wanted) {
+        List<Lock> locks() {
+            return inodes.stream().map(inode -> new Lock(mount, inode, mode)).toList();
+        }
+    }
 
     /**
      * Returns the outcomes for the first inodes of the request. Returns none if the request is for WRITE locks and no transaction uses other locks;

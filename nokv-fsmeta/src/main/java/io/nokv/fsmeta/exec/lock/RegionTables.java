@@ -2,11 +2,14 @@ package io.nokv.fsmeta.exec.lock;
 
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
+import io.nokv.fsmeta.exec.lock.LockBatchMessages.AtCommit;
+import io.nokv.fsmeta.exec.lock.LockService.Lock;
 import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.RegionCalls.Region;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +44,40 @@ final class RegionTables {
             return new byte[0];
         }
         table.filled.await();
-        return LockMessages.serve(table.locks, request);
+        if (request[0] != LockMessages.BATCH) {
+            return LockMessages.serve(table.locks, request);
+        }
+        LockBatch batch = LockBatchMessages.decodeBatch(request);
+        return LockBatchMessages.encode(contains(region, batch.locks()) ? batch.run(table.locks::acquire, calls) : null);
+    }
+
+    private static boolean contains(Region region, List<Lock> locks) {
+        return locks.stream().map(HeldLocks::keyOf).allMatch(region.keys()::contains);
+    }
+
+    /** Holds a transaction's deferred locks during its commit, and releases all its locks if the commit succeeds. */
+    void aroundCommit(Region region, byte[] request, LongSupplier commit) {
+        region.requireLease();
+        sweep();
+        AtCommit wanted = LockBatchMessages.decodeAtCommit(request);
+        List<Lock> deferred = wanted.requests().stream().flatMap(each -> each.locks().stream()).toList();
+        if (!contains(region, deferred)) {
+            return;
+        }
+        Table table = find(region);
+        table.filled.await();
+        long version = 0;
+        try {
+            if (wanted.requests().stream().allMatch(each -> LockBatch.isComplete(each, table.locks.acquire(each)))) {
+                version = commit.getAsLong();
+            }
+        } finally {
+            if (version != 0) {
+                table.locks.releaseAll(wanted.owner(), version);
+            } else {
+                table.locks.release(wanted.owner(), deferred);
+            }
+        }
     }
 
     private synchronized @Nullable Table existing(Region region) {

@@ -51,6 +51,8 @@ final class RegionalLocks implements LockService {
     private final LockMessages root;
     private final RegionCalls.Service regions;
     private final HeldLocks held = new HeldLocks();
+private final RegionCalls calls;
+private final LockBatches batches;
     private final Map<Long, Wait> waitsBySession = new ConcurrentHashMap<>();
     private final AtomicLong waitNumbers = new AtomicLong();
     private final AtomicBoolean renewing = new AtomicBoolean();
@@ -66,7 +68,27 @@ final class RegionalLocks implements LockService {
         this.regions = calls.rowLocks();
         this.upgradeCheckedNanos = ports.clock().monotonicNanos() - UPGRADE_CHECK_NANOS;
         calls.serveHeldLocks(request -> LockMessages.encodeHeld(held.collect(LockMessages.decodeSpan(request))));
-        regions.serve(new RegionTables(calls, ports)::serve);
+        RegionTables tables = new RegionTables(calls, ports);
+        regions.serve(tables::serve);
+        calls.serveRelays(tables::aroundCommit);
+        this.calls = calls;
+        this.batches = new LockBatches(this, held, calls, runner.leadership());
+    }
+
+    /** See {@link RowLocks#batches}. */
+    @Nullable
+    LockBatches batches() {
+        if (!calls.supportsShortStatements()) {
+            return null;
+        }
+        // That format includes the one of regional locks.
+        held.becomeRegional();
+        return batches;
+    }
+
+    /** Returns whether a request for row locks or claims can go to the region's leader without a call to the root's leader. Does not wait. */
+    boolean needsOnlyRegions(Request request) {
+        return LockIds.isClaim(request.mount()) || runner.commitLog().lastChange(TOPIC) == usedAt;
     }
 
     /** A node that is late does no harm: the first table of a region collects its locks, and notifies it. */
@@ -170,10 +192,7 @@ final class RegionalLocks implements LockService {
                     .filter(i -> outcomes.get(i) == Outcome.LOCKED || (hasFailed && outcomes.get(i) == null))
                     .mapToObj(i -> lockOf(request, i)).toList();
             if (holds && held.isRegional() && !surplus.isEmpty()) {
-                TimeLimit.within(() -> OPTIONAL_CALL_NANOS, () -> {
-                    releaseInRegions(request.owner(), held.notHeld(request.owner(), surplus));
-                    return true;
-                });
+                releaseUnrecorded(request.owner(), surplus);
             }
         }
 
@@ -289,7 +308,15 @@ final class RegionalLocks implements LockService {
         }
     }
 
-    private void releaseInRegions(long owner, List<Lock> locks) {
+    /** Releases those of some locks that a table may have granted, but that the owner has not recorded. */
+    void releaseUnrecorded(long owner, List<Lock> locks) {
+        TimeLimit.within(() -> OPTIONAL_CALL_NANOS, () -> {
+            releaseInRegions(owner, held.notHeld(owner, locks));
+            return true;
+        });
+    }
+
+private void releaseInRegions(long owner, List<Lock> locks) {
         regions.forEachAvailable(locks.stream().sorted(Comparator.comparing(HeldLocks::keyOf, Bytes.ORDER)).toList(),
                 HeldLocks::keyOf, (own, leader) -> new LockMessages(leader).release(owner, own));
     }
@@ -318,7 +345,7 @@ final class RegionalLocks implements LockService {
         return incomplete;
     }
 
-    private void scheduleRenewal() {
+    void scheduleRenewal() {
         if (!closed && held.hasLocks() && renewing.compareAndSet(false, true)) {
             ports.scheduler().after(RENEW_NANOS, "row-lock-renewal", () -> {
                 try {
@@ -355,7 +382,9 @@ final class RegionalLocks implements LockService {
             if (locks.isEmpty()) {
                 continue;
             }
-            boolean isComplete = table.reclaim(owner, locks);
+            // The table may lack them because it has released them with a commit.
+held.voidRequests(owner);
+boolean isComplete = table.reclaim(owner, locks);
             List<Lock> released = held.notHeld(owner, locks);
             if (!released.isEmpty()) {
                 // The conflict may concern one of these, so the next round decides.

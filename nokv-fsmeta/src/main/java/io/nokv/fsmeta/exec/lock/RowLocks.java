@@ -12,6 +12,7 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row and advisory locks as one executor uses them. The subclasses differ in where the lock table is. Thread-safe.
@@ -59,7 +60,12 @@ public abstract sealed class RowLocks implements AdvisoryLockSource permits Loca
                 LockIds.ofSession(session));
     }
 
-    /** See {@link LockService#acquire}. */
+    /** Returns null unless this is a node of a cluster whose nodes all serve batches of locks. Does not wait. */
+    public @Nullable LockBatches batches() {
+        return null;
+    }
+
+/** See {@link LockService#acquire}. */
     abstract List<Outcome> acquire(LockService.Request request);
 
     /** Returns false if the leader is unreachable. */

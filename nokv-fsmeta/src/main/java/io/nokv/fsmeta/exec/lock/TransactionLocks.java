@@ -11,6 +11,8 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RefreshedRows;
+import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.RegionCalls.LastChange;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -29,6 +31,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +57,7 @@ public final class TransactionLocks implements Leaseholder {
     private final Map<Lock, LockedRow> lockedRows = new HashMap<>();
     /** The exclusive locks on guards. They belong to their rows, and do not count towards the limit. */
     private final Set<Lock> ofParents = new HashSet<>();
+private final DeferredLocks deferred;
     /** The guard at which the last request for parents has stopped. */
     private byte @Nullable [] busyGuard;
     /** Whether the table may have a lock of this owner. */
@@ -66,12 +70,58 @@ public final class TransactionLocks implements Leaseholder {
         this.runner = runner;
         this.txn = txn;
         this.owner = owner;
+        this.deferred = new DeferredLocks(locks, txn, owner, new Confirmations());
+    }
+
+    private final class Confirmations implements DeferredLocks.Holder {
+        @Override
+        public void register() {
+            registered = true;
+        }
+
+        @Override
+        public void renew() {
+            locks.keepAlive(owner, TransactionLocks.this);
+        }
+
+        @Override
+        public void confirm(RowProbe probe, LastChange change) {
+            if (guard(probe) && probe.isChecked() && change.exists()) {
+                lockedRows.putIfAbsent(probe.lock(), new LockedRow(probe.key(), txn.version()));
+            }
+        }
+    }
+
+    /** Makes the commit check the row of a probe if its lock requires that, and returns whether it does. */
+    private boolean guard(RowProbe probe) {
+        boolean isGuarded = probe.kind() == RowProbe.Kind.ROW && probe.lock().mode() != Mode.WRITE;
+        if (isGuarded) {
+            guarded.put(probe.lock(), probe.key());
+        }
+        return isGuarded;
+    }
+
+    public DeferredLocks deferred() {
+        return deferred;
+    }
+
+    /** Implements {@link io.nokv.fsmeta.api.NamespaceTxn#deferLocks} for a cluster that serves {@linkplain RowLocks#batches batches}. */
+    public void defer() {
+        busyGuard = null;
+        deferred.begin();
+    }
+
+    
+
+    /** Runs one attempt to commit, which may also acquire the deferred locks and release all locks. */
+    public CommitOutcome commit(Supplier<CommitOutcome> commit) {
+        return deferred.commit(registered, commit);
     }
 
     /** See {@link io.nokv.fsmeta.api.NamespaceTxn#lockRows}. */
     public List<Outcome> acquire(long mount, RowLockRequest request) {
         return acquire(new LockService.Request(owner, txn.version(), mount, request.inodes(), request.mode(),
-                request.policy(), request.wanted()), (granted, _) -> findChanged(granted));
+                request.policy(), request.wanted()), (granted, _) -> findChanged(granted), this::probesOfInodes);
     }
 
     /** Locks the stored keys of a table; see {@link io.nokv.fsmeta.api.TableWriter#lockKeys}. */
@@ -79,7 +129,8 @@ public final class TransactionLocks implements Leaseholder {
         return acquire(
                 new LockService.Request(owner, txn.version(), LockIds.claimSpace(mount), map(keys, LockIds::ofKey),
                         mode, policy, wanted),
-                (granted, positions) -> findChangedKeys(granted, map(positions, keys::get)));
+                (granted, positions) -> findChangedKeys(granted, map(positions, keys::get)),
+all -> probes(all, keys, RowProbe.Kind.ROW));
     }
 
     /** Every statement takes locks, and a stream would cost more than its few elements. */
@@ -100,7 +151,8 @@ public final class TransactionLocks implements Leaseholder {
             return Collections.nCopies(keys.size(), Outcome.LOCKED);
         }
         return acquire(new LockService.Request(owner, txn.version(), space, ids, Mode.SHARE, Policy.WAIT, ids.size()),
-                (_, positions) -> findDeleted(positions.stream().map(keys::get).toList()));
+                (_, positions) -> findDeleted(positions.stream().map(keys::get).toList()),
+all -> probes(all, keys, RowProbe.Kind.GUARD));
     }
 
     /**
@@ -178,7 +230,7 @@ public final class TransactionLocks implements Leaseholder {
      * @param hasChanged runs once the lock is complete
      */
     public Outcome acquireTable(long mount, byte[] key, Mode mode, Policy policy, BooleanSupplier hasChanged) {
-        return acquireShards(LockIds.claimSpace(mount), LockIds.ofKey(key), mode == Mode.WRITE, mode, policy,
+        return acquireShards(key, LockIds.claimSpace(mount), LockIds.ofKey(key), mode == Mode.WRITE, mode, policy,
                 hasChanged);
     }
 
@@ -193,7 +245,7 @@ public final class TransactionLocks implements Leaseholder {
             }
         }
         // A large transaction gets no further WRITE locks, and no commit check would replace this one.
-        return acquireShards(space, first + TABLE_SHARDS, mode == Mode.WRITE, mode == Mode.WRITE ? Mode.SHARE : mode,
+        return acquireShards(key, space, first + TABLE_SHARDS, mode == Mode.WRITE, mode == Mode.WRITE ? Mode.SHARE : mode,
                 policy, hasChanged);
     }
 
@@ -201,7 +253,7 @@ public final class TransactionLocks implements Leaseholder {
         return (owner >>> 1) % TABLE_SHARDS;
     }
 
-    private Outcome acquireShards(long space, long first, boolean isOneShard, Mode mode, Policy policy,
+    private Outcome acquireShards(byte[] key, long space, long first, boolean isOneShard, Mode mode, Policy policy,
             BooleanSupplier hasChanged) {
         requireNotLost();
         long from = isOneShard ? ownShard() : 0;
@@ -214,9 +266,14 @@ public final class TransactionLocks implements Leaseholder {
         if (missing.isEmpty()) {
             return Outcome.LOCKED;
         }
+        Policy waiting = policy == Policy.SKIP ? Policy.NOWAIT : policy;
+        if (isOneShard && tryDefer(new LockService.Request(owner, txn.version(), space, missing, mode, Policy.WAIT, 1),
+                all -> probes(all, List.of(key), RowProbe.Kind.DEFINITION))) {
+            return Outcome.LOCKED;
+        }
         while (!missing.isEmpty()) {
-            List<Outcome> outcomes = acquire(new LockService.Request(owner, txn.version(), space, missing, mode,
-                    policy == Policy.SKIP ? Policy.NOWAIT : policy, missing.size()), (_, _) -> List.of());
+            List<Outcome> outcomes = acquireNow(new LockService.Request(owner, txn.version(), space, missing, mode,
+                    waiting, missing.size()), (_, _) -> List.of(), null);
             if (outcomes.getLast() != Outcome.LOCKED) {
                 return outcomes.getLast();
             }
@@ -225,15 +282,52 @@ public final class TransactionLocks implements Leaseholder {
         return hasChanged.getAsBoolean() ? Outcome.CHANGED : Outcome.LOCKED;
     }
 
-    /** @param changed receives the granted locks and their positions in the request, and returns the indexes of those whose rows have changed */
-    private List<Outcome> acquire(LockService.Request request,
-            BiFunction<List<Lock>, List<Integer>, List<Integer>> changed) {
+    /**
+     * @param changed receives the granted locks and their positions in the request, and returns the indexes of those whose rows have changed
+     * @param probes receives all locks of the request, and returns the probe of each. If they pass, {@code changed} would find nothing
+     */
+    private List<Outcome> acquire(LockService.Request request, BiFunction<List<Lock>, List<Integer>, List<Integer>> changed,
+            Function<List<Lock>, List<RowProbe>> probes) {
         requireNotLost();
+        if (tryDefer(request, probes)) {
+            return Collections.nCopies(request.inodes().size(), Outcome.LOCKED);
+        }
+        LockBatches batches = request.policy() == Policy.SKIP && request.mode() != Mode.WRITE ? locks.batches() : null;
+        return acquireNow(request, changed, batches != null && batches.accepts(request) ? probes.apply(request.locks()) : null);
+    }
+
+    private static boolean checksRows(LockService.Request request) {
+        return request.mode() != Mode.WRITE || request.policy() == Policy.WAIT;
+    }
+
+    /** Postpones a request if the statement allows that, and returns whether it has. */
+    private boolean tryDefer(LockService.Request request, Function<List<Lock>, List<RowProbe>> probes) {
+        if (!deferred.accepts(request) || held.size() + request.inodes().size() > RowLockRequest.MAX_WRITE_LOCKS) {
+            return false;
+        }
+        List<Lock> all = request.locks();
+        List<RowProbe> checks = checksRows(request) ? probes.apply(all) : List.of();
+        checks.forEach(this::guard);
+        // A row that has been locked since its check needs no second one.
+        deferred.add(request, add(all), checks.stream().filter(probe -> probe.isChecked() && !lockedRows.containsKey(probe.lock())).toList());
+        return true;
+    }
+
+    private List<RowProbe> probes(List<Lock> all, List<byte[]> keys, RowProbe.Kind kind) {
+        return IntStream.range(0, all.size()).mapToObj(i -> new RowProbe(all.get(i), keys.get(i), kind, txn.written(keys.get(i)) == null)).toList();
+    }
+
+    /** @param candidates the probes of a SKIP request that runs as a batch, and otherwise null */
+    private List<Outcome> acquireNow(LockService.Request request, BiFunction<List<Lock>, List<Integer>, List<Integer>> changed,
+            @Nullable List<RowProbe> candidates) {
+        requireNotLost();
+        DeferredLocks.require(!deferred.isRejected());
         long mount = request.mount();
         boolean wasRegistered = registered;
         registered = true;
-        List<Outcome> outcomes = new ArrayList<>(locks.acquire(request));
-        if (outcomes.isEmpty()) {
+        DeferredLocks.Skipped batch = candidates == null ? null : deferred.skip(request, candidates);
+        List<Outcome> outcomes = new ArrayList<>(batch == null ? locks.acquire(request) : batch.outcomes());
+        if (outcomes.isEmpty() && batch == null) {
             registered = wasRegistered;
             return Collections.nCopies(request.inodes().size(), Outcome.LOCKED);
         }
@@ -253,7 +347,8 @@ public final class TransactionLocks implements Leaseholder {
             throw new NamespaceException(Reason.TOO_LARGE, "a transaction can lock at most " + RowLockRequest.MAX_LOCKS
                     + " rows; add a LIMIT, and commit after each batch");
         }
-        if (!all.isEmpty() && (request.mode() != Mode.WRITE || request.policy() == Policy.WAIT)) {
+        DeferredLocks.require(!deferred.isRejected());
+        if (!all.isEmpty() && checksRows(request) && (batch == null || !batch.areUnchanged())) {
             List<Lock> skipped = new ArrayList<>();
             for (int i : changed.apply(all, granted)) {
                 outcomes.set(granted.get(i), Outcome.CHANGED);
@@ -300,32 +395,38 @@ public final class TransactionLocks implements Leaseholder {
         return added;
     }
 
-    /** Returns the positions of the inodes that others have changed after the transaction's version. Every such change writes the attributes. */
-    private List<Integer> findChanged(List<Lock> granted) {
-        List<byte[]> keys = new ArrayList<>(
-                granted.stream().map(lock -> Keys.inode(lock.mount(), lock.inode())).toList());
+    /** Returns the rows with the attributes of inodes. Every change of an inode writes that row. */
+    private List<RowProbe> probesOfInodes(List<Lock> granted) {
+        List<byte[]> keys = map(granted, lock -> Keys.inode(lock.mount(), lock.inode()));
         RemoteReads remote = txn.remote();
         if (remote != null) {
             // The statement reads these rows again for their paths.
             remote.prefetch(keys);
         }
         List<byte[]> rows = txn.multiGet(keys);
+        List<RowProbe> probes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             Lock lock = granted.get(i);
-            if (rows.get(i) != null && NamespaceReads.decoded(keys.get(i), rows.get(i),
-                    InodeRecord::decode) instanceof InodeRecord.Located at) {
-                keys.set(i, Keys.dentry(lock.mount(), at.parent(), at.name()));
-            }
-            if (lock.mode() != Mode.WRITE) {
-                guarded.put(lock, keys.get(i));
-            }
+            byte[] key = rows.get(i) != null && NamespaceReads.decoded(keys.get(i), rows.get(i),
+                    InodeRecord::decode) instanceof InodeRecord.Located at
+                            ? Keys.dentry(lock.mount(), at.parent(), at.name())
+                            : keys.get(i);
+            // The commit validates the rows that this transaction has written.
+            probes.add(new RowProbe(lock, key, RowProbe.Kind.ROW, rows.get(i) != null && txn.written(key) == null));
         }
+        return probes;
+    }
+
+    /** Returns the positions of the inodes that others have changed after the transaction's version. */
+    private List<Integer> findChanged(List<Lock> granted) {
+        List<RowProbe> probes = probesOfInodes(granted);
+        probes.forEach(this::guard);
+        List<byte[]> keys = map(probes, RowProbe::key);
         View latest = runner.latest();
         List<View.Versioned> now = latest.version() <= txn.version() ? null : latest.multiGetVersioned(keys);
         List<Integer> changed = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            // The commit validates the rows that this transaction has written.
-            if (rows.get(i) == null || txn.written(keys.get(i)) != null) {
+            if (!probes.get(i).isChecked()) {
                 continue;
             }
             if (now != null && hasChanged(now.get(i), txn.version())
@@ -391,7 +492,7 @@ public final class TransactionLocks implements Leaseholder {
     }
 
     public void releaseSince(int mark) {
-        release(since(mark));
+release(since(mark), deferred.discard());
     }
 
     /** Notes that the statement which began at {@code mark} starts again, so its client has not seen the rows that it locked. */
@@ -404,6 +505,11 @@ public final class TransactionLocks implements Leaseholder {
     }
 
     private void release(List<Lock> some) {
+        release(some, Set.of());
+    }
+
+    /** @param unsent the locks that no table has */
+    private void release(List<Lock> some, Set<Lock> unsent) {
         if (some.isEmpty()) {
             return;
         }
@@ -416,7 +522,10 @@ public final class TransactionLocks implements Leaseholder {
         some.forEach(guarded::remove);
         some.forEach(ofParents::remove);
         some.forEach(lockedRows::remove);
-        locks.release(owner, some);
+        List<Lock> sent = unsent.isEmpty() ? some : some.stream().filter(lock -> !unsent.contains(lock)).toList();
+        if (!sent.isEmpty()) {
+            locks.release(owner, sent);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.format.FormatFeature;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
@@ -81,9 +83,9 @@ public final class ViewTable implements StoredViews {
                 || (open.get(key) == null && runner.viewAt(open.version()).get(key) != null));
     }
 
-    /** Returns the latest committed view, or the transaction's own change of it. */
+    /** Returns the committed view as of the start of the statement or later, or the transaction's own change of it. */
     private Optional<StoredView> newest(String mount, String name) {
-        NamespaceReads latest = mounts.reads(runner.latest(), mount);
+        NamespaceReads latest = mounts.reads(runner.latestFor(StatementScope.current()), mount);
         return find(open != null && isWritten(latest.mount, name) ? mounts.reads(open, mount) : latest, name);
     }
 
@@ -177,7 +179,11 @@ public final class ViewTable implements StoredViews {
 
     @Override
     public void drop(String mount, String name) {
-        changing.accept(txn -> txn.delete(Keys.view(mounts.number(txn, mount), name)));
+        changing.accept(txn -> {
+            long number = mounts.number(txn, mount);
+            txn.delete(Keys.view(number, name));
+            Topic.CATALOG.announce(txn, number);
+        });
     }
 
     @Override
@@ -254,6 +260,7 @@ public final class ViewTable implements StoredViews {
                                 + StoredView.MAX_BYTES + " bytes");
             }
             txn.put(Keys.view(reads.mount, name), row);
+Topic.CATALOG.announce(txn, reads.mount);
         });
     }
 }

@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
@@ -37,9 +38,17 @@ public class StoredTableReader implements TableReader {
     final long mount;
     private final View view;
     private final Runnable requireOpen;
+/** The statement for which the view was opened. Null if there is none, and for a transaction, which serves many. */
+    private final @Nullable StatementScope statement;
 
     /** @param requireOpen throws once the view is closed */
     public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen) {
+        this(runner, view, mount, requireOpen, null);
+    }
+
+    /** Creates the reader of a statement's view, which the statement may use after its scope has ended. */
+    public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen, @Nullable StatementScope statement) {
+        this.statement = statement;
         this.runner = runner;
         this.view = view;
         this.mount = mount;
@@ -110,6 +119,12 @@ public class StoredTableReader implements TableReader {
     }
 
     @Override
+    public final @Nullable StoredTable asOfStatement(StoredTable table) {
+        StatementScope running = StatementScope.current();
+        return call(() -> sameTable(newest(TableKeys.byId(mount, table.id()), running != null ? running : statement), table));
+    }
+
+    @Override
     public final List<Long> creators() {
         return call(() -> {
             byte[] key = TableKeys.part(mount, TableKeys.CREATORS);
@@ -120,10 +135,14 @@ public class StoredTableReader implements TableReader {
 
     /** Returns the view with the newest state of a key: this transaction if it has written the key, and otherwise the latest version. */
     private View newest(byte[] key) {
+        return newest(key, null);
+    }
+
+    private View newest(byte[] key, @Nullable StatementScope since) {
         if (view instanceof Txn txn && txn.written(key) != null) {
             return view;
         }
-        View latest = runner.latest();
+        View latest = runner.latestFor(since);
         return latest.version() >= view.version() ? latest : runner.ordered();
     }
 

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.table;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.record.TableRecord;
@@ -33,7 +34,8 @@ record TableCatalog(Txn txn, long mount) {
             throw new NamespaceException(Reason.TOO_LARGE, "the definition and the grants of table " + table.name()
                     + " take " + row.length + " bytes; the limit is " + StoredTable.MAX_DEFINITION_BYTES + " bytes");
         }
-        List<String> names = names(table);
+        Topic.CATALOG.announce(txn, mount);
+List<String> names = names(table);
         oldNames.stream().filter(name -> !names.contains(name))
                 .forEach(name -> txn.delete(TableKeys.name(mount, name)));
         byte[] link = new TableRecord.Link(table.name()).encode();
@@ -43,6 +45,7 @@ record TableCatalog(Txn txn, long mount) {
     }
 
     void delete(StoredTable table) {
+Topic.CATALOG.announce(txn, mount);
         txn.delete(TableKeys.byId(mount, table.id()));
         names(table).forEach(name -> txn.delete(TableKeys.name(mount, name)));
     }

@@ -4,12 +4,14 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -55,7 +57,12 @@ record TableReclaim(TxnRunner runner, Ports ports, Attempts attempts, long mount
             long began = ports.clock().monotonicNanos();
             byte[] from = next;
             ports.scheduler().makeWay();
-            next = attempts.run(txn -> deleteBatch(txn, from, end)).value();
+            next = attempts.run(txn -> {
+                if (Arrays.equals(prefix, TableKeys.catalogPrefix(mount))) {
+                    Topic.CATALOG.announce(txn, mount);
+                }
+                return deleteBatch(txn, from, end);
+            }).value();
             rest.accept(ports.clock().monotonicNanos() - began);
         }
         return true;

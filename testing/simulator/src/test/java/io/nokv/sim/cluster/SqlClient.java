@@ -35,7 +35,9 @@ final class SqlClient implements AutoCloseable {
 
     /** Works like {@link #run}, but prepares the statement again. */
     List<List<Object>> runText(String sql) {
-        return execute(session.prepare(sql), List.of());
+        PreparedSql statement = session.prepare(sql);
+session.joinPreparation();
+return execute(statement, List.of());
     }
 
     /** Returns the first value of a statement as a number. */
