@@ -21,7 +21,7 @@ interface GuardedChanges extends GuardedCalls {
     @Override
     default NamespaceTxn begin(long version) {
         rights().requireUser();
-        return new GuardedTxn(all().begin(version), rights(), () -> CallGuard.latest(all()),
+        return new GuardedTxn(all().begin(version), rights(), () -> CallGuard.latest(all()), all()::view,
                 new GuardedDrafts(all(), rights(), guard()));
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.JournalEntry;
@@ -15,28 +16,38 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableWriter;
+import io.nokv.fsmeta.exec.support.InodeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /** A transaction of one user, who must still have his rights when he commits. Not thread-safe. */
 final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn {
+    /** A short statement that has changed more inodes checks them at a new version. */
+    private static final int MAX_PATH_DEPENDENCIES = 64;
+
     private final Supplier<NamespaceView> latest;
+    private final LongFunction<NamespaceView> viewAt;
     private final StepRights steps;
     private final GuardedDrafts drafts;
     private final Set<String> changed = new TreeSet<>();
     /** The mounts that were changed with the right to change all of them. No inode was checked there. */
     private final Set<String> changedAsWhole = new TreeSet<>();
+private boolean isPrepared;
+/** Whether the commit depends on the paths of all inodes whose rights were checked. */
+private boolean hasGrantedPaths;
 
     /** @param latest opens a view of what others have committed */
-    GuardedTxn(NamespaceTxn all, Rights rights, Supplier<NamespaceView> latest, GuardedDrafts drafts) {
+    GuardedTxn(NamespaceTxn all, Rights rights, Supplier<NamespaceView> latest, LongFunction<NamespaceView> viewAt, GuardedDrafts drafts) {
         super(all, rights);
         this.latest = latest;
+this.viewAt = viewAt;
         this.drafts = drafts;
         this.steps = new StepRights(rights);
     }
@@ -275,13 +286,27 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     @Override
     public void prepare(Runnable tick) {
         try {
+            dependOnGrantedPaths();
             all.prepare(tick);
         } catch (NamespaceException e) {
             throw StepRights.shown(rights, changed, e);
         }
     }
 
-    @Override
+    /**
+     * Makes the commit of a single statement in a cluster fail if a changed inode has left its place since the statement's version. The check of the
+     * rights then needs no newer version.
+     */
+    private void dependOnGrantedPaths() {
+        if (!isPrepared && StatementScope.currentVersion() == all.version()
+                && steps.inside().values().stream().mapToLong(InodeSet::size).sum() <= MAX_PATH_DEPENDENCIES) {
+            steps.inside().forEach((mount, inodes) -> all.dependOnPaths(mount, Arrays.stream(inodes.toSortedArray()).boxed().toList()));
+            hasGrantedPaths = true;
+        }
+        isPrepared = true;
+    }
+
+@Override
     public long commit() {
         // The rights are checked after the long part of the commit.
         prepare(() -> {});
@@ -300,7 +325,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
             }
         }
         if (!steps.inside().isEmpty()) {
-            try (NamespaceView now = latest.get()) {
+            try (NamespaceView now = hasGrantedPaths ? viewAt.apply(all.version()) : latest.get()) {
                 steps.inside().forEach((mount, inodes) -> {
                     long[] sorted = inodes.toSortedArray();
                     for (int from = 0; from < sorted.length; from += Namespace.MAX_PAGE) {

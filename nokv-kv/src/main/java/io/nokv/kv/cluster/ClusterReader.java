@@ -16,7 +16,8 @@ final class ClusterReader implements RowReader {
     private final Regions regions;
     private final RegionReads reads;
     private final Timestamp at;
-private final boolean ofStatement;
+/** Null unless this is the reader of a statement. */
+private final @Nullable ReceivedRows received;
 
     ClusterReader(Regions regions, RegionReads reads, Timestamp at) {
         this(regions, reads, at, false);
@@ -24,7 +25,7 @@ private final boolean ofStatement;
 
     /** @param ofStatement whether a SQL statement has just requested the version, so that its reads prefer the local replicas; needs format 8 */
     ClusterReader(Regions regions, RegionReads reads, Timestamp at, boolean ofStatement) {
-        this.ofStatement = ofStatement;
+        this.received = ofStatement ? new ReceivedRows() : null;
         this.regions = regions;
         this.reads = reads;
         this.at = at;
@@ -39,7 +40,7 @@ private final boolean ofStatement;
     public @Nullable StoredRow get(byte[] key) {
         Patience patience = regions.clientPatience();
         return regions.router().retry(Regions.place(key), patience,
-                route -> reads.get(route, List.of(key), at, ofStatement, patience, ReadMeter.current())).getFirst();
+                route -> reads.get(route, List.of(key), at, received, patience, ReadMeter.current())).getFirst();
     }
 
     @Override
@@ -62,11 +63,11 @@ private final boolean ofStatement;
     private void read(List<byte[]> keys, Patience patience, List<StoredRow> into) {
         ReadMeter.Listener meter = ReadMeter.current();
         regions.forEach(keys, key -> key, patience, Router::isTransient,
-                (group, own) -> reads.get(group.route(), group.items(), at, ofStatement, own, meter)).forEach(into::addAll);
+                (group, own) -> reads.get(group.route(), group.items(), at, received, own, meter)).forEach(into::addAll);
     }
 
     @Override
     public Rows scan(byte[] from, byte @Nullable [] to, boolean reverse) {
-        return new ClusterScan(regions, reads, new KeyRange(from, to), reverse, at, ofStatement);
+        return new ClusterScan(regions, reads, new KeyRange(from, to), reverse, at, received != null);
     }
 }

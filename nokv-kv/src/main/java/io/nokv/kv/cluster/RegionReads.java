@@ -204,9 +204,7 @@ return new Got(rows, region.position());
 
     /** Waits until a statement can read the local replica at {@code at}, unless a call to the leader is probably faster. */
     void awaitReplica(Route route, Timestamp at) {
-        if (!regions.router().isLocal(route)) {
-            replicas.awaitReported(route.region(), at);
-        }
+        replicas.awaitReported(route.region(), at);
     }
 
     /** Returns whether a scan of the local replica would walk through many deleted rows. */
@@ -217,10 +215,14 @@ return new Got(rows, region.position());
     /**
      * Reads keys of one region; null where there is no row.
      *
-     * @param ofStatement whether further reads are likely to follow, which the local replica should serve
+     * @param received null unless a statement reads, whose further reads the local replica should serve
      */
-    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, boolean ofStatement, Patience patience, ReadMeter.Listener meter) {
-        if (ofStatement) {
+    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, @Nullable ReceivedRows received, Patience patience, ReadMeter.Listener meter) {
+        if (received != null && !regions.router().isLocal(route)) {
+            List<StoredRow> known = received.get(keys);
+            if (known != null) {
+                return known;
+            }
             awaitReplica(route, at);
         }
         SnapshotReader replica = resolvedReader(route, at);
@@ -235,12 +237,15 @@ return new Got(rows, region.position());
         List<StoredRow> rows = new ArrayList<>(keys.size());
         while (rows.size() < keys.size()) {
             long sentNanos = nanos();
-            boolean awaitsCommit = ofStatement && hasReplica(route);
+            boolean awaitsCommit = received != null && hasReplica(route);
             Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at, awaitsCommit), patience);
             counters.remoteReads.increment();
             replicas.learn(route.region(), got.position, awaitsCommit ? nanos() - sentNanos : 0);
             rows.addAll(got.rows);
             got.rows.forEach(row -> meter.read(route.region().id(), row == null ? 0 : row.value().length, false));
+        }
+        if (received != null) {
+            received.put(keys, rows);
         }
         return rows;
     }

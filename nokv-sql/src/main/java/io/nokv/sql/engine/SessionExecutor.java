@@ -490,7 +490,10 @@ private boolean closed;
     public void commit() {
 // The version of an earlier preparation lacks this commit.
 lastPrepared = null;
-        translated(() -> transaction.end(true));
+        translated(() -> new StatementScope().run(() -> {
+            transaction.end(true);
+            return true;
+        }));
     }
 
     @Override

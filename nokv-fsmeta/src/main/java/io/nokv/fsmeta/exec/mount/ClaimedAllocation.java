@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.memory.BoundedCache;
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
@@ -59,7 +60,7 @@ final class ClaimedAllocation implements InodeAllocation {
         List<Long> firsts = lacking.isEmpty()
                 ? List.of()
                 : peers.claimAll(lacking.stream().map(one -> new Peers.Claim(
-                        Keys.directory(mount, Inodes.directory(Inodes.group(one.seen().nextInode()))),
+                        counterOf(mount, one.seen().nextInode()),
                         one.seen().nextInode(), one.files())).toList());
         for (int i = 0; i < lacking.size(); i++) {
             Expected one = lacking.get(i);
@@ -74,6 +75,14 @@ final class ClaimedAllocation implements InodeAllocation {
     public long file(long mount, long directory, DirectoryState seen) {
         Range range = ranges.get(new Directory(mount, directory), _ -> new Range());
         long floor = seen.nextInode();
+        if (range.claimed == 0 && range.next >= range.end && Inodes.seq(floor) != 0 && StatementScope.currentVersion() != 0
+                && !peers.leads(counterOf(mount, floor))) {
+            long spare = spare(mount, directory, floor);
+            if (spare != 0) {
+                range.claimed++;
+                return spare;
+            }
+        }
         while (range.next >= range.end) {
             if (Inodes.seq(floor) == 0) {
                 // The fence is above every group, so nextInode still only grows.
@@ -82,14 +91,32 @@ final class ClaimedAllocation implements InodeAllocation {
             long group = Inodes.group(floor);
             int count = Math.clamp(range.claimed, 1, MAX_CLAIM);
             range.claimed += count;
-            range.next = peers.claim(Keys.directory(mount, Inodes.directory(group)), floor, count);
+            range.next = peers.claim(counterOf(mount, floor), floor, count);
             floor = Inodes.directory(group + 1);
             range.end = Math.min(range.next + count, floor);
         }
         return range.next++;
     }
 
-    @Override
+    private static byte[] counterOf(long mount, long inode) {
+        return Keys.directory(mount, Inodes.directory(Inodes.group(inode)));
+    }
+
+    /** Returns the first number of a SQL transaction in a directory, usually without a call. Returns 0 if the group is used up. */
+    private long spare(long mount, long directory, long floor) {
+        SpareNumbers spares = numbers.spares;
+        long number = spares.take(mount, directory, floor);
+        if (number != 0) {
+            return number;
+        }
+        int count = spares.claimSize(mount, directory, floor);
+        long first = peers.claim(counterOf(mount, floor), floor, count);
+        long end = Math.min(first + count, Inodes.directory(Inodes.group(floor) + 1));
+        spares.put(mount, directory, first + 1, end, count);
+        return first < end ? first : 0;
+    }
+
+@Override
     public long nextInode(long inode) {
         return inode + 1;
     }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
@@ -82,7 +83,11 @@ public final class SharedDirectoryCache extends DirectoryCache {
             remote.prefetch(keys);
             return reads;
         }
-        if (keys.size() < 2 || reads.view instanceof Txn) {
+        if (keys.size() > 1 && reads.view instanceof Txn && StatementScope.currentVersion() != 0) {
+            // A statement's reader keeps the rows that it has received from leaders.
+            reads.view.multiGet(keys);
+        }
+if (keys.size() < 2 || reads.view instanceof Txn) {
             return reads;
         }
         RowCache rows = new RowCache(reads.view);

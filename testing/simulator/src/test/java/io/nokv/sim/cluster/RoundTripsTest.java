@@ -4,6 +4,7 @@ import static io.nokv.sim.namespace.Clients.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.control.members.Member;
 import io.nokv.sim.cluster.BudgetTable.Column;
 import io.nokv.sim.cluster.BudgetTable.Tolerance;
 import io.nokv.sim.world.Knobs;
@@ -31,13 +32,15 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 class RoundTripsTest {
     private static final BudgetTable BUDGETS = new BudgetTable("round-trips.txt",
-            new Column("admin, 1", Tolerance.EXACT), new Column("user, 1", Tolerance.EXACT),
-            new Column("admin, 25", Tolerance.EXACT), new Column("user, 25", Tolerance.EXACT));
+            new Column("admin, 1", Tolerance.EXACT), new Column("user, 1", Tolerance.EXACT), new Column("no replica, 1", Tolerance.EXACT),
+            new Column("admin, 25", Tolerance.EXACT), new Column("user, 25", Tolerance.EXACT), new Column("no replica, 25", Tolerance.EXACT));
     private static final long ROUND_TRIP_NANOS = 200_000;
     private static final int DIRECTORIES = 23;
-    private static final int WARM_UP = 2;
+    private static final int WARM_UP = 3;
     private static final int SAMPLES = 5;
-    private static final long CLIENT_NODE = 3;
+private static final int ORIGIN_FRAMES = 9;
+    private static final long FOLLOWER = 3;
+private static final long WITHOUT_REPLICAS = 4;
     private static final String CLAIM = "UPDATE jobs SET state = 'running' WHERE id = (SELECT id FROM jobs"
             + " WHERE state = 'ready' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id";
     private static final String NEW_FILE = "INSERT INTO nokv.files (path, size) VALUES (?, 1)";
@@ -52,13 +55,14 @@ class RoundTripsTest {
     @Test
     void shortStatementsKeepTheirRoundTrips() {
         World world = new World(1, new Knobs(0, 0, 0, 0, 0, 0, 0, 200_000_000), "run the test again", null);
-        cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(3).withNamespace(), PlantedBug.NONE);
+        cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(4).withNamespace(), PlantedBug.NONE);
         world.run(() -> {
             cluster.begin();
-            cluster.await("all nodes serve", () -> cluster.serving().size() == 3);
             cluster.request("scheduling is paused",
                     coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
-            cluster.lead(Bytes.EMPTY, 1);
+            cluster.join(WITHOUT_REPLICAS, Member.State.ACTIVE);
+            cluster.await("all nodes serve", () -> cluster.serving().size() == 4);
+cluster.lead(Bytes.EMPTY, 1);
             cluster.serving().forEach(ClusterProcess::connectRowLocks);
             List<Long> directories = cluster.on(1, RoundTripsTest::fill);
             world.net().setUsual(new SimNet.Link(0, 0, 0));
@@ -81,7 +85,7 @@ class RoundTripsTest {
         try (SqlClient admin = new SqlClient(process, "admin")) {
             """
                     INSERT INTO nokv.files (path, type) SELECT '/data/d' || d, 'DIRECTORY' FROM generate_series(0, 22) d
-                    INSERT INTO nokv.files (path) SELECT '/data/d' || n % 23 || '/f' || n FROM generate_series(0, 199) n
+                    INSERT INTO nokv.files (path) SELECT '/data/d' || n % 23 || '/f' || n FROM generate_series(0, 2999) n
                     CREATE TABLE samples (id bigint PRIMARY KEY, batch int, inode bigint, score bigint)
                     CREATE INDEX ON samples (batch)
                     INSERT INTO samples SELECT n, n % 2, INODE_OF('/data/d' || n % 23 || '/f' || n), 0 FROM generate_series(0, 199) n
@@ -150,41 +154,54 @@ class RoundTripsTest {
 
     private void measureAll() {
         cluster.pause(3 * SimulatedCluster.SECOND);
-        for (String user : List.of("admin", "ada")) {
-            SqlClient client = cluster.on(CLIENT_NODE, process -> new SqlClient(process, user));
-            Map<String, List<List<Long>>> samples = new LinkedHashMap<>();
-            // The operations take turns, so that a read follows a commit.
-            for (int round = -WARM_UP; round < SAMPLES; round++) {
-                for (Operation operation : operations()) {
-                    long count = count(client, operation, round == SAMPLES - 1 ? user : null);
-                    if (round >= 0) {
-                        samples.computeIfAbsent(operation.name, _ -> new ArrayList<>()).add(List.of(count));
-                    }
+        measure("admin", FOLLOWER);
+        measure("ada", FOLLOWER);
+        measure("ada", WITHOUT_REPLICAS);
+        assertEquals(List.of(), cluster.stores().machine(WITHOUT_REPLICAS).store().regions());
+    }
+
+    private void measure(String user, long node) {
+        SqlClient client = cluster.on(node, process -> new SqlClient(process, user));
+        Map<String, List<List<Long>>> samples = new LinkedHashMap<>();
+        // The operations take turns, so that a read follows a commit.
+        for (int round = -WARM_UP; round < SAMPLES; round++) {
+            for (Operation operation : operations()) {
+                long count = count(node, client, operation, round == SAMPLES - 1 ? user + " on node " + node : null);
+                if (round >= 0) {
+                    samples.computeIfAbsent(operation.name, _ -> new ArrayList<>()).add(List.of(count));
                 }
             }
-            samples.forEach((name, all) -> trips.computeIfAbsent(name, _ -> new ArrayList<>())
-                    .addAll(BudgetTable.medians(all)));
         }
+        samples.forEach((name, all) -> trips.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(BudgetTable.medians(all)));
+    }
+
+    /** Returns the methods of the namespace and of SQL through which the current task makes a call. */
+    private static String origin() {
+        return StackWalker.getInstance().walk(frames -> frames
+                .filter(frame -> frame.getClassName().matches("io.nokv.(sql|fsmeta.(exec|access)).*") && !frame.getMethodName().matches("lambda.*|call"))
+                .map(frame -> frame.getClassName().replaceFirst(".*[.]", "") + "." + frame.getMethodName())
+                .limit(ORIGIN_FRAMES).collect(Collectors.joining(" < ")));
     }
 
     /** @param label names the run in the trace; null for no trace */
-    private long count(SqlClient client, Operation operation, String label) {
+    private long count(long node, SqlClient client, Operation operation, String label) {
         cluster.pause(ROUND_TRIP_NANOS);
         long start = cluster.world().nowNanos();
-        List<String> trace = new ArrayList<>();
+        boolean isTraced = label != null && Boolean.getBoolean("nokv.trace");
+List<String> trace = new ArrayList<>();
         Runnable stop = cluster.calls().observe(message -> {
-            if (message.isRequest(message.call())) {
-                trace.add("  %4.1f  %d -> %d  %s".formatted((cluster.world().nowNanos() - start) / (double) ROUND_TRIP_NANOS,
-                        message.caller(), message.callee(), message.call()));
-            }
+            if (isTraced && message.isRequest(message.call())) {
+                trace.add("  %4.1f  %d -> %d  %-14s  %s".formatted((cluster.world().nowNanos() - start) / (double) ROUND_TRIP_NANOS,
+                        message.caller(), message.callee(), message.call(), origin()));
+}
         });
-        long end = cluster.on(CLIENT_NODE, _ -> {
+        long end = cluster.on(node, _ -> {
             operation.work.accept(client);
             return cluster.world().nowNanos();
         });
         stop.run();
         long count = operation.requests + Math.round((end - start) / (double) ROUND_TRIP_NANOS);
-        if (label != null && Boolean.getBoolean("nokv.trace")) {
+        if (isTraced) {
             System.out.println(operation.name + ", " + label + ", " + cluster.leaders().size() + " regions: " + count);
             trace.forEach(System.out::println);
         }

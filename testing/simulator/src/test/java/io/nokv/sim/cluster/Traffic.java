@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 record Traffic(List<Call> calls, long raftMessages) {
     /** The ids of the calls whose requests begin with the id of the only region that serves them. */
     private static final Set<Integer> FOR_ONE_REGION = Set.of(2, 16, 17, 18, 19, 20, 21, 22, 25, 26, 31, 32, 41, 42, 56,
-            57, 58, 59, 60, 63, 101, 103, 110);
+            57, 58, 59, 60, 63, 101, 103, 110, 111, 112);
 
     /**
      * One request and its response.
