@@ -1,6 +1,7 @@
 package io.nokv.sim.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.recovery.ReplicaSync;
 import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.coordinator.Coordinator;
@@ -241,6 +242,11 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     }
 
     @Override
+    public String pendingUpgrade(int format) {
+        return format > StorageFormat.AUTOMATIC && !cluster.isFinalized() ? NOT_FINALIZED : null;
+    }
+
+@Override
     public boolean isIsolated() {
         return false;
     }

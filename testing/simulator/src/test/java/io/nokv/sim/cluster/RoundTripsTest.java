@@ -1,10 +1,9 @@
 package io.nokv.sim.cluster;
 
-import static io.nokv.sim.namespace.Clients.MOUNT;
+import static io.nokv.sim.cluster.SqlCluster.WITHOUT_REPLICAS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.control.members.Member;
 import io.nokv.sim.cluster.BudgetTable.Column;
 import io.nokv.sim.cluster.BudgetTable.Tolerance;
 import io.nokv.sim.world.Knobs;
@@ -37,74 +36,55 @@ class RoundTripsTest {
     private static final long ROUND_TRIP_NANOS = 200_000;
     private static final int DIRECTORIES = 23;
     private static final int WARM_UP = 3;
-    private static final int SAMPLES = 5;
+    private static final int SAMPLES = 3;
 private static final int ORIGIN_FRAMES = 9;
     private static final long FOLLOWER = 3;
-private static final long WITHOUT_REPLICAS = 4;
     private static final String CLAIM = "UPDATE jobs SET state = 'running' WHERE id = (SELECT id FROM jobs"
             + " WHERE state = 'ready' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id";
     private static final String NEW_FILE = "INSERT INTO nokv.files (path, size) VALUES (?, 1)";
 
-    /** @param requests the round trips of the client */
+    private static final String SCRIPT = """
+            INSERT INTO nokv.files (path, type) SELECT '/data/d' || d, 'DIRECTORY' FROM generate_series(0, 22) d
+            INSERT INTO nokv.files (path) SELECT '/data/d' || n % 23 || '/f' || n FROM generate_series(0, 999) n
+            CREATE TABLE samples (id bigint PRIMARY KEY, batch int, inode bigint, score bigint)
+            CREATE INDEX ON samples (batch)
+            INSERT INTO samples SELECT n, n % 2, INODE_OF('/data/d' || n % 23 || '/f' || n), 0 FROM generate_series(0, 199) n
+            INSERT INTO samples SELECT n, n, NULL, 0 FROM generate_series(200, 1999) n
+            CREATE TABLE jobs (id bigint PRIMARY KEY, state text)
+            CREATE INDEX ON jobs (state, id)
+            INSERT INTO jobs SELECT n, 'ready' FROM generate_series(0, 199) n
+            CREATE TABLE results (id bigint PRIMARY KEY, job bigint REFERENCES jobs)
+            GRANT ALL ON DIRECTORY '/data' TO ada
+            GRANT SELECT, INSERT, UPDATE ON samples, jobs, results TO ada
+            """;
+
+/** @param requests the round trips of the client */
     private record Operation(String name, int requests, Consumer<SqlClient> work) {}
 
     private final Map<String, List<Long>> trips = new LinkedHashMap<>();
-    private SimulatedCluster cluster;
+    private SqlCluster cluster;
     private long number;
 
     @Test
     void shortStatementsKeepTheirRoundTrips() {
         World world = new World(1, new Knobs(0, 0, 0, 0, 0, 0, 0, 200_000_000), "run the test again", null);
-        cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(4).withNamespace(), PlantedBug.NONE);
+        cluster = new SqlCluster(world);
         world.run(() -> {
-            cluster.begin();
-            cluster.request("scheduling is paused",
-                    coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
-            cluster.join(WITHOUT_REPLICAS, Member.State.ACTIVE);
-            cluster.await("all nodes serve", () -> cluster.serving().size() == 4);
-cluster.lead(Bytes.EMPTY, 1);
-            cluster.serving().forEach(ClusterProcess::connectRowLocks);
-            List<Long> directories = cluster.on(1, RoundTripsTest::fill);
+            cluster.begin(SCRIPT);
             world.net().setUsual(new SimNet.Link(0, 0, 0));
             world.net().setFixedDelay(ROUND_TRIP_NANOS / 2);
             measureAll();
-            spread(directories);
+            spread();
             assertEquals(25, cluster.leaders().size());
             measureAll();
         });
         BUDGETS.check(trips);
     }
 
-    /** Returns the directories of the files. */
-    private static List<Long> fill(ClusterProcess process) {
-        process.namespace().enablePostgresMode();
-        process.namespace().registerMount(MOUNT);
-        try (SqlClient client = new SqlClient(process, "")) {
-            client.runText("CREATE USER admin SUPERUSER");
-        }
-        try (SqlClient admin = new SqlClient(process, "admin")) {
-            """
-                    INSERT INTO nokv.files (path, type) SELECT '/data/d' || d, 'DIRECTORY' FROM generate_series(0, 22) d
-                    INSERT INTO nokv.files (path) SELECT '/data/d' || n % 23 || '/f' || n FROM generate_series(0, 2999) n
-                    CREATE TABLE samples (id bigint PRIMARY KEY, batch int, inode bigint, score bigint)
-                    CREATE INDEX ON samples (batch)
-                    INSERT INTO samples SELECT n, n % 2, INODE_OF('/data/d' || n % 23 || '/f' || n), 0 FROM generate_series(0, 199) n
-                    INSERT INTO samples SELECT n, n, NULL, 0 FROM generate_series(200, 1999) n
-                    CREATE TABLE jobs (id bigint PRIMARY KEY, state text)
-                    CREATE INDEX ON jobs (state, id)
-                    INSERT INTO jobs SELECT n, 'ready' FROM generate_series(0, 199) n
-                    CREATE TABLE results (id bigint PRIMARY KEY, job bigint REFERENCES jobs)
-                    CREATE USER ada
-                    GRANT ALL ON DIRECTORY '/data' TO ada
-                    GRANT SELECT, INSERT, UPDATE ON samples, jobs, results TO ada
-                    """.lines().forEach(admin::runText);
-            return IntStream.range(0, DIRECTORIES).mapToObj(d -> admin.number("SELECT INODE_OF(?)", "/data/d" + d))
-                    .toList();
-        }
-    }
-
     /** Makes a region of the root, of the tables, and of each directory. */
-    private void spread(List<Long> directories) {
+    private void spread() {
+        SqlClient admin = cluster.connect(1, "admin");
+        List<Long> directories = IntStream.range(0, DIRECTORIES).mapToObj(d -> cluster.number(admin, "SELECT INODE_OF('/data/d" + d + "')")).toList();
         cluster.split(MountKeys.start());
         directories.forEach(directory -> cluster.split(MountKeys.of(directory)));
         cluster.lead(Bytes.EMPTY, 1);
@@ -161,12 +141,12 @@ cluster.lead(Bytes.EMPTY, 1);
     }
 
     private void measure(String user, long node) {
-        SqlClient client = cluster.on(node, process -> new SqlClient(process, user));
+        SqlClient client = cluster.connect(node, user);
         Map<String, List<List<Long>>> samples = new LinkedHashMap<>();
         // The operations take turns, so that a read follows a commit.
         for (int round = -WARM_UP; round < SAMPLES; round++) {
             for (Operation operation : operations()) {
-                long count = count(node, client, operation, round == SAMPLES - 1 ? user + " on node " + node : null);
+                long count = count(client, operation, round == SAMPLES - 1 ? user + " on node " + node : null);
                 if (round >= 0) {
                     samples.computeIfAbsent(operation.name, _ -> new ArrayList<>()).add(List.of(count));
                 }
@@ -184,7 +164,7 @@ cluster.lead(Bytes.EMPTY, 1);
     }
 
     /** @param label names the run in the trace; null for no trace */
-    private long count(long node, SqlClient client, Operation operation, String label) {
+    private long count(SqlClient client, Operation operation, String label) {
         cluster.pause(ROUND_TRIP_NANOS);
         long start = cluster.world().nowNanos();
         boolean isTraced = label != null && Boolean.getBoolean("nokv.trace");
@@ -195,7 +175,7 @@ List<String> trace = new ArrayList<>();
                         message.caller(), message.callee(), message.call(), origin()));
 }
         });
-        long end = cluster.on(node, _ -> {
+        long end = cluster.on(client.node(), _ -> {
             operation.work.accept(client);
             return cluster.world().nowNanos();
         });

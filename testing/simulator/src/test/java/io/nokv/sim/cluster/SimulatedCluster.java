@@ -107,6 +107,7 @@ class SimulatedCluster {
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
     private long diskBytes;
+private boolean isFinalized = true;
     private UnaryOperator<TxnRunner> runners = runner -> runner;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
@@ -179,7 +180,16 @@ class SimulatedCluster {
         diskBytes = bytes;
     }
 
-    /** Returns the argument of {@link #fitEnginesTo}, or 0. */
+    /** Sets whether the operator has activated the newest format. A test may clear it only before the nodes start. */
+    void setFinalized(boolean finalized) {
+        isFinalized = finalized;
+    }
+
+    boolean isFinalized() {
+        return isFinalized;
+    }
+
+/** Returns the argument of {@link #fitEnginesTo}, or 0. */
     long diskBytes() {
         return diskBytes;
     }

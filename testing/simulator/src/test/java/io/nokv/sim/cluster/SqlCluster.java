@@ -1,0 +1,61 @@
+package io.nokv.sim.cluster;
+
+import static io.nokv.sim.namespace.Clients.MOUNT;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.control.members.Member;
+import io.nokv.sim.world.World;
+import java.util.List;
+
+/** A simulated cluster in PostgreSQL mode, with the users {@code admin} and {@code ada}. Node 4 has no replicas, and nothing is scheduled. */
+final class SqlCluster extends SimulatedCluster {
+    static final long WITHOUT_REPLICAS = 4;
+    static final int NODES = 4;
+
+    SqlCluster(World world) {
+        super(world, Settings.production(NODES).withNamespace(), PlantedBug.NONE);
+    }
+
+    /** Starts the nodes with one region, which node 1 leads, and runs a script of one statement on each line as the administrator. */
+    void begin(String script) {
+        begin();
+        request("scheduling is paused", coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
+        join(WITHOUT_REPLICAS, Member.State.ACTIVE);
+        await("all nodes serve", () -> serving().size() == NODES);
+        lead(Bytes.EMPTY, 1);
+        serving().forEach(ClusterProcess::connectRowLocks);
+        on(1, process -> {
+            process.namespace().enablePostgresMode();
+            process.namespace().registerMount(MOUNT);
+            try (SqlClient client = new SqlClient(process, "")) {
+                client.runText("CREATE USER admin SUPERUSER");
+            }
+            try (SqlClient admin = new SqlClient(process, "admin")) {
+                admin.runText("CREATE USER ada");
+                script.lines().forEach(admin::runText);
+            }
+            return true;
+        });
+        awaitFormatChecks();
+    }
+
+    /** Waits until every node has noticed whether the newest format is active. */
+    void awaitFormatChecks() {
+        await("the nodes know the format", () -> serving().stream().filter(process -> process.store().supportsShortStatements())
+                .count() == (isFinalized() ? NODES : 0));
+    }
+
+    SqlClient connect(long node, String user) {
+        return on(node, process -> new SqlClient(process, user));
+    }
+
+    /** Runs a statement on its client's node, and returns the rows. */
+    List<List<Object>> run(SqlClient client, String sql) {
+        return on(client.node(), _ -> client.run(sql));
+    }
+
+    /** Runs a statement on its client's node, and returns the first value. */
+    long number(SqlClient client, String sql) {
+        return on(client.node(), _ -> client.number(sql));
+    }
+}

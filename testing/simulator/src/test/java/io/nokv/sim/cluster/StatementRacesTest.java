@@ -1,0 +1,267 @@
+package io.nokv.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.port.Promise;
+import io.nokv.sim.cluster.SimCalls.Message;
+import io.nokv.sim.world.World;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.testing.Tier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Known races of statements that defer their locks, release them with the commit, and read cached definitions or their node's replica. */
+@Tag(Tier.INTEGRATION)
+class StatementRacesTest {
+    private static final long SOON = 300 * SimulatedCluster.MILLI;
+    private static final String SCRIPT = """
+            CREATE TABLE t (id int PRIMARY KEY, n bigint)
+            INSERT INTO t SELECT g, 0 FROM generate_series(1, 20) g
+            CREATE TABLE children (parent int REFERENCES t)
+            INSERT INTO nokv.files (path, type) VALUES ('/mine/in', 'DIRECTORY'), ('/mine/f', 'FILE')
+            GRANT ALL ON DIRECTORY '/mine' TO ada
+            GRANT ALL ON t, children TO ada
+            """;
+    private static final int LOCK_BATCH = 10;
+
+    private SqlCluster cluster;
+    private SqlClient first;
+    private SqlClient second;
+    private SqlClient admin;
+
+    private void run(boolean isFinalized, Runnable... scenes) {
+        World world = new World(1, "run the test again");
+        cluster = new SqlCluster(world);
+        cluster.setFinalized(isFinalized);
+        world.run(() -> {
+            cluster.begin(SCRIPT);
+            first = cluster.connect(2, "ada");
+            second = cluster.connect(3, "ada");
+            admin = cluster.connect(SqlCluster.WITHOUT_REPLICAS, "admin");
+            List.of(scenes).forEach(Runnable::run);
+        });
+    }
+
+    @Test
+    void deferredLocksActAsImmediateOnes() {
+        run(true, this::aSingleStatementWaitsForAHolder, this::aChangeBeforeTheDeferredLockIsSeen, this::anErrorWaitsForTheHolderOfItsKey,
+                this::aRemovedParentIsNoticed, this::aTruncationBeforeTheLocksIsSeen, this::filesAreLockedLikeRows,
+                this::aCommitReleasesItsLocks, this::aLostResponseLeavesNoLock, this::aDirectoryThatLeavesTheGrantStopsTheCommit,
+                this::theHeadOfALongQueueIsReadAtTheLeader, this::locksThatANewLeaderHasCollectedAreReleased);
+    }
+
+    private Promise<Long> start(SqlClient client, String sql) {
+        return cluster.start(cluster.process(client.node()), _ -> client.number(sql));
+    }
+
+    private long result(Promise<Long> statement) {
+        assertTrue(cluster.settles(statement, 2 * SimulatedCluster.SECOND), "the statement has ended");
+        return statement.await();
+    }
+
+    private void execute(SqlClient client, String... statements) {
+        List.of(statements).forEach(sql -> cluster.run(client, sql));
+    }
+
+    /** Starts a statement, holds its first matching message while {@code meanwhile} runs, and returns the statement's result. */
+    private long interrupted(SqlClient client, String sql, Predicate<Message> at, Runnable meanwhile) {
+        Promise<Message> held = cluster.calls().holdNext(message -> message.caller() == client.node() && at.test(message));
+        Promise<Long> statement = start(client, sql);
+        assertTrue(cluster.settles(held, SOON), "the statement sends the message");
+        meanwhile.run();
+        held.await().release();
+        return result(statement);
+    }
+
+    private static boolean locksOrCommits(Message message) {
+        return message.isRequest(NodeCall.ROW_LOCKS) || message.isRequest(NodeCall.RELAYED_COMMIT);
+    }
+
+    private void aSingleStatementWaitsForAHolder() {
+        execute(first, "BEGIN", "SELECT n FROM t WHERE id = 1 FOR UPDATE");
+        Promise<Long> update = start(second, "UPDATE t SET n = n * 10 WHERE id = 1 RETURNING n");
+        assertFalse(cluster.settles(update, SOON));
+        execute(first, "UPDATE t SET n = 7 WHERE id = 1", "COMMIT");
+        assertEquals(70, result(update));
+
+        execute(first, "BEGIN", "LOCK TABLE t IN SHARE MODE");
+        Promise<Long> none = start(second, "UPDATE t SET n = 0 WHERE id = 0");
+        assertFalse(cluster.settles(none, SOON), "a statement without rows waits for the table");
+        execute(first, "ROLLBACK");
+        assertEquals(0, result(none));
+    }
+
+    private void aChangeBeforeTheDeferredLockIsSeen() {
+        execute(first, "BEGIN");
+        assertEquals(6, interrupted(first, "UPDATE t SET n = n + 1 WHERE id = 2 RETURNING n", StatementRacesTest::locksOrCommits,
+                () -> execute(second, "UPDATE t SET n = 5 WHERE id = 2")));
+        assertEquals(4, interrupted(first, "SELECT id FROM t WHERE id >= 3 AND n = 0 ORDER BY id LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED",
+                StatementRacesTest::locksOrCommits, () -> execute(second, "BEGIN", "UPDATE t SET n = 5 WHERE id = 3", "COMMIT")));
+        execute(first, "COMMIT");
+    }
+
+    private void anErrorWaitsForTheHolderOfItsKey() {
+        execute(first, "BEGIN", "DELETE FROM t WHERE id = 5");
+        Promise<Long> insert = start(second, "INSERT INTO t VALUES (5, 1)");
+        assertFalse(cluster.settles(insert, SOON));
+        execute(first, "COMMIT");
+        assertEquals(1, result(insert));
+    }
+
+    private void aRemovedParentIsNoticed() {
+        for (int parent : List.of(6, 7)) {
+            execute(first, parent == 6 ? "BEGIN" : "SELECT 1");
+            assertEquals("23503", assertThrows(SqlFailure.class, () -> interrupted(first, "INSERT INTO children VALUES (" + parent + ")",
+                    StatementRacesTest::locksOrCommits, () -> execute(second, "DELETE FROM t WHERE id = " + parent))).sqlState());
+            execute(first, "ROLLBACK");
+        }
+    }
+
+    private void aTruncationBeforeTheLocksIsSeen() {
+        String copy = "INSERT INTO t SELECT 100 + parent, 0 FROM (SELECT parent FROM children FOR SHARE) c";
+        for (String begin : List.of("BEGIN", "SELECT 1")) {
+            execute(first, "INSERT INTO children VALUES (8)", begin);
+            assertEquals(0, interrupted(first, copy, StatementRacesTest::locksOrCommits, () -> execute(admin, "TRUNCATE children")));
+            execute(first, begin.equals("BEGIN") ? "COMMIT" : begin);
+        }
+    }
+
+    private void filesAreLockedLikeRows() {
+        String lock = "SELECT size FROM files WHERE path = '/mine/f' FOR UPDATE";
+        // A node's first requests find out that files are locked at all.
+        execute(first, lock, lock);
+        execute(second, lock, lock);
+        execute(first, "BEGIN");
+        assertEquals(3, interrupted(first, lock, StatementRacesTest::locksOrCommits,
+                () -> execute(second, "UPDATE nokv.files SET size = 3 WHERE path = '/mine/f'")));
+        Promise<Long> update = start(second, "UPDATE nokv.files SET size = size * 10 WHERE path = '/mine/f' RETURNING size");
+        assertFalse(cluster.settles(update, SOON));
+        execute(first, "UPDATE nokv.files SET size = 4 WHERE path = '/mine/f'", "COMMIT");
+        assertEquals(40, result(update));
+    }
+
+    private void aCommitReleasesItsLocks() {
+        execute(first, "BEGIN", "UPDATE t SET n = 1 WHERE id = 9");
+        Runnable release = cluster.calls().holdAll(message -> message.caller() == first.node() && message.isRequest(NodeCall.ROW_LOCKS));
+        assertTrue(cluster.settles(start(first, "COMMIT"), SOON));
+        assertEquals(1, cluster.number(second, "SELECT n FROM t WHERE id = 9 FOR UPDATE NOWAIT"));
+        release.run();
+    }
+
+    private void aLostResponseLeavesNoLock() {
+        for (boolean isResponse : List.of(true, false)) {
+            Promise<Message> held = cluster.calls().holdNext(message -> isResponse ? message.isResponse(NodeCall.RELAYED_COMMIT) : message.isRequest(NodeCall.RELAYED_COMMIT));
+            Promise<Long> update = start(first, "UPDATE t SET n = n + 1 WHERE id = 10");
+            held.await().reset();
+            assertEquals(1, result(update));
+            // The late request must not commit a second time.
+            held.await().release();
+            cluster.pause(SOON);
+            assertEquals(isResponse ? 1 : 2, cluster.number(second, "SELECT n FROM t WHERE id = 10 FOR UPDATE NOWAIT"));
+        }
+    }
+
+    private void aDirectoryThatLeavesTheGrantStopsTheCommit() {
+        long directory = cluster.number(admin, "SELECT INODE_OF('/mine/in')");
+        assertThrows(SqlFailure.class, () -> interrupted(first, "INSERT INTO nokv.entries (parent, name) VALUES (" + directory + ", 'new')",
+                message -> message.isRequest(NodeCall.COMMIT), () -> execute(admin, "UPDATE nokv.files SET path = '/out' WHERE path = '/mine/in'")));
+        assertEquals(0, cluster.number(admin, "SELECT count(*) FROM files WHERE path LIKE '/out/%'"));
+    }
+
+    private void theHeadOfALongQueueIsReadAtTheLeader() {
+        execute(admin, "CREATE TABLE queue (id int PRIMARY KEY)", "INSERT INTO queue SELECT generate_series(1, 1100)",
+                "GRANT ALL ON queue TO ada", "DELETE FROM queue WHERE id <= 1050");
+        List<Integer> scans = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            cluster.pause(SOON);
+            scans.add(Traffic.during(cluster, () -> assertEquals(1051, cluster.number(first, "SELECT id FROM queue ORDER BY id LIMIT 1")))
+                    .only(call -> call.caller() == first.node()).byKind().getOrDefault(NodeCall.SCAN, 0));
+        }
+        assertEquals(List.of(0, 1), scans);
+    }
+
+    private void locksThatANewLeaderHasCollectedAreReleased() {
+        execute(first, "BEGIN", "UPDATE t SET n = 1 WHERE id = 11");
+        interrupted(first, "COMMIT", message -> message.isResponse(NodeCall.RELAYED_COMMIT), () -> {
+            cluster.lead(Bytes.EMPTY, 3);
+            execute(second, "SELECT n FROM t WHERE id = 12 FOR UPDATE");
+        });
+        assertEquals(1, cluster.number(second, "SELECT n FROM t WHERE id = 11 FOR UPDATE NOWAIT"));
+    }
+
+    @Test
+    void nodesUseOnlyTheEarlierMessagesUntilTheUpgradeIsFinalized() {
+        run(false, () -> {
+            assertEquals(Map.of(), newMessages());
+            cluster.setFinalized(true);
+            cluster.awaitFormatChecks();
+            assertEquals(List.of(NodeCall.TIMESTAMPS, NodeCall.GET, NodeCall.SCAN, NodeCall.ROW_LOCKS, NodeCall.RELAYED_COMMIT), List.copyOf(newMessages().keySet()));
+        });
+    }
+
+    /** Runs some statements, and counts the requests that release 0.7.0 would not read completely. */
+    private Map<NodeCall, Integer> newMessages() {
+        Map<NodeCall, Integer> counts = new TreeMap<>();
+        Runnable stop = cluster.calls().observe(message -> {
+            if (message.isRequest(message.call()) && isNew(message)) {
+                counts.merge(message.call(), 1, Integer::sum);
+            }
+        });
+        cluster.split(MountKeys.start());
+        cluster.lead(MountKeys.start(), 1);
+        execute(first, "BEGIN", "SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED", "UPDATE t SET n = 1 WHERE id = 2", "COMMIT",
+                "UPDATE t SET n = 2 WHERE id = 2", "SELECT sum(n) FROM t WHERE id < 5");
+        stop.run();
+        return counts;
+    }
+
+    private static boolean isNew(Message message) {
+        ByteReader in = new ByteReader(message.bytes());
+        in.u8();
+        return switch (message.call()) {
+            case LAST_CHANGES, RELAYED_COMMIT -> true;
+            case ROW_LOCKS -> address(in).bytes()[0] == LOCK_BATCH;
+            case TIMESTAMPS -> {
+                address(in).raw(Long.BYTES + 1);
+                in.varint();
+                in.varint();
+                // A request with announcements has no reader here.
+                yield in.varint() == 0 && in.remaining() > 0;
+            }
+            case GET -> {
+                address(in).u64();
+                for (long keys = in.varint(); keys > 0; keys--) {
+                    in.bytes();
+                }
+                yield in.remaining() > 0;
+            }
+            case SCAN -> {
+                address(in).bytes();
+                if (in.u8() != 0) {
+                    in.bytes();
+                }
+                in.raw(1 + Long.BYTES);
+                in.varint();
+                yield in.remaining() > 1;
+            }
+            default -> false;
+        };
+    }
+
+    /** Skips the region and its version. */
+    private static ByteReader address(ByteReader in) {
+        in.varint();
+        in.varint();
+        return in;
+    }
+}
