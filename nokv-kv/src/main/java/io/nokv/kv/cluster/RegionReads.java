@@ -132,10 +132,11 @@ private static void write(ByteWriter out, Got got) {
     private Got serve(LedRegion region, Get request) {
         List<StoredRow> rows = region.get(request.keys, request.at, MAX_GET_BYTES,
                 resolver.forReader(region, request.at));
+        Position position = region.position();
         if (request.awaitsCommit) {
-replicas.tellCommit(region.region().id());
-}
-return new Got(rows, region.position());
+            replicas.tellCommit(region.region().id(), position);
+        }
+        return new Got(rows, position);
     }
 
     private Page serve(LedRegion region, Scan request) {
@@ -157,8 +158,10 @@ return new Got(rows, region.position());
                 }
             }
         }
-        if ((more && request.hasReplica) || request.awaitsCommit) {
+        if (more && request.hasReplica) {
             replicas.tellCommit(region.region().id());
+        } else if (request.awaitsCommit) {
+            replicas.tellCommit(region.region().id(), position);
         }
         return new Page(page, more, reader instanceof SnapshotReader, position);
     }

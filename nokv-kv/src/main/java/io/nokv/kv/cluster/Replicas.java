@@ -48,7 +48,9 @@ final class Replicas {
     private final Scheduler scheduler;
     private final Clock clock;
     private final DeletedRuns deletedRuns;
-    /** The time at which each replica last missed a deadline. */
+    /** The last index that this node has sent to the followers of each region for a reader. */
+    private final Map<Long, Long> toldIndexes = new ConcurrentHashMap<>();
+/** The time at which each replica last missed a deadline. */
     private final Map<Long, Long> laggedNanos = new ConcurrentHashMap<>();
     private final Map<Long, Positions> positions = new ConcurrentHashMap<>();
     /** The kept versions of the replicas by digest, so that a read of a snapshot does not decode them. Most replicas have the same ones. */
@@ -103,6 +105,7 @@ this.deletedRuns = new DeletedRuns(clock);
     void forget(long region) {
         positions.remove(region);
         laggedNanos.remove(region);
+toldIndexes.remove(region);
     }
 
     DeletedRuns deletedRuns() {
@@ -173,7 +176,15 @@ this.deletedRuns = new DeletedRuns(clock);
         }
     }
 
-    /** Returns the state that a read at {@code at} is checked against. It lacks the kept versions if that read does not need them. */
+    /** Works like {@link #tellCommit(long)} once for each index, so that reads of an unchanged region do not wake its Raft loop. */
+    void tellCommit(long region, Position position) {
+        Long before = toldIndexes.put(region, position.index());
+        if (before == null || before != position.index()) {
+            tellCommit(region);
+        }
+    }
+
+/** Returns the state that a read at {@code at} is checked against. It lacks the kept versions if that read does not need them. */
     private SafePoints safePoints(RegionLayout layout, Timestamp at) {
         SafePoints recent = RegionFences.safePoints(engine, layout, _ -> VersionRanges.NONE);
         if (!at.isBefore(recent.least())) {

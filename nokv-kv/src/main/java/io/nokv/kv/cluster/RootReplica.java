@@ -27,7 +27,7 @@ record RootReplica(Regions regions, Replicas replicas, LongFunction<@Nullable Le
             // The leadership has ended after the timestamps were issued. They stay valid.
             return null;
         }
-        replicas.tellCommit(region);
+        replicas.tellCommit(region, position);
         ByteWriter out = new ByteWriter().varint(region).varint(root.region().epoch().version());
         Wire.POSITION.write(out, position);
         return out.finish();

@@ -115,7 +115,8 @@ final class SourceFunctions {
                     .failure("cannot drop a source inside a transaction block or a read-only transaction");
         }
         Followed at = resolve(x, path);
-        return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
+        x.acquireDeferredLocks();
+return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
     }
 
     private static void requireSerial(Execution x) {

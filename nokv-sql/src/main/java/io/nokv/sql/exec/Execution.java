@@ -11,6 +11,7 @@ import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
@@ -335,7 +336,16 @@ public final class Execution implements Frame, AutoCloseable {
         if (terms.effectsRefused() != null) {
             throw terms.effectsRefused().get();
         }
+        acquireDeferredLocks();
         tickOfEffect();
+    }
+
+    /** Acquires the statement's {@linkplain NamespaceTxn#deferLocks deferred locks} before a step that a rollback would not undo. Fails with 40001. */
+    public void acquireDeferredLocks() {
+        NamespaceTxn txn = views.transaction();
+        if (txn != null && !txn.acquireDeferredLocks()) {
+            throw SqlState.CONFLICT.failure("could not serialize access due to concurrent update; run the statement again");
+        }
     }
 
     /** Counts one step of a change that commits by itself. It also fails if the session has lost an advisory lock. */

@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
-import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.SequenceLocks;
 import java.util.Objects;
@@ -55,9 +54,7 @@ public final class SequenceTableLocks implements SequenceLocks {
             return holder;
         }
         // No commit validates what is read below, so the lock must be held first.
-        if (!transaction().acquireDeferredLocks()) {
-            throw SqlState.CONFLICT.failure("another transaction has locked or changed a row that the statement needs; run the statement again");
-        }
+        execution.acquireDeferredLocks();
 TableWriter storage = tables().forConstraints();
         new StatementLocks(transaction(), clock, execution.terms().session().lockTimeoutMillis())
                 .awaitTable(execution, storage, holder, Mode.WRITE, Policy.WAIT);

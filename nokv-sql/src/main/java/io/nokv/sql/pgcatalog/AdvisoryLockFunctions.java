@@ -52,6 +52,7 @@ final class AdvisoryLockFunctions {
             throw SqlState.INVALID_TRANSACTION_STATE.failure(
                     "cannot use advisory locks during a parallel scan; set max_parallel_workers_per_gather to 0");
         }
-        return execution.terms().locks();
+        execution.acquireDeferredLocks();
+return execution.terms().locks();
     }
 }

@@ -64,7 +64,12 @@ final class RegionTables {
         if (!contains(region, deferred)) {
             return;
         }
-        Table table = find(region);
+        Table table = deferred.isEmpty() ? existing(region) : find(region);
+        if (table == null) {
+            // A collection voids the owner's request, so the owner releases the collected locks itself.
+            var _ = commit.getAsLong();
+            return;
+        }
         table.filled.await();
         long version = 0;
         try {

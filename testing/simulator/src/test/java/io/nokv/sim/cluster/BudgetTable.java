@@ -76,7 +76,7 @@ final class BudgetTable {
         if (!differences.isEmpty()) {
             throw new AssertionError("the costs differ from the budgets in " + file + ":\n  "
                     + String.join("\n  ", differences) + "\nThe measured costs are:\n" + format(measured)
-                    + "To accept them, run OperationCostTest with -Dnokv.rewrite=true."
+                    + "To accept them, run the test with -Dnokv.rewrite=true."
                     + " Give the reason for any increase in the commit message.");
         }
     }

@@ -56,7 +56,7 @@ class StatementRacesTest {
     void deferredLocksActAsImmediateOnes() {
         run(true, this::aSingleStatementWaitsForAHolder, this::aChangeBeforeTheDeferredLockIsSeen, this::anErrorWaitsForTheHolderOfItsKey,
                 this::aRemovedParentIsNoticed, this::aTruncationBeforeTheLocksIsSeen, this::filesAreLockedLikeRows,
-                this::aCommitReleasesItsLocks, this::aLostResponseLeavesNoLock, this::aDirectoryThatLeavesTheGrantStopsTheCommit,
+                this::aWaitRepeatsNoEffect, this::aCommitReleasesItsLocks, this::aLostResponseLeavesNoLock, this::aDirectoryThatLeavesTheGrantStopsTheCommit,
                 this::theHeadOfALongQueueIsReadAtTheLeader, this::locksThatANewLeaderHasCollectedAreReleased);
     }
 
@@ -150,7 +150,16 @@ class StatementRacesTest {
         assertEquals(40, result(update));
     }
 
-    private void aCommitReleasesItsLocks() {
+    private void aWaitRepeatsNoEffect() {
+        execute(first, "BEGIN", "SELECT n FROM t WHERE id = 13 FOR UPDATE");
+        Promise<Long> update = start(admin, "UPDATE t SET n = (SELECT count(*) FROM SNAPSHOT_SUBTREE('/mine')) WHERE id = 13");
+        assertFalse(cluster.settles(update, SOON));
+        execute(first, "ROLLBACK");
+        assertEquals(1, result(update));
+        assertEquals(1, cluster.number(admin, "SELECT count(*) FROM nokv.snapshots"));
+    }
+
+private void aCommitReleasesItsLocks() {
         execute(first, "BEGIN", "UPDATE t SET n = 1 WHERE id = 9");
         Runnable release = cluster.calls().holdAll(message -> message.caller() == first.node() && message.isRequest(NodeCall.ROW_LOCKS));
         assertTrue(cluster.settles(start(first, "COMMIT"), SOON));
