@@ -142,7 +142,7 @@ public interface NamespaceTxn extends NamespaceView {
         return true;
     }
 
-/** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
+    /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
     default boolean holdsRowLocks() {
         return false;
     }

@@ -171,8 +171,9 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
     @Override
     public boolean reachesMoveTarget(String mount) {
         ProbeBlobStoreRequest request = ProbeBlobStoreRequest.newBuilder().setMount(mount).setMoveTarget(true).build();
-        return atAnyServer(channel -> probe(channel.newCall(Rpc.PROBE_BLOB_STORE.method(), CallOptions.DEFAULT), request,
-                name -> false)) == Match.ONLY_SERVER;
+        return atAnyServer(
+                channel -> probe(channel.newCall(Rpc.PROBE_BLOB_STORE.method(), CallOptions.DEFAULT), request,
+                        name -> false)) == Match.ONLY_SERVER;
     }
 
     private static Match probe(ClientCall<ProbeBlobStoreRequest, ProbeBlobStoreResponse> call,

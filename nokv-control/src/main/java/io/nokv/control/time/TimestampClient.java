@@ -33,7 +33,8 @@ public final class TimestampClient {
     private record Result(Timestamp version, List<Stamp> stamps) {}
 
     /** @param commits empty for a reader */
-    private record Waiter(List<Stamp.Request> commits, boolean present, boolean wantsPosition, Promise<Result> result) {}
+    private record Waiter(List<Stamp.Request> commits, boolean present, boolean wantsPosition,
+            Promise<Result> result) {}
 
     private final Ports ports;
     private final Supplier<@Nullable TimestampService> local;
@@ -56,9 +57,10 @@ public final class TimestampClient {
     private long deliveredNanos;
 
     /** @param local the service while this node leads the root, else null */
-    public TimestampClient(Router router, Ports ports, Supplier<@Nullable TimestampService> local, RootPositions positions) {
- this.ports = ports;
-this.positions = positions;
+    public TimestampClient(Router router, Ports ports, Supplier<@Nullable TimestampService> local,
+            RootPositions positions) {
+        this.ports = ports;
+        this.positions = positions;
         this.local = local;
         this.root = router.endpoint(TimestampMessages.CALL, (region, _, request) -> {
             TimestampService service = local.get();
@@ -189,7 +191,7 @@ this.positions = positions;
     }
 
     private Result await(List<Stamp.Request> commits, boolean present, boolean wantsPosition, Patience patience) {
-Waiter mine = new Waiter(commits, present, wantsPosition, ports.scheduler().promise());
+        Waiter mine = new Waiter(commits, present, wantsPosition, ports.scheduler().promise());
         if (!answerLocally(mine)) {
             WaitFree.refuse();
             enqueue(mine);
@@ -270,13 +272,13 @@ Waiter mine = new Waiter(commits, present, wantsPosition, ports.scheduler().prom
 
     private Request request(List<Waiter> batch) {
         boolean present = false;
-boolean wantsPosition = false;
+        boolean wantsPosition = false;
         int plain = 0;
         int spare = SPARE;
         List<Stamp.Request> announcing = new ArrayList<>(0);
         for (Waiter waiter : batch) {
             present |= waiter.present;
-wantsPosition |= waiter.wantsPosition;
+            wantsPosition |= waiter.wantsPosition;
             spare += Math.max(1, waiter.commits.size());
             for (Stamp.Request commit : waiter.commits) {
                 if (commit.topics().announced().isEmpty()) {
@@ -287,7 +289,7 @@ wantsPosition |= waiter.wantsPosition;
             }
         }
         return new Request(latest, present, present ? spare : 0, plain, announcing, wantsPosition);
-}
+    }
 
     private void deliver(List<Waiter> batch, long requestedNanos, Answer answer) {
         requests.increment();

@@ -21,7 +21,8 @@ final class TimestampMessages {
      * @param announcing the other commits, which the root checks itself
      * @param wantsPosition whether the node would read its own replica of the root; needs format 8
      */
-    record Request(Timestamp known, boolean present, int spare, int plain, List<Stamp.Request> announcing, boolean wantsPosition) {}
+    record Request(Timestamp known, boolean present, int spare, int plain, List<Stamp.Request> announcing,
+            boolean wantsPosition) {}
 
     /** The timestamps from {@code last - count + 1} to {@code last}. */
     record Run(long last, int count) {
@@ -41,7 +42,7 @@ final class TimestampMessages {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Response(Answer answer, byte @Nullable [] position) {}
 
-private static final Codec<Run> RUN = new Codec<>((out, run) -> out.varint(run.last).varint(run.count),
+    private static final Codec<Run> RUN = new Codec<>((out, run) -> out.varint(run.last).varint(run.count),
             in -> new Run(in.varint(), in.varint(Integer.MAX_VALUE)));
     private static final Codec<NokvException> FAILURE = new Codec<>(Rpc::writeFailure, Rpc::readFailure);
     private static final Codec<List<Stamp.Request>> REQUESTS = new Codec<Stamp.Request>(
@@ -56,16 +57,17 @@ private static final Codec<Run> RUN = new Codec<>((out, run) -> out.varint(run.l
 
     static final Call<Request, Response> CALL = new Call<>(2, "timestamps",
             new Codec<>(TimestampMessages::write, TimestampMessages::readRequest),
-            new Codec<>(TimestampMessages::write, in -> new Response(readAnswer(in), in.remaining() > 0 ? in.bytes() : null)));
+            new Codec<>(TimestampMessages::write,
+                    in -> new Response(readAnswer(in), in.remaining() > 0 ? in.bytes() : null)));
 
     private TimestampMessages() {}
 
     private static void write(ByteWriter out, Request request) {
         out.u64(request.known.value()).u8(request.present ? 1 : 0).varint(request.spare).varint(request.plain);
         REQUESTS.write(out, request.announcing);
-if (request.wantsPosition) {
-out.u8(1);
-}
+        if (request.wantsPosition) {
+            out.u8(1);
+        }
     }
 
     private static Request readRequest(ByteReader in) {
@@ -80,7 +82,7 @@ out.u8(1);
         }
     }
 
-private static void write(ByteWriter out, Answer answer) {
+    private static void write(ByteWriter out, Answer answer) {
         out.u64(answer.version.value());
         RUN.write(out, answer.spare);
         RUN.write(out, answer.plain);

@@ -39,15 +39,16 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     private final Set<String> changed = new TreeSet<>();
     /** The mounts that were changed with the right to change all of them. No inode was checked there. */
     private final Set<String> changedAsWhole = new TreeSet<>();
-private boolean isPrepared;
-/** Whether the commit depends on the paths of all inodes whose rights were checked. */
-private boolean hasGrantedPaths;
+    private boolean isPrepared;
+    /** Whether the commit depends on the paths of all inodes whose rights were checked. */
+    private boolean hasGrantedPaths;
 
     /** @param latest opens a view of what others have committed */
-    GuardedTxn(NamespaceTxn all, Rights rights, Supplier<NamespaceView> latest, LongFunction<NamespaceView> viewAt, GuardedDrafts drafts) {
+    GuardedTxn(NamespaceTxn all, Rights rights, Supplier<NamespaceView> latest, LongFunction<NamespaceView> viewAt,
+            GuardedDrafts drafts) {
         super(all, rights);
         this.latest = latest;
-this.viewAt = viewAt;
+        this.viewAt = viewAt;
         this.drafts = drafts;
         this.steps = new StepRights(rights);
     }
@@ -249,7 +250,7 @@ this.viewAt = viewAt;
         return all.acquireDeferredLocks();
     }
 
-@Override
+    @Override
     public boolean holdsRowLocks() {
         return all.holdsRowLocks();
     }
@@ -300,13 +301,14 @@ this.viewAt = viewAt;
     private void dependOnGrantedPaths() {
         if (!isPrepared && StatementScope.currentVersion() == all.version()
                 && steps.inside().values().stream().mapToLong(InodeSet::size).sum() <= MAX_PATH_DEPENDENCIES) {
-            steps.inside().forEach((mount, inodes) -> all.dependOnPaths(mount, Arrays.stream(inodes.toSortedArray()).boxed().toList()));
+            steps.inside().forEach((mount, inodes) -> all.dependOnPaths(mount,
+                    Arrays.stream(inodes.toSortedArray()).boxed().toList()));
             hasGrantedPaths = true;
         }
         isPrepared = true;
     }
 
-@Override
+    @Override
     public long commit() {
         // The rights are checked after the long part of the commit.
         prepare(() -> {});

@@ -355,7 +355,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         changes.limitMemory(savepoints);
     }
 
-@Override
+    @Override
     public List<JournalEntry> claimChanges(String mount, String consumer, int limit) {
         return call(() -> {
             ChangeClaim.checkLimit(limit);
@@ -436,7 +436,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return locks == null || (isClosed() ? !locks.deferred().isRejected() : call(locks.deferred()::finish));
     }
 
-@Override
+    @Override
     public boolean holdsRowLocks() {
         return locks != null && locks.hasExplicitLocks();
     }

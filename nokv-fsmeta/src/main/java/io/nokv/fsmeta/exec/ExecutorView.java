@@ -78,7 +78,7 @@ class ExecutorView implements NamespaceView {
     private final View view;
     private final Retention retention;
     private final ColumnReader columns;
-/** The statement that has opened this view; null for a transaction. */
+    /** The statement that has opened this view; null for a transaction. */
     private final @Nullable StatementScope statement;
     private RemoteReads charged;
     private Runnable releaseCache = () -> {};
@@ -94,7 +94,7 @@ class ExecutorView implements NamespaceView {
         this.view = view;
         this.retention = retention;
         this.columns = new ColumnReader(cache);
-this.statement = this instanceof ExecutorTxn ? null : StatementScope.current();
+        this.statement = this instanceof ExecutorTxn ? null : StatementScope.current();
         if (retention != null) {
             chargeCache();
         }

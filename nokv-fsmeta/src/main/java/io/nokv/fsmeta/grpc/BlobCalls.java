@@ -178,7 +178,8 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
     private static void probe(BlobService blobs, ProbeBlobStoreRequest request,
             WatchedClient<ProbeBlobStoreRequest, ProbeBlobStoreResponse> client) throws InterruptedException {
         if (request.getMoveTarget()) {
-            client.send(ProbeBlobStoreResponse.newBuilder().setAccessible(blobs.reachesMoveTarget(WireRequests.mount(request.getMount()))).build());
+            client.send(ProbeBlobStoreResponse.newBuilder()
+                    .setAccessible(blobs.reachesMoveTarget(WireRequests.mount(request.getMount()))).build());
             client.awaitEnd();
             return;
         }

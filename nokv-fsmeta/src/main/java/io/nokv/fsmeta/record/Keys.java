@@ -81,14 +81,15 @@ public final class Keys {
         if (key[kindAt] == RowKind.VIEW.letter()) {
             return new ByteReader(key, groupAt, key.length - groupAt).orderedUnsigned();
         }
-        return key[kindAt] == RowKind.TABLE.letter() && (key[kindAt + 1] == TableKeys.NAME || key[kindAt + 1] == TableKeys.BY_ID) ? mountOf(key) : 0;
+        return key[kindAt] == RowKind.TABLE.letter()
+                && (key[kindAt + 1] == TableKeys.NAME || key[kindAt + 1] == TableKeys.BY_ID) ? mountOf(key) : 0;
     }
 
     private static int endOfNumber(byte[] key, int start) {
         return start + 1 + (key[start] & 0xFF);
     }
 
-/** Every row of a group begins with this. */
+    /** Every row of a group begins with this. */
     public static byte[] groupPrefix(long mount, long group) {
         return start(mount, group).toBytes();
     }

@@ -87,7 +87,7 @@ record ClusterRegionCalls(ClusterKv kv, LeaderCalls calls) implements RegionCall
         this(kv, kv.leaderCalls());
     }
 
-private static Span span(KeyRange keys) {
+    private static Span span(KeyRange keys) {
         byte[] to = keys.to();
         return new Span(keys.from(), to == null ? END : to);
     }
@@ -117,7 +117,7 @@ private static Span span(KeyRange keys) {
         return calls.writtenRanges(new Timestamp(version)).stream().map(ClusterRegionCalls::span).toList();
     }
 
-@Override
+    @Override
     public boolean supportsShortStatements() {
         return kv.supportsShortStatements();
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     private final ClusterKv kv;
     private final boolean readOnly;
-private final CatalogCache catalog;
+    private final CatalogCache catalog;
     private final @Nullable Engine engine;
 
     /** @param readOnly whether every change is READ_ONLY, as on the ports for reads */
@@ -44,7 +44,7 @@ private final CatalogCache catalog;
         this.engine = engine;
         this.kv = kv;
         this.readOnly = readOnly;
-this.catalog = new CatalogCache(kv);
+        this.catalog = new CatalogCache(kv);
         kv.useChangeFormat(new AnnotationFormat());
         ClusterView.serve(kv, Fsck.FRAGMENT_KIND, Fsck::checkFragment);
         kv.nameRegionsWith(new RegionNames(kv)::forError);

@@ -31,13 +31,13 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     private final ClusterKv kv;
     private final View stored;
-private final @Nullable CatalogCache catalog;
+    private final @Nullable CatalogCache catalog;
     private volatile @Nullable RowCache cache;
     /** Null while the cache is not charged. Guarded by this. */
     private @Nullable MemoryPool pool;
 
     ClusterView(ClusterKv kv, RowReader reader, @Nullable CatalogCache catalog) {
-this.catalog = catalog;
+        this.catalog = catalog;
         this.kv = kv;
         this.stored = new KvView(kv::requireOpen, reader,
                 () -> new ClusterView(kv, kv.readerAtReadVersion(kv.readVersion()), catalog));
@@ -81,7 +81,7 @@ this.catalog = catalog;
         return catalog == null || mount == 0 ? delegate().getVersioned(key) : catalog.read(stored, mount, key);
     }
 
-@Override
+    @Override
     public long version() {
         return stored.version();
     }

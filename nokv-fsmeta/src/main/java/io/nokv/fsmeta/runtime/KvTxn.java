@@ -59,8 +59,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
     private DiskSpace tolerated = DiskSpace.LOW;
     private Consumer<Timestamp> ordered;
     private @Nullable Consumer<Runnable> durability;
-/** Null unless the next commit passes the leader of its row locks. */
-private RegionCalls.@Nullable Relay relay;
+    /** Null unless the next commit passes the leader of its row locks. */
+    private RegionCalls.@Nullable Relay relay;
     /** Null until the spilled writes are being staged. */
     private @Nullable LargeCommit large;
     /** The keys that the commit checks by their topics. */
@@ -115,7 +115,7 @@ private RegionCalls.@Nullable Relay relay;
         relay = next;
     }
 
-@Override
+    @Override
     public void checkByTopic(Supplier<byte[]> key, long topic) {
         requireOpen();
         // Staged writes have only one attempt to commit, so it cannot fall back from the topic to the key.
@@ -175,7 +175,7 @@ private RegionCalls.@Nullable Relay relay;
         return buffer.isSpilled();
     }
 
-@Override
+    @Override
     public boolean isFull() {
         return buffer.isFull(kv.staging().options().bufferedWrites())
                 || (memory != null && memory.bytes() > MIN_SPILL_BYTES && isUnderPressure());
@@ -294,9 +294,9 @@ private RegionCalls.@Nullable Relay relay;
         try {
             CommitOutcome outcome = commitWrites();
             staysOpen = attempt != null && !(outcome instanceof CommitOutcome.Committed);
-return outcome;
-} finally {
-relay = null;
+            return outcome;
+        } finally {
+            relay = null;
             if (!staysOpen) {
                 close();
             }

@@ -76,7 +76,7 @@ public interface RegionCalls {
     /** Sets the handler of relayed commits for the regions that this node leads. */
     void serveRelays(RelayHandler handler);
 
-Service rowLocks();
+    Service rowLocks();
 
     Service reclaiming();
 

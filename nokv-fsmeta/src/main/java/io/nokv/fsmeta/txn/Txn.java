@@ -149,7 +149,7 @@ public interface Txn extends View, AutoCloseable {
         return false;
     }
 
-/** Returns null if all writes must stay in memory. */
+    /** Returns null if all writes must stay in memory. */
     default @Nullable Spillable spillable() {
         return null;
     }
@@ -195,7 +195,7 @@ public interface Txn extends View, AutoCloseable {
         throw new UnsupportedOperationException("this type of transaction cannot relay its commit");
     }
 
-/** Drops everything; also after commit, without effect. */
+    /** Drops everything; also after commit, without effect. */
     @Override
     void close();
 }

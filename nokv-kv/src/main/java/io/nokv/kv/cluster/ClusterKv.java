@@ -72,10 +72,10 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     private final RegionSamples samples;
     private final Speculation speculation;
     private final RangeErasure erasure;
-private final PolledCondition shortStatements;
+    private final PolledCondition shortStatements;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
-/** A version that was issued after the activation of {@link FormatFeature#SHORT_STATEMENTS}. */
+    /** A version that was issued after the activation of {@link FormatFeature#SHORT_STATEMENTS}. */
     private volatile Timestamp shortStatementsSince = Timestamp.MAX;
     private volatile Consumer<byte[]> leadershipListener = _ -> {};
     private volatile boolean closed;
@@ -125,7 +125,8 @@ private final PolledCondition shortStatements;
 
     /** Returns whether the marks are complete up to {@code version}, and every later commit announces the topics of format 8. Does not wait. */
     public boolean hasMarksOfShortStatements(long version) {
-        return shortStatements.holds() && version >= shortStatementsSince.value() && version <= timestamps.latest().value();
+        return shortStatements.holds() && version >= shortStatementsSince.value()
+                && version <= timestamps.latest().value();
     }
 
     @Override
@@ -255,7 +256,7 @@ private final PolledCondition shortStatements;
     public RowReader readerAtReadVersion(Timestamp version) {
         requireOpen();
         return new ClusterReader(regions, reads, version,
-version.value() == StatementScope.currentVersion() && supportsShortStatements());
+                version.value() == StatementScope.currentVersion() && supportsShortStatements());
     }
 
     /**
@@ -286,7 +287,7 @@ version.value() == StatementScope.currentVersion() && supportsShortStatements())
         return commits.commit(writes, relay);
     }
 
-@Override
+    @Override
     public long maxBatchBytes() {
         return RaftStore.MAX_COMMAND_BYTES;
     }

@@ -16,8 +16,8 @@ final class ClusterReader implements RowReader {
     private final Regions regions;
     private final RegionReads reads;
     private final Timestamp at;
-/** Null unless this is the reader of a statement. */
-private final @Nullable ReceivedRows received;
+    /** Null unless this is the reader of a statement. */
+    private final @Nullable ReceivedRows received;
 
     ClusterReader(Regions regions, RegionReads reads, Timestamp at) {
         this(regions, reads, at, false);
@@ -63,7 +63,8 @@ private final @Nullable ReceivedRows received;
     private void read(List<byte[]> keys, Patience patience, List<StoredRow> into) {
         ReadMeter.Listener meter = ReadMeter.current();
         regions.forEach(keys, key -> key, patience, Router::isTransient,
-                (group, own) -> reads.get(group.route(), group.items(), at, received, own, meter)).forEach(into::addAll);
+                (group, own) -> reads.get(group.route(), group.items(), at, received, own, meter))
+                .forEach(into::addAll);
     }
 
     @Override

@@ -24,7 +24,7 @@ final class ClusterScan implements RowReader.Rows {
     private final RegionReads reads;
     private final boolean reverse;
     private final Timestamp at;
-private final boolean ofStatement;
+    private final boolean ofStatement;
     /** What lies beyond the open part; null if nothing does. */
     private @Nullable KeyRange rest;
     private RowReader.Rows part = new PageRows(List.of());
@@ -34,8 +34,9 @@ private final boolean ofStatement;
     private @Nullable Route unfinished;
     private RegionReads.@Nullable Page page;
 
-    ClusterScan(Regions regions, RegionReads reads, KeyRange range, boolean reverse, Timestamp at, boolean ofStatement) {
-this.ofStatement = ofStatement;
+    ClusterScan(Regions regions, RegionReads reads, KeyRange range, boolean reverse, Timestamp at,
+            boolean ofStatement) {
+        this.ofStatement = ofStatement;
         this.regions = regions;
         this.reads = reads;
         this.reverse = reverse;
@@ -118,7 +119,7 @@ this.ofStatement = ofStatement;
         return reads.localReader(route, range, at);
     }
 
-@Override
+    @Override
     public boolean next() {
         while (!part.next()) {
             part.close();

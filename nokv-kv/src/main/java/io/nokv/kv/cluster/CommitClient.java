@@ -24,17 +24,18 @@ final class CommitClient {
     private final Regions regions;
     private final TimestampClient timestamps;
     private final HomeCommits homes;
-private final RelayedCommits relayed;
+    private final RelayedCommits relayed;
     private final LockResolver resolver;
     private final ChangePlacement changes;
 
-    CommitClient(Regions regions, TimestampClient timestamps, HomeCommits homes, RelayedCommits relayed, LockResolver resolver,
+    CommitClient(Regions regions, TimestampClient timestamps, HomeCommits homes, RelayedCommits relayed,
+            LockResolver resolver,
             ChangePlacement changes) {
         this.changes = changes;
         this.regions = regions;
         this.timestamps = timestamps;
         this.homes = homes;
-this.relayed = relayed;
+        this.relayed = relayed;
         this.resolver = resolver;
     }
 
@@ -50,7 +51,7 @@ this.relayed = relayed;
         WriteSet writes = new WriteSet(unsorted.readTs(), sorted, unsorted.annotation(), unsorted.topics());
         Patience patience = regions.clientPatience();
         Timestamp age = null;
-boolean hasFailed = false;
+        boolean hasFailed = false;
         while (true) {
             List<Regions.Group<Mutation>> groups = regions.group(sorted, Mutation::key, patience);
             Timestamp startTs = timestamps.start(writes.readTs(), patience);
@@ -58,9 +59,13 @@ boolean hasFailed = false;
             ChangePlacement.Placed placed = changes.place(writes, groups, home(groups), startTs, patience);
             Regions.Group<Mutation> home = placed.home();
             HomeCommits.Attempt attempt = new HomeCommits.Attempt(placed.writes(), primary(home.items()), startTs, age);
-            Route via = relay == null || (hasFailed && !relay.isRequired()) ? null : relayed.choose(relay, home.route(), patience);
+            Route via = relay == null || (hasFailed && !relay.isRequired())
+                    ? null
+                    : relayed.choose(relay, home.route(), patience);
             try {
-                CommitAnswer answer = via == null || relay == null ? homes.send(home.route(), attempt, patience) : relayed.send(via, relay, home.route(), attempt, patience);
+                CommitAnswer answer = via == null || relay == null
+                        ? homes.send(home.route(), attempt, patience)
+                        : relayed.send(via, relay, home.route(), attempt, patience);
                 if (answer == null) {
                     return new CommitAnswer.Busy(attempt.primary());
                 }
@@ -77,7 +82,7 @@ boolean hasFailed = false;
                 if (via != null && via.region().id() != home.route().region().id()) {
                     regions.router().recover(via.region().range().from(), via, e, patience);
                 }
-regions.router().recover(Regions.place(attempt.primary()), home.route(), e, patience);
+                regions.router().recover(Regions.place(attempt.primary()), home.route(), e, patience);
                 // The home reports a prewrite without a response as a passing failure.
                 regions.group(sorted, Mutation::key, patience)
                         .forEach(group -> regions.router().outages().check(group.route().region(), patience));

@@ -140,7 +140,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
                 host::id);
         this.regions = new Regions(router, ports, () -> closed || host.isIsolated(), this::led);
         this.replicas = new Replicas(engine, () -> store, this::lifetimeMillis, ports);
-        this.timestamps = new TimestampClient(router, ports, () -> service, new RootReplica(regions, replicas, this::led));
+        this.timestamps = new TimestampClient(router, ports, () -> service,
+                new RootReplica(regions, replicas, this::led));
         this.resolver = new LockResolver(regions, counters, () -> isFormatActive);
         StoreQueries stores = new StoreQueries(regions, activity, () -> store);
         ReplicaCatchUp catchUp = new ReplicaCatchUp(() -> store, replicas,
@@ -165,7 +166,9 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
                 log, filteredLog,
                 garbage, claims,
                 () -> ClusterExport.open(regions, exports, garbage, timestamps, sliceWriters),
-                new SurvivingReplicas(rpc, engine, host), space, new LeaderCalls(regions, rpc, host, activity, new LastChanges(regions, timestamps, resolver), relayed), host);
+                new SurvivingReplicas(rpc, engine, host), space,
+                new LeaderCalls(regions, rpc, host, activity, new LastChanges(regions, timestamps, resolver), relayed),
+                host);
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged, staging,
                 new FairMutex(ports.scheduler())), this::lead);
@@ -173,10 +176,10 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     }
 
     private long lifetimeMillis() {
-return timestamps.lifetimeMillis();
-}
+        return timestamps.lifetimeMillis();
+    }
 
-/** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
+    /** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
     public void start(@Nullable RaftStore opened) {
         if (opened != null) {
             store = opened;

@@ -23,7 +23,9 @@ final class LastChanges {
             new Codec<>((out, request) -> Wire.KEYS.write(out.u64(request.atLeast.value()), request.keys), in -> {
                 Timestamp atLeast = Wire.TIMESTAMP.read(in);
                 return new Request(Wire.KEYS.read(in), atLeast);
-            }), new Codec<LastChange>((out, change) -> Codec.BOOLEAN.write(out.u64(change.version().value()), change.exists()),
+            }),
+            new Codec<LastChange>(
+                    (out, change) -> Codec.BOOLEAN.write(out.u64(change.version().value()), change.exists()),
                     in -> new LastChange(Wire.TIMESTAMP.read(in), Codec.BOOLEAN.read(in))).list());
 
     private final Regions regions;

@@ -47,23 +47,24 @@ public final class LeaderCalls {
         void around(LedRegion region, byte[] request, LongSupplier commit);
     }
 
-private static final Call<byte[], byte[]> HELD_LOCKS = new Call<>(102, "held row locks", Codec.BYTES, Codec.BYTES);
+    private static final Call<byte[], byte[]> HELD_LOCKS = new Call<>(102, "held row locks", Codec.BYTES, Codec.BYTES);
 
     private final Regions regions;
     private final Rpc rpc;
     private final KvNode.Host host;
     private final RegionActivity activity;
-private final LastChanges lastChanges;
-private final RelayedCommits relayed;
+    private final LastChanges lastChanges;
+    private final RelayedCommits relayed;
     private final Map<Service, BiFunction<LedRegion, byte[], byte[]>> handlers = new ConcurrentHashMap<>();
     private final Map<Service, Router.Endpoint<byte[], byte[]>> endpoints = new EnumMap<>(Service.class);
     private volatile UnaryOperator<byte[]> heldLocks = _ -> {
         throw notOpen();
     };
 
-    LeaderCalls(Regions regions, Rpc rpc, KvNode.Host host, RegionActivity activity, LastChanges lastChanges, RelayedCommits relayed) {
-this.lastChanges = lastChanges;
-this.relayed = relayed;
+    LeaderCalls(Regions regions, Rpc rpc, KvNode.Host host, RegionActivity activity, LastChanges lastChanges,
+            RelayedCommits relayed) {
+        this.lastChanges = lastChanges;
+        this.relayed = relayed;
         this.regions = regions;
         this.rpc = rpc;
         this.host = host;
@@ -155,7 +156,7 @@ this.relayed = relayed;
         return lastChanges.of(keys, atLeast);
     }
 
-/** Sets the handler of {@link #collectLocks} on this node. */
+    /** Sets the handler of {@link #collectLocks} on this node. */
     public void serveHeldLocks(UnaryOperator<byte[]> handler) {
         heldLocks = handler;
     }

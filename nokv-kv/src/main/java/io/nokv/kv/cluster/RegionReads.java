@@ -41,7 +41,8 @@ final class RegionReads {
      * @param hasReplica whether the caller would read the rest from its replica
      * @param awaitsCommit as in {@link Get}
      */
-    private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica, boolean awaitsCommit) {}
+    private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica,
+            boolean awaitsCommit) {}
 
     record KeyedRow(byte[] key, StoredRow row) {
         long bytes() {
@@ -59,16 +60,16 @@ final class RegionReads {
             in -> new KeyedRow(in.bytes(), Wire.ROW.read(in))).list();
     private static final Call<Get, Got> GET = new Call<>(20, "get",
             new Codec<>((out, get) -> {
-Wire.KEYS.write(out.u64(get.at.value()), get.keys);
-writeOptional(out, get.awaitsCommit);
-}, in -> {
+                Wire.KEYS.write(out.u64(get.at.value()), get.keys);
+                writeOptional(out, get.awaitsCommit);
+            }, in -> {
                 Timestamp at = Wire.TIMESTAMP.read(in);
                 return new Get(Wire.KEYS.read(in), at, readOptional(in));
             }), new Codec<>(RegionReads::write, RegionReads::readGot));
     private static final Call<Scan, Page> SCAN = new Call<>(21, "scan", new Codec<>((out, scan) -> {
         Wire.RANGE.write(out, scan.range);
         out.u8(scan.reverse ? 1 : 0).u64(scan.at.value()).varint(scan.maxBytes).u8(scan.hasReplica ? 1 : 0);
-writeOptional(out, scan.awaitsCommit);
+        writeOptional(out, scan.awaitsCommit);
     }, in -> new Scan(Wire.RANGE.read(in), in.u8() != 0, Wire.TIMESTAMP.read(in), in.varint(Integer.MAX_VALUE),
             in.u8() != 0, readOptional(in))),
             new Codec<>((out, page) -> {
@@ -115,7 +116,7 @@ writeOptional(out, scan.awaitsCommit);
         return in.remaining() > 0 && in.u8() != 0;
     }
 
-private static void write(ByteWriter out, Got got) {
+    private static void write(ByteWriter out, Got got) {
         out.varint(got.rows.size());
         got.rows.forEach(row -> Wire.ROW.writeNullable(out, row));
         Wire.POSITION.write(out, got.position);
@@ -220,7 +221,8 @@ private static void write(ByteWriter out, Got got) {
      *
      * @param received null unless a statement reads, whose further reads the local replica should serve
      */
-    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, @Nullable ReceivedRows received, Patience patience, ReadMeter.Listener meter) {
+    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, @Nullable ReceivedRows received,
+            Patience patience, ReadMeter.Listener meter) {
         if (received != null && !regions.router().isLocal(route)) {
             List<StoredRow> known = received.get(keys);
             if (known != null) {
@@ -241,7 +243,8 @@ private static void write(ByteWriter out, Got got) {
         while (rows.size() < keys.size()) {
             long sentNanos = nanos();
             boolean awaitsCommit = received != null && hasReplica(route);
-            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at, awaitsCommit), patience);
+            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at, awaitsCommit),
+                    patience);
             counters.remoteReads.increment();
             replicas.learn(route.region(), got.position, awaitsCommit ? nanos() - sentNanos : 0);
             rows.addAll(got.rows);
@@ -254,10 +257,10 @@ private static void write(ByteWriter out, Got got) {
     }
 
     private long nanos() {
-return regions.ports().clock().monotonicNanos();
-}
+        return regions.ports().clock().monotonicNanos();
+    }
 
-/** Returns the keys for one request. */
+    /** Returns the keys for one request. */
     private static List<byte[]> firstKeys(List<byte[]> keys) {
         long bytes = 0;
         int count = 0;
@@ -284,7 +287,8 @@ return regions.ports().clock().monotonicNanos();
     }
 
     /** Has the leader read the first rows of {@code range}. */
-    Page page(Route route, KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean ofStatement, Patience patience) {
+    Page page(Route route, KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean ofStatement,
+            Patience patience) {
         long sentNanos = nanos();
         boolean hasReplica = hasReplica(route);
         boolean awaitsCommit = ofStatement && hasReplica;
@@ -303,7 +307,8 @@ return regions.ports().clock().monotonicNanos();
     /** Waits until the local replica of a region has everything up to {@code at}. OVERLOADED if it stays behind, or is not here. */
     void catchUp(Route route, Timestamp at, Patience patience) {
         RegionDescriptor region = route.region();
-        long index = page(route, VersionedKey.userRange(region.range()), false, at, 0, false, patience).position.index();
+        long index = page(route, VersionedKey.userRange(region.range()), false, at, 0, false, patience).position
+                .index();
         if (replicas.awaitReader(region, index, at, Math.min(REPLICA_NANOS, patience.leftNanos())) == null) {
             throw new NokvException(FailureCode.OVERLOADED, "cannot read yet: "
                     + "the replicas of this node have not caught up with version "

@@ -22,10 +22,12 @@ final class RelayedCommits {
     private record Request(byte[] forHandler, Route home, HomeCommits.Attempt attempt) {}
 
     /** The response is empty if the handler has not forwarded the commit. */
-    private static final Call<Request, List<CommitAnswer>> CALL = new Call<>(112, "relayed commit", new Codec<>((out, request) -> {
-        Route.CODEC.write(out.bytes(request.forHandler), request.home);
-        HomeCommits.ATTEMPT.write(out, request.attempt);
-    }, in -> new Request(in.bytes(), Route.CODEC.read(in), HomeCommits.ATTEMPT.read(in))), Wire.COMMIT_ANSWER.list());
+    private static final Call<Request, List<CommitAnswer>> CALL = new Call<>(112, "relayed commit",
+            new Codec<>((out, request) -> {
+                Route.CODEC.write(out.bytes(request.forHandler), request.home);
+                HomeCommits.ATTEMPT.write(out, request.attempt);
+            }, in -> new Request(in.bytes(), Route.CODEC.read(in), HomeCommits.ATTEMPT.read(in))),
+            Wire.COMMIT_ANSWER.list());
 
     private final Regions regions;
     private final HomeCommits homes;
@@ -87,7 +89,9 @@ final class RelayedCommits {
             });
         } catch (NokvException e) {
             // The caller takes any other code for an attempt that has changed nothing.
-            throw response.isEmpty() ? e : new NokvException(FailureCode.UNKNOWN_OUTCOME, String.valueOf(e.getMessage()), e);
+            throw response.isEmpty()
+                    ? e
+                    : new NokvException(FailureCode.UNKNOWN_OUTCOME, String.valueOf(e.getMessage()), e);
         }
         if (!response.isEmpty() && regions.router().isLocal(request.home)) {
             // The caller's next statement can then read its replica without a wait.

@@ -50,7 +50,7 @@ final class Replicas {
     private final DeletedRuns deletedRuns;
     /** The last index that this node has sent to the followers of each region for a reader. */
     private final Map<Long, Long> toldIndexes = new ConcurrentHashMap<>();
-/** The time at which each replica last missed a deadline. */
+    /** The time at which each replica last missed a deadline. */
     private final Map<Long, Long> laggedNanos = new ConcurrentHashMap<>();
     private final Map<Long, Positions> positions = new ConcurrentHashMap<>();
     /** The kept versions of the replicas by digest, so that a read of a snapshot does not decode them. Most replicas have the same ones. */
@@ -62,8 +62,8 @@ final class Replicas {
         this.store = store;
         this.lifetimeMillis = lifetimeMillis;
         this.scheduler = ports.scheduler();
-this.clock = ports.clock();
-this.deletedRuns = new DeletedRuns(clock);
+        this.clock = ports.clock();
+        this.deletedRuns = new DeletedRuns(clock);
     }
 
     /** Returns the status of this node's replica if it serves, and has the range of {@code region}. */
@@ -95,17 +95,18 @@ this.deletedRuns = new DeletedRuns(clock);
                 return fresh;
             }
             return position.resolved().isAfter(old.reported.position.resolved())
-            || (waitNanos > 0 && position.equals(old.reported.position))
-                    ? new Positions(old.reported.position.index() <= status.applied() ? old.reported : old.reached,
-                            news)
-                    : old;
+                    || (waitNanos > 0 && position.equals(old.reported.position))
+                            ? new Positions(
+                                    old.reported.position.index() <= status.applied() ? old.reported : old.reached,
+                                    news)
+                            : old;
         });
     }
 
     void forget(long region) {
         positions.remove(region);
         laggedNanos.remove(region);
-toldIndexes.remove(region);
+        toldIndexes.remove(region);
     }
 
     DeletedRuns deletedRuns() {
@@ -184,7 +185,7 @@ toldIndexes.remove(region);
         }
     }
 
-/** Returns the state that a read at {@code at} is checked against. It lacks the kept versions if that read does not need them. */
+    /** Returns the state that a read at {@code at} is checked against. It lacks the kept versions if that read does not need them. */
     private SafePoints safePoints(RegionLayout layout, Timestamp at) {
         SafePoints recent = RegionFences.safePoints(engine, layout, _ -> VersionRanges.NONE);
         if (!at.isBefore(recent.least())) {

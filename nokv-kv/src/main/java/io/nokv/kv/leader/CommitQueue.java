@@ -238,7 +238,7 @@ final class CommitQueue {
         }
     }
 
-/** Waits until the commits up to {@code version} are durable; they have their places. Fails if the leadership ends first. */
+    /** Waits until the commits up to {@code version} are durable; they have their places. Fails if the leadership ends first. */
     void awaitDurable(Timestamp version) {
         WriteTicket last = null;
         guard.lock();

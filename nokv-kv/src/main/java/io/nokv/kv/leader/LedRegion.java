@@ -245,7 +245,7 @@ public final class LedRegion implements AutoCloseable {
         if (at.isAfter(leased)) {
             // A lost update only lowers the resolved version.
             leased = at;
-}
+        }
     }
 
     /**
@@ -283,14 +283,16 @@ public final class LedRegion implements AutoCloseable {
             clearLocks(locks.on(key), at, cleared, handler);
             WriteRecord record = staged().isEmpty() ? null : staged().versionAt(key, at);
             record = record == null ? store.versionAt(key, at) : record;
-            found.add(record == null ? LastChange.NONE : new LastChange(record.commitTs(), record.isPresentAt(at.millis())));
+            found.add(record == null
+                    ? LastChange.NONE
+                    : new LastChange(record.commitTs(), record.isPresentAt(at.millis())));
         }
         engine.requireRows(term);
         safePoint.ofRows().checkHistory(at, wanted);
         return found;
     }
 
-/** Returns the newest version up to {@code at} of keys that are never staged, deletions included; {@link Timestamp#ZERO} where there is none. */
+    /** Returns the newest version up to {@code at} of keys that are never staged, deletions included; {@link Timestamp#ZERO} where there is none. */
     public List<Timestamp> newestVersions(List<byte[]> wanted, Timestamp at, LockHandler handler) {
         beginRead(at);
         List<Timestamp> versions = new ArrayList<>(wanted.size());
@@ -423,7 +425,7 @@ public final class LedRegion implements AutoCloseable {
         return position();
     }
 
-/** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */
+    /** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */
     public Timestamp oldestLock() {
         requireLease();
         Timestamp oldest = Timestamp.min(locks.oldest(), staged().oldest());

@@ -85,7 +85,7 @@ public final class DeadRows implements WriteObserver {
     private final Consumer<Deleted> scanner;
     private final long reportedRows;
     private final Consumer<byte[]> longRuns;
-private final ConcurrentSkipListMap<byte[], Run> runs = new ConcurrentSkipListMap<>(Bytes.ORDER);
+    private final ConcurrentSkipListMap<byte[], Run> runs = new ConcurrentSkipListMap<>(Bytes.ORDER);
 
     /** Guards what follows, and all changes of {@link #runs}; memory only. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -131,7 +131,7 @@ private final ConcurrentSkipListMap<byte[], Run> runs = new ConcurrentSkipListMa
         }
     }
 
-int leastRows() {
+    int leastRows() {
         return leastRows;
     }
 

@@ -51,7 +51,7 @@ final class PassedRows implements AutoCloseable {
         }
         rows++;
         walked++;
-known.walked(first, walked);
+        known.walked(first, walked);
         since = Math.max(since, version);
         if (isWorthLearning() && lesson == null && !isTooLate) {
             lesson = known.begin(position);

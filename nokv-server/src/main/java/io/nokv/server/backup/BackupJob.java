@@ -278,7 +278,8 @@ public final class BackupJob {
                 if (options.blobs == null) {
                     return List.of();
                 }
-                BlobBackup blobs = new BlobBackup(namespace, backups, options.blobs, fetched, options.retention.isScheduled());
+                BlobBackup blobs = new BlobBackup(namespace, backups, options.blobs, fetched,
+                        options.retention.isScheduled());
                 List<IncludedBlobs> included = blobs.run(draft, holdId);
                 newBlobs = blobs.copied();
                 return included;

@@ -60,7 +60,8 @@ public final class BlobRestore {
             }
             stores.put(mount.mount(), address);
         }
-        RestoredStores.write(data, stores, backup.blobs().stream().collect(Collectors.toMap(IncludedBlobs::mount, mount -> mount.store().url())));
+        RestoredStores.write(data, stores,
+                backup.blobs().stream().collect(Collectors.toMap(IncludedBlobs::mount, mount -> mount.store().url())));
     }
 
     private void copy(BlobArchive archive, IncludedBlobs mount, OpenStore store) {

@@ -125,8 +125,10 @@ public final class BlobMover {
     /** The server would otherwise fail all clients that have no direct access. */
     private void requireServerAccess() {
         BlobTransfers server = namespace.contents().transfers();
-        if (server != null && group().stream().anyMatch(one -> one.has(MountOption.SERVE_BLOBS)) && !server.reachesMoveTarget(mount)) {
-            throw NokvException.invalid("the server cannot access " + move.target().url() + ", and its log has the cause; give it the"
+        if (server != null && group().stream().anyMatch(one -> one.has(MountOption.SERVE_BLOBS))
+                && !server.reachesMoveTarget(mount)) {
+            throw NokvException.invalid("the server cannot access " + move.target().url()
+                    + ", and its log has the cause; give it the"
                     + " credentials or the directory, or run nokv mount set-storage " + mount + " --serve-blobs=false");
         }
     }

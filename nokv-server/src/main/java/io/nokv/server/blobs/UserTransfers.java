@@ -123,7 +123,8 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
                 }
             });
         } catch (IOException | NokvException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot access the new blob store of mount " + mount + ": " + e.getMessage());
+            LOG.log(System.Logger.Level.WARNING,
+                    "cannot access the new blob store of mount " + mount + ": " + e.getMessage());
             return false;
         }
     }

@@ -29,7 +29,8 @@ public final class RestoredStores {
             StringBuilder lines = new StringBuilder();
             stores.forEach((mount, store) -> {
                 store.applyTo(MountStorage.NONE).validate();
-                lines.append(String.join("\t", mount, store.url(), store.endpoint(), store.region(), recorded.getOrDefault(mount, ""))).append('\n');
+                lines.append(String.join("\t", mount, store.url(), store.endpoint(), store.region(),
+                        recorded.getOrDefault(mount, ""))).append('\n');
             });
             VfsIo.replace(files, "", FILE, lines.toString().getBytes(UTF_8));
         } else if (files.exists(FILE)) {

@@ -352,7 +352,7 @@ final class ObservedSqlEngine implements SqlEngine {
             executor.joinPreparation();
         }
 
-@Override
+        @Override
         public boolean hasVersion() {
             return executor.hasVersion();
         }

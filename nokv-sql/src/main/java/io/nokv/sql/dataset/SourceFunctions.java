@@ -116,7 +116,7 @@ final class SourceFunctions {
         }
         Followed at = resolve(x, path);
         x.acquireDeferredLocks();
-return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
+        return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
     }
 
     private static void requireSerial(Execution x) {

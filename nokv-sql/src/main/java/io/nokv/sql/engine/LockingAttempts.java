@@ -25,7 +25,7 @@ final class LockingAttempts {
     private static final int MAX_REREADS = 3;
     /** The beginnings of the SQLSTATEs for which claimed changes are not at fault: conflicts, deadlocks, lock timeouts and outages of the server. */
     private static final List<String> TRANSIENT_STATES = List.of("40", "55P03", "08", "53000", "53100", "57P", "58");
-/** The beginnings of the SQLSTATEs that end a statement whatever its locks are: cancellations and outages. */
+    /** The beginnings of the SQLSTATEs that end a statement whatever its locks are: cancellations and outages. */
     private static final List<String> INTERRUPTIONS = List.of("57", "08", "53000", "58");
 
     /** When the first attempt acquires its locks in a cluster. The later ones acquire each lock at once, and wait for it. */
@@ -35,7 +35,7 @@ final class LockingAttempts {
         WITH_COMMIT
     }
 
-private final SessionContext context;
+    private final SessionContext context;
     private final Clock clock;
 
     LockingAttempts(SessionContext context) {
@@ -58,9 +58,10 @@ private final SessionContext context;
      *
      * @param mark the start of the statement in the transaction
      */
-    SqlResult run(Run run, NamespaceTxn txn, int mark, LockEscalation escalation, Timing timing, Function<Run, SqlResult> attempt) {
-try {
-return runUntilSettled(run, txn, mark, escalation, timing, attempt);
+    SqlResult run(Run run, NamespaceTxn txn, int mark, LockEscalation escalation, Timing timing,
+            Function<Run, SqlResult> attempt) {
+        try {
+            return runUntilSettled(run, txn, mark, escalation, timing, attempt);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             SqlFailure failure = SqlErrors.of(e);
             txn.noteFailure(failure.sqlState() + ": " + failure.getMessage(),
@@ -142,8 +143,9 @@ return runUntilSettled(run, txn, mark, escalation, timing, attempt);
         }
     }
 
-/** Runs an attempt whose locks are deferred. Returns null if it must be repeated, because it would have waited or met a changed row. */
-    private static @Nullable SqlResult deferring(Run run, NamespaceTxn txn, Timing timing, Function<Run, SqlResult> attempt) {
+    /** Runs an attempt whose locks are deferred. Returns null if it must be repeated, because it would have waited or met a changed row. */
+    private static @Nullable SqlResult deferring(Run run, NamespaceTxn txn, Timing timing,
+            Function<Run, SqlResult> attempt) {
         SqlResult result;
         try {
             result = attempt.apply(run);
@@ -153,7 +155,8 @@ return runUntilSettled(run, txn, mark, escalation, timing, attempt);
                 throw e;
             }
             if (timing == Timing.WITH_COMMIT) {
-                throw SqlState.CONFLICT.failure("could not serialize access due to concurrent update; run the statement again");
+                throw SqlState.CONFLICT
+                        .failure("could not serialize access due to concurrent update; run the statement again");
             }
             return null;
         }

@@ -111,7 +111,7 @@ final class SessionChanges {
 
     private SqlResult changeAlone(Run whole, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
         LockEscalation escalation = new LockEscalation();
-AtomicBoolean isFirst = new AtomicBoolean(true);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
         return retrying(whole, run -> {
             escalation.escalate();
             SqlResult result = null;
@@ -120,7 +120,9 @@ AtomicBoolean isFirst = new AtomicBoolean(true);
                     // The items that other workers have just claimed are then gone, instead of locked until the next sync.
                     alone.readUnsynced();
                 }
-                result = attempts.run(run, alone, alone.mark(), escalation, isFirst.getAndSet(false) ? Timing.WITH_COMMIT : Timing.AT_ONCE, each -> statement.apply(each, alone));
+                result = attempts.run(run, alone, alone.mark(), escalation,
+                        isFirst.getAndSet(false) ? Timing.WITH_COMMIT : Timing.AT_ONCE,
+                        each -> statement.apply(each, alone));
                 context.advisoryLocks.requireNotLost();
                 alone.commit();
                 return result;

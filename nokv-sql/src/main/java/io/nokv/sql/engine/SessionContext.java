@@ -55,7 +55,7 @@ final class SessionContext {
     /** The collector of the running statement's calls of setval, or null. */
     private @Nullable AssignedSequences assigned;
     private boolean forbidsStaleReads;
-/** The last statement for which a READ COMMITTED transaction has advanced. */
+    /** The last statement for which a READ COMMITTED transaction has advanced. */
     private @Nullable StatementScope advancedFor;
     private @Nullable SessionRules rules;
     /** The settings from which {@link #rules} was derived. */
@@ -157,7 +157,9 @@ final class SessionContext {
             return reader.apply(txn);
         }
         try (NamespaceView view = namespace
-                .view(pin.isSet() ? pin.version(namespace, options.mount(), engine.ports().clock()) : StatementScope.currentVersion())) {
+                .view(pin.isSet()
+                        ? pin.version(namespace, options.mount(), engine.ports().clock())
+                        : StatementScope.currentVersion())) {
             return reader.apply(view);
         }
     }

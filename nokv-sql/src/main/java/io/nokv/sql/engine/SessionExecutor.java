@@ -96,7 +96,7 @@ final class SessionExecutor implements SqlExecutor {
     /** The result of the last preparation, until the next execution. */
     private @Nullable PreparedSql lastPrepared;
     private boolean joinsPreparation;
-private boolean closed;
+    private boolean closed;
 
     /**
      * @param namespace as the session may see it
@@ -147,12 +147,15 @@ private boolean closed;
     /** Runs a query or a change with its scope. The rows of a batch in a transaction count as one statement. */
     @SuppressWarnings("ReferenceEquality") // An equal statement may have been prepared earlier.
     private <T> T inScope(PreparedSql statement, Supplier<T> work) {
-        boolean continues = (joinsPreparation && statement == lastPrepared) || (continuesBatch && transaction.inBlock());
+        boolean continues = (joinsPreparation && statement == lastPrepared)
+                || (continuesBatch && transaction.inBlock());
         joinsPreparation = false;
         lastPrepared = null;
         lastScope = continues ? lastScope : new StatementScope();
         // Definitions, and calls of setval, read the catalog after their own commits.
-        Prepared planned = statement instanceof SharedStatement shared ? shared.shared() : statement instanceof Prepared own ? own : null;
+        Prepared planned = statement instanceof SharedStatement shared
+                ? shared.shared()
+                : statement instanceof Prepared own ? own : null;
         return planned == null || planned.setsSequence() ? work.get() : lastScope.run(work);
     }
 
@@ -205,7 +208,8 @@ private boolean closed;
         return inScope(statement, () -> dispatch(statement, parameters, statementId, maxRows, timeoutMillis));
     }
 
-    private SqlResult dispatch(PreparedSql statement, List<Object> parameters, long statementId, long maxRows, long timeoutMillis) {
+    private SqlResult dispatch(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
+            long timeoutMillis) {
         try {
             context.beginStatement(continuesBatch);
             continuesBatch = inBatch;
@@ -488,8 +492,8 @@ private boolean closed;
 
     @Override
     public void commit() {
-// The version of an earlier preparation lacks this commit.
-lastPrepared = null;
+        // The version of an earlier preparation lacks this commit.
+        lastPrepared = null;
         translated(() -> new StatementScope().run(() -> {
             transaction.end(true);
             return true;

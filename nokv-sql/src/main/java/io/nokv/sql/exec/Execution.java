@@ -344,7 +344,8 @@ public final class Execution implements Frame, AutoCloseable {
     public void acquireDeferredLocks() {
         NamespaceTxn txn = views.transaction();
         if (txn != null && !txn.acquireDeferredLocks()) {
-            throw SqlState.CONFLICT.failure("could not serialize access due to concurrent update; run the statement again");
+            throw SqlState.CONFLICT
+                    .failure("could not serialize access due to concurrent update; run the statement again");
         }
     }
 

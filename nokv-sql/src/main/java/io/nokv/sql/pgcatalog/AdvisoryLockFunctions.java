@@ -53,6 +53,6 @@ final class AdvisoryLockFunctions {
                     "cannot use advisory locks during a parallel scan; set max_parallel_workers_per_gather to 0");
         }
         execution.acquireDeferredLocks();
-return execution.terms().locks();
+        return execution.terms().locks();
     }
 }

@@ -131,7 +131,7 @@ public final class Session implements SqlSession {
         executor.joinPreparation();
     }
 
-@Override
+    @Override
     public void checkSyntax(String sql) {
         executor.checkSyntax(sql);
     }

@@ -139,12 +139,14 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
         @Override
         protected Table ask(Namespace namespace) {
             Table table = new Table("mount", "deleted");
-            table.row(mount(), new BlobMover(namespace, mount(), s3.settings(), this).deleteSource(absolute(store), _ -> {
-                kept += deletesUnknown ? 0 : 1;
-                return deletesUnknown;
-            }));
+            table.row(mount(),
+                    new BlobMover(namespace, mount(), s3.settings(), this).deleteSource(absolute(store), _ -> {
+                        kept += deletesUnknown ? 0 : 1;
+                        return deletesUnknown;
+                    }));
             if (kept > 0) {
-                terminal.err().println("note: kept " + kept + " blobs that this database does not know; unless a restored copy uses this store, add --unknown");
+                terminal.err().println("note: kept " + kept
+                        + " blobs that this database does not know; unless a restored copy uses this store, add --unknown");
             }
             return table;
         }

@@ -32,8 +32,8 @@ public final class DeferredLocks {
         /** Runs before a call that may acquire a lock. */
         void register();
 
-/** Starts to renew the lease, after a call that may have acquired a lock. */
-void renew();
+        /** Starts to renew the lease, after a call that may have acquired a lock. */
+        void renew();
 
         /** Records a row that is locked, and has passed its check. */
         void confirm(RowProbe probe, LastChange change);
@@ -83,8 +83,9 @@ void renew();
     void add(Request request, List<Lock> added, List<RowProbe> checks) {
         count += request.inodes().size();
         if (!added.isEmpty()) {
-            requests.add(new Request(owner, request.version(), request.mount(), added.stream().map(Lock::inode).toList(),
-                    request.mode(), Policy.NOWAIT, 0));
+            requests.add(
+                    new Request(owner, request.version(), request.mount(), added.stream().map(Lock::inode).toList(),
+                            request.mode(), Policy.NOWAIT, 0));
         }
         probes.addAll(checks);
     }
@@ -120,7 +121,8 @@ void renew();
 
     private Skipped run(@Nullable Request skipping, List<RowProbe> candidates) {
         List<RowProbe> checks = List.copyOf(probes);
-        LockBatch batch = new LockBatch(txn.version(), List.copyOf(requests), checks.stream().map(RowProbe::key).toList(), skipping,
+        LockBatch batch = new LockBatch(txn.version(), List.copyOf(requests),
+                checks.stream().map(RowProbe::key).toList(), skipping,
                 candidates.stream().map(RowProbe::key).toList());
         boolean hasRequired = !(requests.isEmpty() && probes.isEmpty());
         requests.clear();
@@ -129,7 +131,7 @@ void renew();
         isRejected = hasRequired;
         holder.register();
         LockBatch.Result result = batches().run(owner, batch);
-holder.renew();
+        holder.renew();
         if (result.changes() == null) {
             return new Skipped(List.of(), false);
         }

@@ -110,7 +110,7 @@ final class HeldLocks {
         }
     }
 
-/** Returns those of {@code locks} that an owner does not hold. */
+    /** Returns those of {@code locks} that an owner does not hold. */
     synchronized List<Lock> notHeld(long id, List<Lock> locks) {
         Owner owner = owners.get(id);
         return locks.stream()

@@ -64,7 +64,7 @@ public final class LeasedRowLocks extends RowLocks {
         return service instanceof RegionalLocks regional ? regional.batches() : null;
     }
 
-@Override
+    @Override
     public byte[] serve(byte[] request) {
         try {
             return LockMessages.serve(local, request);

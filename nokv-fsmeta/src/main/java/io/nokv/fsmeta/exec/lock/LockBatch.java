@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param skipping a request with SKIP that follows them, or null
  * @param candidates one key for each lock of that request
  */
-record LockBatch(long version, List<Request> required, List<byte[]> keys, @Nullable Request skipping, List<byte[]> candidates) {
+record LockBatch(long version, List<Request> required, List<byte[]> keys, @Nullable Request skipping,
+        List<byte[]> candidates) {
     /**
      * @param outcomes of each request that has run
      * @param changes of the keys, and then of the locked candidates; null if a required lock was busy
@@ -37,7 +38,8 @@ record LockBatch(long version, List<Request> required, List<byte[]> keys, @Nulla
 
     /** Returns whether a request has got all its locks, or needs none. */
     static boolean isComplete(Request request, List<Outcome> outcomes) {
-        return outcomes.isEmpty() || (outcomes.size() == request.inodes().size() && outcomes.getLast() == Outcome.LOCKED);
+        return outcomes.isEmpty()
+                || (outcomes.size() == request.inodes().size() && outcomes.getLast() == Outcome.LOCKED);
     }
 
     /** Runs the requests in order, and then looks up the changes. A commit of an earlier holder is therefore among them. */

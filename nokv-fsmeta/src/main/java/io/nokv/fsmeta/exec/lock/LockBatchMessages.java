@@ -26,8 +26,10 @@ final class LockBatchMessages {
 
     static LockBatch decodeBatch(byte[] request) {
         ByteReader in = new ByteReader(request, 1, request.length - 1);
-        return new LockBatch(in.u64(), LockMessages.list(in, LockMessages::request), LockMessages.list(in, ByteReader::bytes),
-                LockMessages.list(in, LockMessages::request).stream().findFirst().orElse(null), LockMessages.list(in, ByteReader::bytes));
+        return new LockBatch(in.u64(), LockMessages.list(in, LockMessages::request),
+                LockMessages.list(in, ByteReader::bytes),
+                LockMessages.list(in, LockMessages::request).stream().findFirst().orElse(null),
+                LockMessages.list(in, ByteReader::bytes));
     }
 
     /** @param result null if the region does not have all locks of the batch, and has granted none */
@@ -50,7 +52,9 @@ final class LockBatchMessages {
         return in.remaining() == 0
                 ? null
                 : new LockBatch.Result(LockMessages.list(in, LockMessages::outcomes),
-                        in.remaining() == 0 ? null : LockMessages.list(in, each -> new LastChange(each.u64(), each.u8() != 0)));
+                        in.remaining() == 0
+                                ? null
+                                : LockMessages.list(in, each -> new LastChange(each.u64(), each.u8() != 0)));
     }
 
     static byte[] encode(AtCommit request) {

@@ -66,7 +66,8 @@ public final class LockBatches {
         try {
             held.touch(owner, keys.getFirst());
             calls.rowLocks().forEach(List.of(keys.getFirst()), key -> key,
-                    (_, leader) -> response.set(LockBatchMessages.decodeResult(leader.apply(LockBatchMessages.encode(batch)))));
+                    (_, leader) -> response
+                            .set(LockBatchMessages.decodeResult(leader.apply(LockBatchMessages.encode(batch)))));
         } finally {
             LockBatch.Result result = response.get();
             isValid = held.finish(pending, result == null ? List.of() : granted(batch, result)) && result != null;

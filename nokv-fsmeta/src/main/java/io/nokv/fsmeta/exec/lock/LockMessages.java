@@ -27,8 +27,8 @@ final class LockMessages implements LockService {
     private static final int BLOCKERS = 7;
     private static final int USAGE = 8;
     private static final int REPORT_WAIT = 9;
-/** The call of {@link LockBatchMessages}, which needs format 8. */
-static final int BATCH = 10;
+    /** The call of {@link LockBatchMessages}, which needs format 8. */
+    static final int BATCH = 10;
 
     // The positions in these lists are the codes in messages.
     private static final List<Mode> MODES = List.of(Mode.SHARE, Mode.WRITE, Mode.EXCLUSIVE);
@@ -153,7 +153,8 @@ static final int BATCH = 10;
     static ByteWriter write(ByteWriter out, Request request) {
         out.u64(request.owner()).u64(request.version()).varint(request.mount());
         write(out, request.inodes());
-        return out.varint(MODES.indexOf(request.mode())).varint(POLICIES.indexOf(request.policy())).varint(request.wanted());
+        return out.varint(MODES.indexOf(request.mode())).varint(POLICIES.indexOf(request.policy()))
+                .varint(request.wanted());
     }
 
     @Override

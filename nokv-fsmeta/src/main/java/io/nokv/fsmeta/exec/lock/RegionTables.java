@@ -48,7 +48,8 @@ final class RegionTables {
             return LockMessages.serve(table.locks, request);
         }
         LockBatch batch = LockBatchMessages.decodeBatch(request);
-        return LockBatchMessages.encode(contains(region, batch.locks()) ? batch.run(table.locks::acquire, calls) : null);
+        return LockBatchMessages
+                .encode(contains(region, batch.locks()) ? batch.run(table.locks::acquire, calls) : null);
     }
 
     private static boolean contains(Region region, List<Lock> locks) {

@@ -51,8 +51,8 @@ final class RegionalLocks implements LockService {
     private final LockMessages root;
     private final RegionCalls.Service regions;
     private final HeldLocks held = new HeldLocks();
-private final RegionCalls calls;
-private final LockBatches batches;
+    private final RegionCalls calls;
+    private final LockBatches batches;
     private final Map<Long, Wait> waitsBySession = new ConcurrentHashMap<>();
     private final AtomicLong waitNumbers = new AtomicLong();
     private final AtomicBoolean renewing = new AtomicBoolean();
@@ -316,7 +316,7 @@ private final LockBatches batches;
         });
     }
 
-private void releaseInRegions(long owner, List<Lock> locks) {
+    private void releaseInRegions(long owner, List<Lock> locks) {
         regions.forEachAvailable(locks.stream().sorted(Comparator.comparing(HeldLocks::keyOf, Bytes.ORDER)).toList(),
                 HeldLocks::keyOf, (own, leader) -> new LockMessages(leader).release(owner, own));
     }
@@ -383,8 +383,8 @@ private void releaseInRegions(long owner, List<Lock> locks) {
                 continue;
             }
             // The table may lack them because it has released them with a commit.
-held.voidRequests(owner);
-boolean isComplete = table.reclaim(owner, locks);
+            held.voidRequests(owner);
+            boolean isComplete = table.reclaim(owner, locks);
             List<Lock> released = held.notHeld(owner, locks);
             if (!released.isEmpty()) {
                 // The conflict may concern one of these, so the next round decides.

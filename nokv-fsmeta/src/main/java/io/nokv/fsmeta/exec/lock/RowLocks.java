@@ -65,7 +65,7 @@ public abstract sealed class RowLocks implements AdvisoryLockSource permits Loca
         return null;
     }
 
-/** See {@link LockService#acquire}. */
+    /** See {@link LockService#acquire}. */
     abstract List<Outcome> acquire(LockService.Request request);
 
     /** Returns false if the leader is unreachable. */

@@ -57,7 +57,7 @@ public final class TransactionLocks implements Leaseholder {
     private final Map<Lock, LockedRow> lockedRows = new HashMap<>();
     /** The exclusive locks on guards. They belong to their rows, and do not count towards the limit. */
     private final Set<Lock> ofParents = new HashSet<>();
-private final DeferredLocks deferred;
+    private final DeferredLocks deferred;
     /** The guard at which the last request for parents has stopped. */
     private byte @Nullable [] busyGuard;
     /** Whether the table may have a lock of this owner. */
@@ -111,8 +111,6 @@ private final DeferredLocks deferred;
         deferred.begin();
     }
 
-    
-
     /** Runs one attempt to commit, which may also acquire the deferred locks and release all locks. */
     public CommitOutcome commit(Supplier<CommitOutcome> commit) {
         return deferred.commit(registered, commit);
@@ -130,7 +128,7 @@ private final DeferredLocks deferred;
                 new LockService.Request(owner, txn.version(), LockIds.claimSpace(mount), map(keys, LockIds::ofKey),
                         mode, policy, wanted),
                 (granted, positions) -> findChangedKeys(granted, map(positions, keys::get)),
-all -> probes(all, keys, RowProbe.Kind.ROW));
+                all -> probes(all, keys, RowProbe.Kind.ROW));
     }
 
     /** Every statement takes locks, and a stream would cost more than its few elements. */
@@ -152,7 +150,7 @@ all -> probes(all, keys, RowProbe.Kind.ROW));
         }
         return acquire(new LockService.Request(owner, txn.version(), space, ids, Mode.SHARE, Policy.WAIT, ids.size()),
                 (_, positions) -> findDeleted(positions.stream().map(keys::get).toList()),
-all -> probes(all, keys, RowProbe.Kind.GUARD));
+                all -> probes(all, keys, RowProbe.Kind.GUARD));
     }
 
     /**
@@ -245,7 +243,8 @@ all -> probes(all, keys, RowProbe.Kind.GUARD));
             }
         }
         // A large transaction gets no further WRITE locks, and no commit check would replace this one.
-        return acquireShards(key, space, first + TABLE_SHARDS, mode == Mode.WRITE, mode == Mode.WRITE ? Mode.SHARE : mode,
+        return acquireShards(key, space, first + TABLE_SHARDS, mode == Mode.WRITE,
+                mode == Mode.WRITE ? Mode.SHARE : mode,
                 policy, hasChanged);
     }
 
@@ -286,14 +285,16 @@ all -> probes(all, keys, RowProbe.Kind.GUARD));
      * @param changed receives the granted locks and their positions in the request, and returns the indexes of those whose rows have changed
      * @param probes receives all locks of the request, and returns the probe of each. If they pass, {@code changed} would find nothing
      */
-    private List<Outcome> acquire(LockService.Request request, BiFunction<List<Lock>, List<Integer>, List<Integer>> changed,
+    private List<Outcome> acquire(LockService.Request request,
+            BiFunction<List<Lock>, List<Integer>, List<Integer>> changed,
             Function<List<Lock>, List<RowProbe>> probes) {
         requireNotLost();
         if (tryDefer(request, probes)) {
             return Collections.nCopies(request.inodes().size(), Outcome.LOCKED);
         }
         LockBatches batches = request.policy() == Policy.SKIP && request.mode() != Mode.WRITE ? locks.batches() : null;
-        return acquireNow(request, changed, batches != null && batches.accepts(request) ? probes.apply(request.locks()) : null);
+        return acquireNow(request, changed,
+                batches != null && batches.accepts(request) ? probes.apply(request.locks()) : null);
     }
 
     private static boolean checksRows(LockService.Request request) {
@@ -309,16 +310,19 @@ all -> probes(all, keys, RowProbe.Kind.GUARD));
         List<RowProbe> checks = checksRows(request) ? probes.apply(all) : List.of();
         checks.forEach(this::guard);
         // A row that has been locked since its check needs no second one.
-        deferred.add(request, add(all), checks.stream().filter(probe -> probe.isChecked() && !lockedRows.containsKey(probe.lock())).toList());
+        deferred.add(request, add(all),
+                checks.stream().filter(probe -> probe.isChecked() && !lockedRows.containsKey(probe.lock())).toList());
         return true;
     }
 
     private List<RowProbe> probes(List<Lock> all, List<byte[]> keys, RowProbe.Kind kind) {
-        return IntStream.range(0, all.size()).mapToObj(i -> new RowProbe(all.get(i), keys.get(i), kind, txn.written(keys.get(i)) == null)).toList();
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> new RowProbe(all.get(i), keys.get(i), kind, txn.written(keys.get(i)) == null)).toList();
     }
 
     /** @param candidates the probes of a SKIP request that runs as a batch, and otherwise null */
-    private List<Outcome> acquireNow(LockService.Request request, BiFunction<List<Lock>, List<Integer>, List<Integer>> changed,
+    private List<Outcome> acquireNow(LockService.Request request,
+            BiFunction<List<Lock>, List<Integer>, List<Integer>> changed,
             @Nullable List<RowProbe> candidates) {
         requireNotLost();
         DeferredLocks.require(!deferred.isRejected());
@@ -492,7 +496,7 @@ all -> probes(all, keys, RowProbe.Kind.GUARD));
     }
 
     public void releaseSince(int mark) {
-release(since(mark), deferred.discard());
+        release(since(mark), deferred.discard());
     }
 
     /** Notes that the statement which began at {@code mark} starts again, so its client has not seen the rows that it locked. */

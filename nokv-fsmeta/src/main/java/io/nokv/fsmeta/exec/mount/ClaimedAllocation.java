@@ -75,7 +75,8 @@ final class ClaimedAllocation implements InodeAllocation {
     public long file(long mount, long directory, DirectoryState seen) {
         Range range = ranges.get(new Directory(mount, directory), _ -> new Range());
         long floor = seen.nextInode();
-        if (range.claimed == 0 && range.next >= range.end && Inodes.seq(floor) != 0 && StatementScope.currentVersion() != 0
+        if (range.claimed == 0 && range.next >= range.end && Inodes.seq(floor) != 0
+                && StatementScope.currentVersion() != 0
                 && !peers.leads(counterOf(mount, floor))) {
             long spare = spare(mount, directory, floor);
             if (spare != 0) {
@@ -116,7 +117,7 @@ final class ClaimedAllocation implements InodeAllocation {
         return first < end ? first : 0;
     }
 
-@Override
+    @Override
     public long nextInode(long inode) {
         return inode + 1;
     }

@@ -52,7 +52,7 @@ public final class InodeNumbers {
     private final Attempts attempts;
     private final ExecutorOptions options;
     private final Numbering numbering;
-final SpareNumbers spares = new SpareNumbers();
+    final SpareNumbers spares = new SpareNumbers();
     private final ConcurrentHashMap<Long, FencedWindow> groups = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, SpreadGroups> spread = new ConcurrentHashMap<>();
 

@@ -260,7 +260,7 @@ public final class ViewTable implements StoredViews {
                                 + StoredView.MAX_BYTES + " bytes");
             }
             txn.put(Keys.view(reads.mount, name), row);
-Topic.CATALOG.announce(txn, reads.mount);
+            Topic.CATALOG.announce(txn, reads.mount);
         });
     }
 }

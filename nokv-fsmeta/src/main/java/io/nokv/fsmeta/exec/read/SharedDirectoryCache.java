@@ -87,7 +87,7 @@ public final class SharedDirectoryCache extends DirectoryCache {
             // A statement's reader keeps the rows that it has received from leaders.
             reads.view.multiGet(keys);
         }
-if (keys.size() < 2 || reads.view instanceof Txn) {
+        if (keys.size() < 2 || reads.view instanceof Txn) {
             return reads;
         }
         RowCache rows = new RowCache(reads.view);

@@ -35,7 +35,7 @@ public enum Topic {
     HOLDS(27, false),
     /** The definitions and grants of a mount's tables and views. Nodes before format 8 do not announce it. */
     CATALOG(17, false),
-/** A request to build the subtree totals of a mount. */
+    /** A request to build the subtree totals of a mount. */
     TOTALS(40, true),
     /** The settings of journals. A change announces it of mount 0 and of its own mount. */
     JOURNALS(25, true),

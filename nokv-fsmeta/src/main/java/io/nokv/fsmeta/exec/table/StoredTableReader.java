@@ -38,7 +38,7 @@ public class StoredTableReader implements TableReader {
     final long mount;
     private final View view;
     private final Runnable requireOpen;
-/** The statement for which the view was opened. Null if there is none, and for a transaction, which serves many. */
+    /** The statement for which the view was opened. Null if there is none, and for a transaction, which serves many. */
     private final @Nullable StatementScope statement;
 
     /** @param requireOpen throws once the view is closed */
@@ -47,7 +47,8 @@ public class StoredTableReader implements TableReader {
     }
 
     /** Creates the reader of a statement's view, which the statement may use after its scope has ended. */
-    public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen, @Nullable StatementScope statement) {
+    public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen,
+            @Nullable StatementScope statement) {
         this.statement = statement;
         this.runner = runner;
         this.view = view;
@@ -121,7 +122,8 @@ public class StoredTableReader implements TableReader {
     @Override
     public final @Nullable StoredTable asOfStatement(StoredTable table) {
         StatementScope running = StatementScope.current();
-        return call(() -> sameTable(newest(TableKeys.byId(mount, table.id()), running != null ? running : statement), table));
+        return call(() -> sameTable(newest(TableKeys.byId(mount, table.id()), running != null ? running : statement),
+                table));
     }
 
     @Override

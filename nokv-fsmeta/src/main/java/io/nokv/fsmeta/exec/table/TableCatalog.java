@@ -35,7 +35,7 @@ record TableCatalog(Txn txn, long mount) {
                     + " take " + row.length + " bytes; the limit is " + StoredTable.MAX_DEFINITION_BYTES + " bytes");
         }
         Topic.CATALOG.announce(txn, mount);
-List<String> names = names(table);
+        List<String> names = names(table);
         oldNames.stream().filter(name -> !names.contains(name))
                 .forEach(name -> txn.delete(TableKeys.name(mount, name)));
         byte[] link = new TableRecord.Link(table.name()).encode();
@@ -45,7 +45,7 @@ List<String> names = names(table);
     }
 
     void delete(StoredTable table) {
-Topic.CATALOG.announce(txn, mount);
+        Topic.CATALOG.announce(txn, mount);
         txn.delete(TableKeys.byId(mount, table.id()));
         names(table).forEach(name -> txn.delete(TableKeys.name(mount, name)));
     }

@@ -233,7 +233,8 @@ final class IncludedBlobsTest {
                 // Only the command has the bucket's credentials.
                 home.fails(1, "the server cannot access", "blobs move s3://acme/blobs" + at);
                 assertEquals(old, namespace.mount("default").storage().blobStore());
-                namespace.mounts().forEach(mount -> namespace.contents().setOption(mount.name(), MountOption.SERVE_BLOBS, false));
+                namespace.mounts()
+                        .forEach(mount -> namespace.contents().setOption(mount.name(), MountOption.SERVE_BLOBS, false));
                 assertContains("delete-source " + old, home.ok("blobs move s3://acme/blobs" + at).err());
                 home.ok("blobs move s3://acme/blobs/" + at);
                 assertEquals("s3://acme/blobs", namespace.mount("sharer").storage().blobStore());

@@ -246,7 +246,7 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         return format > StorageFormat.AUTOMATIC && !cluster.isFinalized() ? NOT_FINALIZED : null;
     }
 
-@Override
+    @Override
     public boolean isIsolated() {
         return false;
     }

@@ -31,13 +31,15 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 class RoundTripsTest {
     private static final BudgetTable BUDGETS = new BudgetTable("round-trips.txt",
-            new Column("admin, 1", Tolerance.EXACT), new Column("user, 1", Tolerance.EXACT), new Column("no replica, 1", Tolerance.EXACT),
-            new Column("admin, 25", Tolerance.EXACT), new Column("user, 25", Tolerance.EXACT), new Column("no replica, 25", Tolerance.EXACT));
+            new Column("admin, 1", Tolerance.EXACT), new Column("user, 1", Tolerance.EXACT),
+            new Column("no replica, 1", Tolerance.EXACT),
+            new Column("admin, 25", Tolerance.EXACT), new Column("user, 25", Tolerance.EXACT),
+            new Column("no replica, 25", Tolerance.EXACT));
     private static final long ROUND_TRIP_NANOS = 200_000;
     private static final int DIRECTORIES = 23;
     private static final int WARM_UP = 3;
     private static final int SAMPLES = 3;
-private static final int ORIGIN_FRAMES = 9;
+    private static final int ORIGIN_FRAMES = 9;
     private static final long FOLLOWER = 3;
     private static final String CLAIM = "UPDATE jobs SET state = 'running' WHERE id = (SELECT id FROM jobs"
             + " WHERE state = 'ready' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id";
@@ -58,7 +60,7 @@ private static final int ORIGIN_FRAMES = 9;
             GRANT SELECT, INSERT, UPDATE ON samples, jobs, results TO ada
             """;
 
-/** @param requests the round trips of the client */
+    /** @param requests the round trips of the client */
     private record Operation(String name, int requests, Consumer<SqlClient> work) {}
 
     private final Map<String, List<Long>> trips = new LinkedHashMap<>();
@@ -84,7 +86,8 @@ private static final int ORIGIN_FRAMES = 9;
     /** Makes a region of the root, of the tables, and of each directory. */
     private void spread() {
         SqlClient admin = cluster.connect(1, "admin");
-        List<Long> directories = IntStream.range(0, DIRECTORIES).mapToObj(d -> cluster.number(admin, "SELECT INODE_OF('/data/d" + d + "')")).toList();
+        List<Long> directories = IntStream.range(0, DIRECTORIES)
+                .mapToObj(d -> cluster.number(admin, "SELECT INODE_OF('/data/d" + d + "')")).toList();
         cluster.split(MountKeys.start());
         directories.forEach(directory -> cluster.split(MountKeys.of(directory)));
         cluster.lead(Bytes.EMPTY, 1);
@@ -97,9 +100,11 @@ private static final int ORIGIN_FRAMES = 9;
     private List<Operation> operations() {
         return List.of(
                 single("a row by key", 1, client -> client.run("SELECT * FROM samples WHERE id = ?", ++number % 200)),
-                single("a file by path", 1, client -> client.run("SELECT size FROM files WHERE path = ?", "/data/d0/f0")),
+                single("a file by path", 1,
+                        client -> client.run("SELECT size FROM files WHERE path = ?", "/data/d0/f0")),
                 single("100 rows by an index, with their files", 100, client -> client.run(
-                        "SELECT s.id, f.path, f.size FROM samples s JOIN files f ON f.inode = s.inode WHERE s.batch = ?", 1)),
+                        "SELECT s.id, f.path, f.size FROM samples s JOIN files f ON f.inode = s.inode WHERE s.batch = ?",
+                        1)),
                 change("an update of a row", 1,
                         client -> client.number("UPDATE samples SET score = score + 1 WHERE id = ?", ++number % 200)),
                 change("a new file", 1, client -> client.number(NEW_FILE, "/data/d0/new" + ++number)),
@@ -120,7 +125,8 @@ private static final int ORIGIN_FRAMES = 9;
     private long insert(SqlClient client, int rows) {
         Object[] values = IntStream.range(0, 2 * rows).mapToObj(i -> i % 2 == 0 ? ++number : 100L + i / 2).toArray();
         return client.number(
-                IntStream.range(0, rows).mapToObj(_ -> "(?, ?)").collect(Collectors.joining(", ", "INSERT INTO results VALUES ", "")),
+                IntStream.range(0, rows).mapToObj(_ -> "(?, ?)")
+                        .collect(Collectors.joining(", ", "INSERT INTO results VALUES ", "")),
                 values);
     }
 
@@ -152,13 +158,15 @@ private static final int ORIGIN_FRAMES = 9;
                 }
             }
         }
-        samples.forEach((name, all) -> trips.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(BudgetTable.medians(all)));
+        samples.forEach(
+                (name, all) -> trips.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(BudgetTable.medians(all)));
     }
 
     /** Returns the methods of the namespace and of SQL through which the current task makes a call. */
     private static String origin() {
         return StackWalker.getInstance().walk(frames -> frames
-                .filter(frame -> frame.getClassName().matches("io.nokv.(sql|fsmeta.(exec|access)).*") && !frame.getMethodName().matches("lambda.*|call"))
+                .filter(frame -> frame.getClassName().matches("io.nokv.(sql|fsmeta.(exec|access)).*")
+                        && !frame.getMethodName().matches("lambda.*|call"))
                 .map(frame -> frame.getClassName().replaceFirst(".*[.]", "") + "." + frame.getMethodName())
                 .limit(ORIGIN_FRAMES).collect(Collectors.joining(" < ")));
     }
@@ -168,12 +176,13 @@ private static final int ORIGIN_FRAMES = 9;
         cluster.pause(ROUND_TRIP_NANOS);
         long start = cluster.world().nowNanos();
         boolean isTraced = label != null && Boolean.getBoolean("nokv.trace");
-List<String> trace = new ArrayList<>();
+        List<String> trace = new ArrayList<>();
         Runnable stop = cluster.calls().observe(message -> {
             if (isTraced && message.isRequest(message.call())) {
-                trace.add("  %4.1f  %d -> %d  %-14s  %s".formatted((cluster.world().nowNanos() - start) / (double) ROUND_TRIP_NANOS,
+                trace.add("  %4.1f  %d -> %d  %-14s  %s".formatted(
+                        (cluster.world().nowNanos() - start) / (double) ROUND_TRIP_NANOS,
                         message.caller(), message.callee(), message.call(), origin()));
-}
+            }
         });
         long end = cluster.on(client.node(), _ -> {
             operation.work.accept(client);

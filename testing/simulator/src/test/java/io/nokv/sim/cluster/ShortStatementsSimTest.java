@@ -64,7 +64,8 @@ class ShortStatementsSimTest {
         void requireCurrent(String what, LongSupplier read) {
             long least = acknowledged;
             long value = read.getAsLong();
-            assertTrue(least <= value && value <= begun, () -> what + " is " + value + ", outside " + least + " to " + begun);
+            assertTrue(least <= value && value <= begun,
+                    () -> what + " is " + value + ", outside " + least + " to " + begun);
         }
     }
 
@@ -76,14 +77,17 @@ class ShortStatementsSimTest {
         int round = 0;
         do {
             long salt = round++;
-            Seeds.run(ShortStatementsSimTest.class, "statementsSeeAcknowledgedChangesAndLoseNone", Tier.size(1, 10), (first, _) -> {
-                long seed = first + salt;
-                World world = new World(seed, Seeds.replay(ShortStatementsSimTest.class, "statementsSeeAcknowledgedChangesAndLoseNone", seed));
-                world.run(new Story(new SqlCluster(world), new Random(seed))::run);
-            });
+            Seeds.run(ShortStatementsSimTest.class, "statementsSeeAcknowledgedChangesAndLoseNone", Tier.size(1, 10),
+                    (first, _) -> {
+                        long seed = first + salt;
+                        World world = new World(seed, Seeds.replay(ShortStatementsSimTest.class,
+                                "statementsSeeAcknowledgedChangesAndLoseNone", seed));
+                        world.run(new Story(new SqlCluster(world), new Random(seed))::run);
+                    });
         } while (System.nanoTime() - end < 0);
         System.out.println(round + " rounds: " + counts);
-        assertTrue(counts.keySet().containsAll(List.of("allowed", "denied", "claims", "files", "definitions")), counts::toString);
+        assertTrue(counts.keySet().containsAll(List.of("allowed", "denied", "claims", "files", "definitions")),
+                counts::toString);
     }
 
     private final class Story {
@@ -114,7 +118,8 @@ class ShortStatementsSimTest {
             List<byte[]> boundaries = cluster.on(1, this::boundaries);
             cluster.serving().forEach(this::startClients);
             // Node 4 is never killed, so no change of the administrator outlives its client.
-            clients.add(cluster.attempt(cluster.process(SqlCluster.WITHOUT_REPLICAS), process -> work(process, "admin")));
+            clients.add(
+                    cluster.attempt(cluster.process(SqlCluster.WITHOUT_REPLICAS), process -> work(process, "admin")));
             for (int faults = Tier.size(4, 12); faults > 0; faults--) {
                 int goal = steps + 60;
                 cluster.await("the clients make progress", () -> steps >= goal);
@@ -127,7 +132,8 @@ class ShortStatementsSimTest {
 
         private List<byte[]> boundaries(ClusterProcess process) {
             List<byte[]> keys = new ArrayList<>(List.of(MountKeys.start(), MountKeys.start()));
-            try (NamespaceView latest = process.namespace().view(0); SqlClient admin = new SqlClient(process, "admin")) {
+            try (NamespaceView latest = process.namespace().view(0);
+                    SqlClient admin = new SqlClient(process, "admin")) {
                 keys.add(TableKeys.data(1, latest.tables(MOUNT).find("counters").rowSpace()));
                 keys.add(TableKeys.data(1, latest.tables(MOUNT).find("jobs").rowSpace()));
                 keys.add(MountKeys.of(admin.number("SELECT INODE_OF('/work')")));
@@ -208,12 +214,15 @@ class ShortStatementsSimTest {
                     admin.runText("CREATE OR REPLACE VIEW redefined AS SELECT " + next + "::bigint n");
                     view.acknowledged = next;
                 }
-                case 2 -> admin.runText(random.nextBoolean() ? "ALTER TABLE counters ADD COLUMN IF NOT EXISTS c int DEFAULT 1"
+                case 2 -> admin.runText(random.nextBoolean()
+                        ? "ALTER TABLE counters ADD COLUMN IF NOT EXISTS c int DEFAULT 1"
                         : "ALTER TABLE counters DROP COLUMN IF EXISTS c");
                 default -> {
                     // A change with an unknown outcome is repeated.
                     grant.begun = grant.acknowledged + 1;
-                    admin.runText(grant.begun % 2 == 1 ? "GRANT SELECT ON secret TO ada" : "REVOKE SELECT ON secret FROM ada");
+                    admin.runText(grant.begun % 2 == 1
+                            ? "GRANT SELECT ON secret TO ada"
+                            : "REVOKE SELECT ON secret FROM ada");
                     grant.acknowledged = grant.begun;
                 }
             }
@@ -231,7 +240,8 @@ class ShortStatementsSimTest {
                     view.requireCurrent("the view", () -> first(client, "SELECT n FROM redefined"));
                 }
                 case 5 -> {
-                    client.run(List.of("SELECT 1", "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ").get(random.nextInt(3)));
+                    client.run(List.of("SELECT 1", "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ")
+                            .get(random.nextInt(3)));
                     read(client, id, "");
                     cluster.process(client.node()).node().scheduler().pause(random.nextInt(100) * MILLI);
                     requirePrivilege(() -> mayReadSecret(client));
@@ -247,14 +257,17 @@ class ShortStatementsSimTest {
         }
 
         private long read(SqlClient client, int id, String clause) {
-            return id == COUNTERS ? client.number("SELECT size FROM files WHERE path = '/work/counter'" + clause)
+            return id == COUNTERS
+                    ? client.number("SELECT size FROM files WHERE path = '/work/counter'" + clause)
                     : client.number("SELECT n FROM counters WHERE id = ?" + clause, id);
         }
 
         /** In a transaction, it computes the new value from a locking read. */
         private void increment(SqlClient client, int id, boolean inTransaction) {
             Register counter = counters.get(id);
-            String update = id == COUNTERS ? "UPDATE nokv.files SET size = %s WHERE path = '/work/counter'" : "UPDATE counters SET n = %s WHERE id = " + id;
+            String update = id == COUNTERS
+                    ? "UPDATE nokv.files SET size = %s WHERE path = '/work/counter'"
+                    : "UPDATE counters SET n = %s WHERE id = " + id;
             if (inTransaction) {
                 client.run("BEGIN");
                 long[] seen = new long[1];
@@ -330,9 +343,12 @@ class ShortStatementsSimTest {
                     int each = id;
                     counters.get(id).requireCurrent("counter " + id, () -> read(admin, each, ""));
                 }
-                List<Long> results = admin.run("SELECT job::bigint FROM results ORDER BY 1").stream().map(row -> (Long) row.getFirst()).toList();
+                List<Long> results = admin.run("SELECT job::bigint FROM results ORDER BY 1").stream()
+                        .map(row -> (Long) row.getFirst()).toList();
                 assertTrue(results.containsAll(finished), "every acknowledged result exists");
-                assertEquals(results, admin.run("SELECT substr(name, 4)::bigint FROM files WHERE path LIKE '/work/out/job%' ORDER BY 1").stream()
+                assertEquals(results, admin
+                        .run("SELECT substr(name, 4)::bigint FROM files WHERE path LIKE '/work/out/job%' ORDER BY 1")
+                        .stream()
                         .map(List::getFirst).toList(), "each result has one file");
             }
         }

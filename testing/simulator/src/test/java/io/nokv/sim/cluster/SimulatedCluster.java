@@ -107,7 +107,7 @@ class SimulatedCluster {
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
     private long diskBytes;
-private boolean isFinalized = true;
+    private boolean isFinalized = true;
     private UnaryOperator<TxnRunner> runners = runner -> runner;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
@@ -189,7 +189,7 @@ private boolean isFinalized = true;
         return isFinalized;
     }
 
-/** Returns the argument of {@link #fitEnginesTo}, or 0. */
+    /** Returns the argument of {@link #fitEnginesTo}, or 0. */
     long diskBytes() {
         return diskBytes;
     }

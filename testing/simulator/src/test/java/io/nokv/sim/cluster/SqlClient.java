@@ -18,23 +18,23 @@ import java.util.Map;
 /** A SQL session on a simulated node. It has an engine of its own, because the locks of a shared plan cache are outside the simulation. */
 final class SqlClient implements AutoCloseable {
     private final SqlSession session;
-private final long node;
+    private final long node;
     private final Map<String, PreparedSql> prepared = new HashMap<>();
 
     /** @param user empty while the database has no users */
     SqlClient(ClusterProcess process, String user) {
         this.node = process.id();
-AccessControl access = new AccessControl(process.namespace(), true);
+        AccessControl access = new AccessControl(process.namespace(), true);
         this.session = NokvSqlEngine.open(process.namespace(), process.node().ports())
                 .forClients(access::as, access::isAdministrator)
                 .open(new SessionOptions(MOUNT, user, user, ZoneOffset.UTC, true));
     }
 
     long node() {
-return node;
-}
+        return node;
+    }
 
-/** Runs a statement that is prepared once. Returns its rows, or one row with its update count. */
+    /** Runs a statement that is prepared once. Returns its rows, or one row with its update count. */
     List<List<Object>> run(String sql, Object... parameters) {
         return execute(prepared.computeIfAbsent(sql, session::prepare), Arrays.asList(parameters));
     }
@@ -42,8 +42,8 @@ return node;
     /** Works like {@link #run}, but prepares the statement again. */
     List<List<Object>> runText(String sql) {
         PreparedSql statement = session.prepare(sql);
-session.joinPreparation();
-return execute(statement, List.of());
+        session.joinPreparation();
+        return execute(statement, List.of());
     }
 
     /** Returns the first value of a statement as a number. */

@@ -19,7 +19,8 @@ final class SqlCluster extends SimulatedCluster {
     /** Starts the nodes with one region, which node 1 leads, and runs a script of one statement on each line as the administrator. */
     void begin(String script) {
         begin();
-        request("scheduling is paused", coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
+        request("scheduling is paused",
+                coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
         join(WITHOUT_REPLICAS, Member.State.ACTIVE);
         await("all nodes serve", () -> serving().size() == NODES);
         lead(Bytes.EMPTY, 1);
@@ -41,8 +42,9 @@ final class SqlCluster extends SimulatedCluster {
 
     /** Waits until every node has noticed whether the newest format is active. */
     void awaitFormatChecks() {
-        await("the nodes know the format", () -> serving().stream().filter(process -> process.store().supportsShortStatements())
-                .count() == (isFinalized() ? NODES : 0));
+        await("the nodes know the format",
+                () -> serving().stream().filter(process -> process.store().supportsShortStatements())
+                        .count() == (isFinalized() ? NODES : 0));
     }
 
     SqlClient connect(long node, String user) {

@@ -54,9 +54,11 @@ class StatementRacesTest {
 
     @Test
     void deferredLocksActAsImmediateOnes() {
-        run(true, this::aSingleStatementWaitsForAHolder, this::aChangeBeforeTheDeferredLockIsSeen, this::anErrorWaitsForTheHolderOfItsKey,
+        run(true, this::aSingleStatementWaitsForAHolder, this::aChangeBeforeTheDeferredLockIsSeen,
+                this::anErrorWaitsForTheHolderOfItsKey,
                 this::aRemovedParentIsNoticed, this::aTruncationBeforeTheLocksIsSeen, this::filesAreLockedLikeRows,
-                this::aWaitRepeatsNoEffect, this::aCommitReleasesItsLocks, this::aLostResponseLeavesNoLock, this::aDirectoryThatLeavesTheGrantStopsTheCommit,
+                this::aWaitRepeatsNoEffect, this::aCommitReleasesItsLocks, this::aLostResponseLeavesNoLock,
+                this::aDirectoryThatLeavesTheGrantStopsTheCommit,
                 this::theHeadOfALongQueueIsReadAtTheLeader, this::locksThatANewLeaderHasCollectedAreReleased);
     }
 
@@ -75,7 +77,8 @@ class StatementRacesTest {
 
     /** Starts a statement, holds its first matching message while {@code meanwhile} runs, and returns the statement's result. */
     private long interrupted(SqlClient client, String sql, Predicate<Message> at, Runnable meanwhile) {
-        Promise<Message> held = cluster.calls().holdNext(message -> message.caller() == client.node() && at.test(message));
+        Promise<Message> held = cluster.calls()
+                .holdNext(message -> message.caller() == client.node() && at.test(message));
         Promise<Long> statement = start(client, sql);
         assertTrue(cluster.settles(held, SOON), "the statement sends the message");
         meanwhile.run();
@@ -103,10 +106,15 @@ class StatementRacesTest {
 
     private void aChangeBeforeTheDeferredLockIsSeen() {
         execute(first, "BEGIN");
-        assertEquals(6, interrupted(first, "UPDATE t SET n = n + 1 WHERE id = 2 RETURNING n", StatementRacesTest::locksOrCommits,
-                () -> execute(second, "UPDATE t SET n = 5 WHERE id = 2")));
-        assertEquals(4, interrupted(first, "SELECT id FROM t WHERE id >= 3 AND n = 0 ORDER BY id LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED",
-                StatementRacesTest::locksOrCommits, () -> execute(second, "BEGIN", "UPDATE t SET n = 5 WHERE id = 3", "COMMIT")));
+        assertEquals(6,
+                interrupted(first, "UPDATE t SET n = n + 1 WHERE id = 2 RETURNING n",
+                        StatementRacesTest::locksOrCommits,
+                        () -> execute(second, "UPDATE t SET n = 5 WHERE id = 2")));
+        assertEquals(4,
+                interrupted(first,
+                        "SELECT id FROM t WHERE id >= 3 AND n = 0 ORDER BY id LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED",
+                        StatementRacesTest::locksOrCommits,
+                        () -> execute(second, "BEGIN", "UPDATE t SET n = 5 WHERE id = 3", "COMMIT")));
         execute(first, "COMMIT");
     }
 
@@ -121,8 +129,12 @@ class StatementRacesTest {
     private void aRemovedParentIsNoticed() {
         for (int parent : List.of(6, 7)) {
             execute(first, parent == 6 ? "BEGIN" : "SELECT 1");
-            assertEquals("23503", assertThrows(SqlFailure.class, () -> interrupted(first, "INSERT INTO children VALUES (" + parent + ")",
-                    StatementRacesTest::locksOrCommits, () -> execute(second, "DELETE FROM t WHERE id = " + parent))).sqlState());
+            assertEquals("23503",
+                    assertThrows(SqlFailure.class,
+                            () -> interrupted(first, "INSERT INTO children VALUES (" + parent + ")",
+                                    StatementRacesTest::locksOrCommits,
+                                    () -> execute(second, "DELETE FROM t WHERE id = " + parent)))
+                            .sqlState());
             execute(first, "ROLLBACK");
         }
     }
@@ -131,7 +143,8 @@ class StatementRacesTest {
         String copy = "INSERT INTO t SELECT 100 + parent, 0 FROM (SELECT parent FROM children FOR SHARE) c";
         for (String begin : List.of("BEGIN", "SELECT 1")) {
             execute(first, "INSERT INTO children VALUES (8)", begin);
-            assertEquals(0, interrupted(first, copy, StatementRacesTest::locksOrCommits, () -> execute(admin, "TRUNCATE children")));
+            assertEquals(0, interrupted(first, copy, StatementRacesTest::locksOrCommits,
+                    () -> execute(admin, "TRUNCATE children")));
             execute(first, begin.equals("BEGIN") ? "COMMIT" : begin);
         }
     }
@@ -144,7 +157,8 @@ class StatementRacesTest {
         execute(first, "BEGIN");
         assertEquals(3, interrupted(first, lock, StatementRacesTest::locksOrCommits,
                 () -> execute(second, "UPDATE nokv.files SET size = 3 WHERE path = '/mine/f'")));
-        Promise<Long> update = start(second, "UPDATE nokv.files SET size = size * 10 WHERE path = '/mine/f' RETURNING size");
+        Promise<Long> update = start(second,
+                "UPDATE nokv.files SET size = size * 10 WHERE path = '/mine/f' RETURNING size");
         assertFalse(cluster.settles(update, SOON));
         execute(first, "UPDATE nokv.files SET size = 4 WHERE path = '/mine/f'", "COMMIT");
         assertEquals(40, result(update));
@@ -152,16 +166,18 @@ class StatementRacesTest {
 
     private void aWaitRepeatsNoEffect() {
         execute(first, "BEGIN", "SELECT n FROM t WHERE id = 13 FOR UPDATE");
-        Promise<Long> update = start(admin, "UPDATE t SET n = (SELECT count(*) FROM SNAPSHOT_SUBTREE('/mine')) WHERE id = 13");
+        Promise<Long> update = start(admin,
+                "UPDATE t SET n = (SELECT count(*) FROM SNAPSHOT_SUBTREE('/mine')) WHERE id = 13");
         assertFalse(cluster.settles(update, SOON));
         execute(first, "ROLLBACK");
         assertEquals(1, result(update));
         assertEquals(1, cluster.number(admin, "SELECT count(*) FROM nokv.snapshots"));
     }
 
-private void aCommitReleasesItsLocks() {
+    private void aCommitReleasesItsLocks() {
         execute(first, "BEGIN", "UPDATE t SET n = 1 WHERE id = 9");
-        Runnable release = cluster.calls().holdAll(message -> message.caller() == first.node() && message.isRequest(NodeCall.ROW_LOCKS));
+        Runnable release = cluster.calls()
+                .holdAll(message -> message.caller() == first.node() && message.isRequest(NodeCall.ROW_LOCKS));
         assertTrue(cluster.settles(start(first, "COMMIT"), SOON));
         assertEquals(1, cluster.number(second, "SELECT n FROM t WHERE id = 9 FOR UPDATE NOWAIT"));
         release.run();
@@ -169,7 +185,10 @@ private void aCommitReleasesItsLocks() {
 
     private void aLostResponseLeavesNoLock() {
         for (boolean isResponse : List.of(true, false)) {
-            Promise<Message> held = cluster.calls().holdNext(message -> isResponse ? message.isResponse(NodeCall.RELAYED_COMMIT) : message.isRequest(NodeCall.RELAYED_COMMIT));
+            Promise<Message> held = cluster.calls()
+                    .holdNext(message -> isResponse
+                            ? message.isResponse(NodeCall.RELAYED_COMMIT)
+                            : message.isRequest(NodeCall.RELAYED_COMMIT));
             Promise<Long> update = start(first, "UPDATE t SET n = n + 1 WHERE id = 10");
             held.await().reset();
             assertEquals(1, result(update));
@@ -182,8 +201,10 @@ private void aCommitReleasesItsLocks() {
 
     private void aDirectoryThatLeavesTheGrantStopsTheCommit() {
         long directory = cluster.number(admin, "SELECT INODE_OF('/mine/in')");
-        assertThrows(SqlFailure.class, () -> interrupted(first, "INSERT INTO nokv.entries (parent, name) VALUES (" + directory + ", 'new')",
-                message -> message.isRequest(NodeCall.COMMIT), () -> execute(admin, "UPDATE nokv.files SET path = '/out' WHERE path = '/mine/in'")));
+        assertThrows(SqlFailure.class,
+                () -> interrupted(first, "INSERT INTO nokv.entries (parent, name) VALUES (" + directory + ", 'new')",
+                        message -> message.isRequest(NodeCall.COMMIT),
+                        () -> execute(admin, "UPDATE nokv.files SET path = '/out' WHERE path = '/mine/in'")));
         assertEquals(0, cluster.number(admin, "SELECT count(*) FROM files WHERE path LIKE '/out/%'"));
     }
 
@@ -193,7 +214,9 @@ private void aCommitReleasesItsLocks() {
         List<Integer> scans = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             cluster.pause(SOON);
-            scans.add(Traffic.during(cluster, () -> assertEquals(1051, cluster.number(first, "SELECT id FROM queue ORDER BY id LIMIT 1")))
+            scans.add(Traffic
+                    .during(cluster,
+                            () -> assertEquals(1051, cluster.number(first, "SELECT id FROM queue ORDER BY id LIMIT 1")))
                     .only(call -> call.caller() == first.node()).byKind().getOrDefault(NodeCall.SCAN, 0));
         }
         assertEquals(List.of(0, 1), scans);
@@ -214,7 +237,8 @@ private void aCommitReleasesItsLocks() {
             assertEquals(Map.of(), newMessages());
             cluster.setFinalized(true);
             cluster.awaitFormatChecks();
-            assertEquals(List.of(NodeCall.TIMESTAMPS, NodeCall.GET, NodeCall.SCAN, NodeCall.ROW_LOCKS, NodeCall.RELAYED_COMMIT), List.copyOf(newMessages().keySet()));
+            assertEquals(List.of(NodeCall.TIMESTAMPS, NodeCall.GET, NodeCall.SCAN, NodeCall.ROW_LOCKS,
+                    NodeCall.RELAYED_COMMIT), List.copyOf(newMessages().keySet()));
         });
     }
 
@@ -228,7 +252,8 @@ private void aCommitReleasesItsLocks() {
         });
         cluster.split(MountKeys.start());
         cluster.lead(MountKeys.start(), 1);
-        execute(first, "BEGIN", "SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED", "UPDATE t SET n = 1 WHERE id = 2", "COMMIT",
+        execute(first, "BEGIN", "SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED",
+                "UPDATE t SET n = 1 WHERE id = 2", "COMMIT",
                 "UPDATE t SET n = 2 WHERE id = 2", "SELECT sum(n) FROM t WHERE id < 5");
         stop.run();
         return counts;
