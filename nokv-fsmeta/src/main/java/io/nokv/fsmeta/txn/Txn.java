@@ -144,6 +144,11 @@ public interface Txn extends View, AutoCloseable {
     /** Frees the rows of {@link #prefetch}. */
     default void dropPrefetched() {}
 
+    /** Returns whether some writes are in a temporary file. */
+    default boolean isSpilled() {
+        return false;
+    }
+
     /** Returns null if all writes must stay in memory. */
     default @Nullable Spillable spillable() {
         return null;
@@ -184,6 +189,11 @@ public interface Txn extends View, AutoCloseable {
      * that wait before it reports the result; it fails with UNKNOWN_OUTCOME. Until then, new transactions may not see the commit.
      */
     default void deferDurability(Consumer<Runnable> durability) {}
+
+    /** Sends the next commit through a relay. Only a cluster supports it. A rejected commit is a conflict, and spilled writes reject a required relay. */
+    default void commitThrough(RegionCalls.Relay relay) {
+        throw new UnsupportedOperationException("this type of transaction cannot relay its commit");
+    }
 
     /** Drops everything; also after commit, without effect. */
     @Override

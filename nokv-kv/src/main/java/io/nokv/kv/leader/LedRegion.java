@@ -236,12 +236,16 @@ public final class LedRegion implements AutoCloseable {
     }
 
     private void beginRead(Timestamp at) {
+        confirmLease(at);
+        queue.awaitPlaced(at);
+    }
+
+    private void confirmLease(Timestamp at) {
         requireLease();
         if (at.isAfter(leased)) {
             // A lost update only lowers the resolved version.
             leased = at;
         }
-        queue.awaitPlaced(at);
     }
 
     /**
@@ -268,6 +272,24 @@ public final class LedRegion implements AutoCloseable {
         }
         queue.awaitDurable(newest);
         return rows;
+    }
+
+    /** Returns the last change up to {@code at} of each key, without its value. The result may include commits that are not durable yet. */
+    public List<LastChange> lastChanges(List<byte[]> wanted, Timestamp at, LockHandler handler) {
+        beginRead(at);
+        List<LastChange> found = new ArrayList<>(wanted.size());
+        Set<Timestamp> cleared = new HashSet<>(0);
+        for (byte[] key : wanted) {
+            clearLocks(locks.on(key), at, cleared, handler);
+            WriteRecord record = staged().isEmpty() ? null : staged().versionAt(key, at);
+            record = record == null ? store.versionAt(key, at) : record;
+            found.add(record == null
+                    ? LastChange.NONE
+                    : new LastChange(record.commitTs(), record.isPresentAt(at.millis())));
+        }
+        engine.requireRows(term);
+        safePoint.ofRows().checkHistory(at, wanted);
+        return found;
     }
 
     /** Returns the newest version up to {@code at} of keys that are never staged, deletions included; {@link Timestamp#ZERO} where there is none. */
@@ -394,6 +416,13 @@ public final class LedRegion implements AutoCloseable {
         Timestamp resolved = Timestamp.min(Timestamp.min(leased, queue.settled()), locks.oldest());
         resolved = Timestamp.min(resolved, staged().invisibleUpTo());
         return new Position(writes.resolutionsAreDurable() ? resolved : Timestamp.ZERO, engine.durableIndex());
+    }
+
+    /** Returns a {@link #position} that reaches {@code at} unless an earlier commit is still in flight. Does not wait for commits. */
+    public Position positionAt(Timestamp at) {
+        confirmLease(at);
+        queue.markPlaced(at);
+        return position();
     }
 
     /** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */

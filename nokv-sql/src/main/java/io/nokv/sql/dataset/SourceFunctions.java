@@ -115,6 +115,7 @@ final class SourceFunctions {
                     .failure("cannot drop a source inside a transaction block or a read-only transaction");
         }
         Followed at = resolve(x, path);
+        x.acquireDeferredLocks();
         return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
     }
 

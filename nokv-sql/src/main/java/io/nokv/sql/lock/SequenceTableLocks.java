@@ -53,6 +53,8 @@ public final class SequenceTableLocks implements SequenceLocks {
             // The statement has the lock, and its commit checks the definition.
             return holder;
         }
+        // No commit validates what is read below, so the lock must be held first.
+        execution.acquireDeferredLocks();
         TableWriter storage = tables().forConstraints();
         new StatementLocks(transaction(), clock, execution.terms().session().lockTimeoutMillis())
                 .awaitTable(execution, storage, holder, Mode.WRITE, Policy.WAIT);

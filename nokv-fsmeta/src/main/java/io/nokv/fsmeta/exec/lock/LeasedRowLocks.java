@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks of a store with several servers. One leader has the table, and this class renews the leases of the local owners and restores their locks at
@@ -56,6 +57,11 @@ public final class LeasedRowLocks extends RowLocks {
         RegionCalls regions = runner.regionCalls();
         service = regions == null ? root : new RegionalLocks(runner, ports, root, regions);
         local.followLeadership();
+    }
+
+    @Override
+    public @Nullable LockBatches batches() {
+        return service instanceof RegionalLocks regional ? regional.batches() : null;
     }
 
     @Override

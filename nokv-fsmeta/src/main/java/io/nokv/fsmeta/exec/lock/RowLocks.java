@@ -12,6 +12,7 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row and advisory locks as one executor uses them. The subclasses differ in where the lock table is. Thread-safe.
@@ -57,6 +58,11 @@ public abstract sealed class RowLocks implements AdvisoryLockSource permits Loca
     public AdvisoryLocks advisoryLocks(String mount, long session) {
         return new AdvisoryLockOwner(this, ports, mounts.number(runner.latest(), mount),
                 LockIds.ofSession(session));
+    }
+
+    /** Returns null unless this is a node of a cluster whose nodes all serve batches of locks. Does not wait. */
+    public @Nullable LockBatches batches() {
+        return null;
     }
 
     /** See {@link LockService#acquire}. */
