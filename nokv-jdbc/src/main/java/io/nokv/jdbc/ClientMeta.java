@@ -24,14 +24,19 @@ import org.apache.calcite.avatica.remote.TypedValue;
 
 /**
  * The calls of Avatica's JDBC objects as requests over a {@link DatabaseLink}. Statements are numbered here, from 2^30
- * upward, so that creating one costs no request; the server forgets such a statement with the end of its result.
+ * upward, so that creating one costs no request; the server forgets such a statement with the end of its result. A prepared
+ * statement whose signature is cached is also numbered here. Its first execution carries its text, and it stays until it is closed.
  */
 final class ClientMeta extends MetaImpl {
     private static final int FIRST_CLIENT_MADE_ID = 1 << 30;
 
     private final AtomicInteger nextStatementId = new AtomicInteger(FIRST_CLIENT_MADE_ID);
-    /** Statements of which the server holds something. */
+    /** The statements for which the server may hold rows. */
     private final Set<Integer> heldByServer = ConcurrentHashMap.newKeySet();
+    /** The prepared statements that the server may hold. */
+    private final Set<Integer> prepared = ConcurrentHashMap.newKeySet();
+    /** The texts of the prepared statements that have not yet reached the server, by their ids. */
+    private final Map<Integer, String> unsentTexts = new ConcurrentHashMap<>();
     /** The texts with several statements, by the id of their JDBC statement. */
     private final Map<Integer, MultiStatement> multiStatements = new ConcurrentHashMap<>();
     /** For each of those that runs, the id under which the server executes its current statement. */
@@ -41,6 +46,7 @@ final class ClientMeta extends MetaImpl {
     /** Null until it is needed. */
     private volatile Boolean reportsStatus;
     private volatile DatabaseLink link;
+    private volatile SessionCache cache = new SessionCache();
     private volatile Map<DatabaseProperty, Object> databaseProperties;
     private volatile long networkTimeoutMillis;
 
@@ -54,6 +60,13 @@ final class ClientMeta extends MetaImpl {
 
     void attach(DatabaseLink to) {
         link = to;
+        if (to instanceof HttpLink http) {
+            cache = http.cache();
+        }
+    }
+
+    SessionCache cache() {
+        return cache;
     }
 
     private <T> T call(Function<Service, T> request) {
@@ -217,14 +230,16 @@ final class ClientMeta extends MetaImpl {
     }
 
     private void release(StatementHandle h) {
-        if (heldByServer.remove(h.id)) {
+        unsentTexts.remove(h.id);
+        boolean isPrepared = prepared.remove(h.id);
+        if (heldByServer.remove(h.id) || (isPrepared && !cache.deferClose(h.id))) {
             call(s -> s.apply(new Service.CloseStatementRequest(h.connectionId, h.id)));
         }
     }
 
     /** Lets the server free a result that is not read to its end; a prepared statement stays. */
     void closeResult(StatementHandle h) {
-        if (h.id >= FIRST_CLIENT_MADE_ID) {
+        if (!prepared.contains(h.id) && !unsentTexts.containsKey(h.id)) {
             release(h);
         }
     }
@@ -237,9 +252,31 @@ final class ClientMeta extends MetaImpl {
             multiStatements.put(id, several);
             return new StatementHandle(ch.id, id, several.signature());
         }
-        StatementHandle h = call(s -> s.apply(new Service.PrepareRequest(ch.id, sql, maxRowCount))).statement;
-        heldByServer.add(h.id);
+        Signature cached = sql == null || maxRowCount > 0 ? null : cache.signature(sql);
+        if (cached != null) {
+            int id = createStatement(ch).id;
+            unsentTexts.put(id, sql);
+            return new StatementHandle(ch.id, id, cached);
+        }
+        return prepareAtServer(sql, maxRowCount);
+    }
+
+    private StatementHandle prepareAtServer(String sql, long maxRowCount) {
+        StatementHandle h = call(s -> s.apply(new Service.PrepareRequest(connection.id, sql, maxRowCount))).statement;
+        prepared.add(h.id);
+        cache.put(sql, h.signature);
         return h;
+    }
+
+    /** Prepares a statement whose text has not reached the server, and returns the handle that replaces {@code h}. Otherwise returns null. */
+    StatementHandle prepareIfCached(StatementHandle h) {
+        String sql = unsentTexts.get(h.id);
+        if (sql == null) {
+            return null;
+        }
+        StatementHandle replacement = prepareAtServer(sql, -1);
+        release(h);
+        return replacement;
     }
 
     /** Returns null for a single statement, and for an earlier server, which then rejects the text. */
@@ -264,7 +301,7 @@ final class ClientMeta extends MetaImpl {
     private MetaResultSet executePart(StatementHandle h, String sql, Iterator<TypedValue> remaining,
             CallOptions options) {
         StatementHandle part = remaining.hasNext()
-                ? prepare(connection.handle, sql, -1)
+                ? prepareAtServer(sql, -1)
                 : createStatement(connection.handle);
         runningParts.put(h.id, part.id);
         try {
@@ -334,9 +371,18 @@ final class ClientMeta extends MetaImpl {
             return executeAll(h, several, values);
         }
         requireAll(values);
-        StatementHandle bare = new StatementHandle(h.connectionId, h.id, null);
-        return result(h, call(options(statement(h)),
-                s -> s.apply(new Service.ExecuteRequest(bare, values, maxRowsInFirstFrame))));
+        String unsent = unsentTexts.get(h.id);
+        StatementHandle sent = new StatementHandle(h.connectionId, h.id, unsent == null
+                ? null
+                : new Signature(List.of(), unsent, List.of(), Map.of(), CursorFactory.LIST, StatementType.SELECT));
+        prepared.add(h.id);
+        Service.ExecuteResponse response = call(options(statement(h)),
+                s -> s.apply(new Service.ExecuteRequest(sent, values, maxRowsInFirstFrame)));
+        if (unsentTexts.remove(h.id) != null && response.results.get(0).signature != null) {
+            // Another client may have changed the columns since the signature was cached.
+            h.signature = response.results.get(0).signature;
+        }
+        return result(h, response);
     }
 
     private static void requireAll(List<TypedValue> values) {
@@ -351,9 +397,7 @@ final class ClientMeta extends MetaImpl {
             throw new LinkFailure("26000", "the statement no longer exists on the server", null);
         }
         Service.ResultSetResponse r = response.results.get(0);
-        if (h.id >= FIRST_CLIENT_MADE_ID) {
-            note(h, r.firstFrame == null || r.firstFrame.done);
-        }
+        note(h, r.firstFrame == null || r.firstFrame.done);
         return new ExecuteResult(List.of(withoutKeys(h, toResult(r))));
     }
 
@@ -398,12 +442,15 @@ final class ClientMeta extends MetaImpl {
         CallOptions options = statement(h) instanceof StatementWarnings.Owner owner
                 ? new CallOptions(0, 0, networkTimeoutMillis, false, owner.warnings()::add)
                 : options();
+        int rows = statement(h) instanceof FetchSize size && size.hasDefaultFetchSize() ? 0 : fetchMaxRowCount;
+        // The server keeps the last frame of a prepared statement, in case its response is lost.
+        heldByServer.add(h.id);
         Service.FetchResponse response = call(options,
-                s -> s.apply(new Service.FetchRequest(h.connectionId, h.id, offset, fetchMaxRowCount)));
+                s -> s.apply(new Service.FetchRequest(h.connectionId, h.id, offset, rows)));
         if (response.missingStatement || response.missingResults) {
             throw new LinkFailure("24000", "the result set no longer exists on the server", null);
         }
-        if (h.id >= FIRST_CLIENT_MADE_ID && response.frame.done) {
+        if (!prepared.contains(h.id) && response.frame.done) {
             note(h, true);
         }
         return response.frame;

@@ -40,6 +40,8 @@ final class HttpExchange implements Closeable {
 
     /** Set by the last {@link #post}. */
     int status;
+    /** The state of the session in the headers of the last response, or null. */
+    String session;
     /** The notices in the headers of the last response. */
     final List<String> notices = new ArrayList<>();
 
@@ -157,6 +159,7 @@ final class HttpExchange implements Closeable {
         }
         status = Integer.parseInt(line.substring(9, 12));
         notices.clear();
+        session = null;
         boolean keep = line.startsWith("HTTP/1.1");
         long length = -1;
         boolean chunked = false;
@@ -173,6 +176,7 @@ final class HttpExchange implements Closeable {
                 case "content-length" -> length = Long.parseLong(value);
                 case "transfer-encoding" -> chunked = value.contains("chunked");
                 case "x-nokv-notice" -> notices.add(decoded(header.substring(colon + 1).trim()));
+                case "x-nokv-session" -> session = value;
                 case "connection" -> keep = keep && !value.contains("close");
                 default -> {
                     // Of no concern.

@@ -57,6 +57,7 @@ final class HttpLink implements DatabaseLink {
     private volatile ServerAddress server;
     private CallOptions options = CallOptions.NONE;
     private String connectionId = "";
+    private final SessionCache cache = new SessionCache();
     private long requests;
     /** Whether the last answer was given to a repetition. */
     private boolean repeated;
@@ -79,6 +80,10 @@ final class HttpLink implements DatabaseLink {
     /** The id that requests name in their header. */
     void name(String id) {
         connectionId = id;
+    }
+
+    SessionCache cache() {
+        return cache;
     }
 
     @Override
@@ -131,8 +136,18 @@ final class HttpLink implements DatabaseLink {
         if (closed) {
             throw new LinkFailure("08003", "the connection is closed", null);
         }
-        byte[] body = WireNames.toWire(message);
-        StringBuilder headers = new StringBuilder(160).append("X-Nokv-Connection: ").append(connectionId)
+        byte[] answer = null;
+        try {
+            answer = send(WireNames.toWire(message), cache.beginRequest());
+            return answer;
+        } finally {
+            cache.endRequest(answer == null ? null : exchange.session, answer != null && exchange.status == 200);
+        }
+    }
+
+    private byte[] send(byte[] body, String deferred) {
+        StringBuilder headers = new StringBuilder(200).append("X-Nokv-Connection: ").append(connectionId)
+                .append("\r\n" + SessionCache.REQUEST_HEADER + ": ").append(deferred)
                 .append("\r\nX-Nokv-Request-Id: ").append(requestPrefix).append(++requests).append("\r\n");
         if (options.timeoutMillis() > 0) {
             headers.append("X-Nokv-Timeout-Millis: ").append(options.timeoutMillis()).append("\r\n");
@@ -326,6 +341,7 @@ final class HttpLink implements DatabaseLink {
     @Override
     public void close() {
         closed = true;
+        cache.close();
         HttpExchange current = exchange;
         if (current != null) {
             current.close();

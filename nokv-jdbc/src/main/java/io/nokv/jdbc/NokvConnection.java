@@ -22,7 +22,7 @@ import org.apache.calcite.avatica.QueryState;
 import org.apache.calcite.avatica.util.Casing;
 import org.apache.calcite.avatica.util.Quoting;
 
-/** A connection. Its settings are the server's: reading one asks, changing one tells, at once. */
+/** A connection. Its settings are the server's; {@link SessionCache} saves the requests for the modes that pools change. */
 final class NokvConnection extends RefusingConnection {
     private static final int VALID_CHECK_DEFAULT_MILLIS = 10_000;
 
@@ -30,6 +30,7 @@ final class NokvConnection extends RefusingConnection {
     private final DatabaseLink link;
     private final SessionTimes times;
     private final boolean isLikePostgres;
+    private final boolean hasDefaultFetchSize;
     /** Null until it is needed. */
     private Boolean isPostgresMode;
     private final AtomicInteger lastSavepoint = new AtomicInteger();
@@ -40,6 +41,7 @@ final class NokvConnection extends RefusingConnection {
         this.link = link;
         times = new SessionTimes(ConnectionUrl.zone(parsed.properties()).toZoneId());
         isLikePostgres = ConnectionUrl.isLikePostgres(parsed.properties());
+        hasDefaultFetchSize = !parsed.properties().containsKey("fetchSize");
         client = (ClientMeta) meta;
         client.attach(link);
         if (link instanceof HttpLink http) {
@@ -61,6 +63,10 @@ final class NokvConnection extends RefusingConnection {
         return isLikePostgres;
     }
 
+    boolean hasDefaultFetchSize() {
+        return hasDefaultFetchSize;
+    }
+
     SessionTimes times() {
         return times;
     }
@@ -72,27 +78,33 @@ final class NokvConnection extends RefusingConnection {
     @Override
     public void setAutoCommit(boolean on) throws SQLException {
         Errors.call(() -> {
-            super.setAutoCommit(on);
+            if (isClosed() || !client.cache().deferAutoCommit(on)) {
+                super.setAutoCommit(on);
+            }
             return null;
         });
     }
 
     @Override
     public boolean getAutoCommit() throws SQLException {
-        return Errors.call(super::getAutoCommit);
+        Boolean cached = isClosed() ? null : client.cache().autoCommit();
+        return cached != null ? cached : Errors.call(super::getAutoCommit);
     }
 
     @Override
     public void setReadOnly(boolean on) throws SQLException {
         Errors.call(() -> {
-            super.setReadOnly(on);
+            if (isClosed() || !client.cache().deferReadOnly(on)) {
+                super.setReadOnly(on);
+            }
             return null;
         });
     }
 
     @Override
     public boolean isReadOnly() throws SQLException {
-        return Errors.call(super::isReadOnly);
+        Boolean cached = isClosed() ? null : client.cache().readOnly();
+        return cached != null ? cached : Errors.call(super::isReadOnly);
     }
 
     @Override

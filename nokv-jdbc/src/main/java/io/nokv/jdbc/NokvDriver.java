@@ -43,7 +43,7 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * <li>{@code maxStalenessMillis}: a query outside a transaction may miss what a cluster acknowledged within so long before it; 0 unless given
  * <li>{@code compatibility}: postgresql gives statements the effects and values that they have with pgJDBC; nokv unless given
  * <li>{@code dialect}: nokv or postgresql, for the results that differ between the two; the server has a default
- * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; 1,000 unless given
+ * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; unless it is given, the first trip has 1,000 and later ones grow
  * <li>{@code connectTimeoutMillis}: 10,000 unless given
  * <li>{@code sslmode}: disable, require (encrypts, and does not ask who answers), verify-ca or verify-full (also checks
  * that the certificate is for this host). disable unless given, verify-full when one of the following is

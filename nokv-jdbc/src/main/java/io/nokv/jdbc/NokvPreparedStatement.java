@@ -10,7 +10,9 @@ import java.math.RoundingMode;
 import java.sql.Array;
 import java.sql.Date;
 import java.sql.NClob;
+import java.sql.ParameterMetaData;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.RowId;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -46,6 +48,7 @@ import org.apache.calcite.avatica.remote.TypedValue;
 final class NokvPreparedStatement extends RefusingPreparedStatement
         implements
             NokvConnection.LocallyClosable,
+            FetchSize,
             GeneratedKeys.Owner,
             StatementWarnings.Owner {
     /** The values that stand for infinite times, as in pgJDBC. */
@@ -55,6 +58,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     private GeneratedKeys keys = new GeneratedKeys();
     private final StatementWarnings warnings = new StatementWarnings();
+    private boolean hasFetchSize;
     private final NokvConnection owner;
     /** The types that the statement gives its parameters. An execution can replace those of the signature. */
     private final List<AvaticaParameter> inferred;
@@ -113,7 +117,39 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     @Override
     public long[] executeLargeBatch() throws SQLException {
         keys.clear();
-        return parameterValueBatch.isEmpty() ? new long[0] : NokvStatement.batch(super::executeLargeBatch);
+        return parameterValueBatch.isEmpty() ? new long[0] : NokvStatement.batch(() -> {
+            try {
+                prepareAtServer();
+            } catch (SQLException e) {
+                parameterValueBatch.clear();
+                throw e;
+            }
+            return super.executeLargeBatch();
+        });
+    }
+
+    /** Prepares a statement that has only a cached signature, for a call that cannot carry its text. */
+    private void prepareAtServer() throws SQLException {
+        checkOpen();
+        Meta.StatementHandle prepared = Errors.call(() -> owner.client().prepareIfCached(handle));
+        if (prepared != null) {
+            connection.statementMap.put(prepared.id, this);
+            connection.statementMap.remove(handle.id);
+            handle = prepared;
+            setSignature(prepared.signature);
+        }
+    }
+
+    @Override
+    public ResultSetMetaData getMetaData() throws SQLException {
+        prepareAtServer();
+        return new NokvResultSetMetaData(this, handle.signature);
+    }
+
+    @Override
+    public ParameterMetaData getParameterMetaData() throws SQLException {
+        prepareAtServer();
+        return super.getParameterMetaData();
     }
 
     @Override
@@ -127,6 +163,17 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             super.close();
             return null;
         });
+    }
+
+    @Override
+    public void setFetchSize(int rows) throws SQLException {
+        super.setFetchSize(rows);
+        hasFetchSize = true;
+    }
+
+    @Override
+    public boolean hasDefaultFetchSize() {
+        return !hasFetchSize && ((NokvConnection) connection).hasDefaultFetchSize();
     }
 
     @Override

@@ -13,11 +13,13 @@ final class NokvStatement extends AvaticaStatement
         implements
             QuotingStatement,
             NokvConnection.LocallyClosable,
+            FetchSize,
             GeneratedKeys.Owner,
             StatementWarnings.Owner {
     private final ClientMeta client;
     private final GeneratedKeys keys = new GeneratedKeys();
     private final StatementWarnings warnings = new StatementWarnings();
+    private boolean hasFetchSize;
 
     NokvStatement(NokvConnection connection, Meta.StatementHandle h, int type, int concurrency, int holdability) {
         super(connection, h, type, concurrency, holdability);
@@ -101,6 +103,17 @@ final class NokvStatement extends AvaticaStatement
             super.close();
             return null;
         });
+    }
+
+    @Override
+    public void setFetchSize(int rows) throws SQLException {
+        super.setFetchSize(rows);
+        hasFetchSize = true;
+    }
+
+    @Override
+    public boolean hasDefaultFetchSize() {
+        return !hasFetchSize && ((NokvConnection) connection).hasDefaultFetchSize();
     }
 
     @Override

@@ -51,6 +51,11 @@ public interface PreparedSql {
         return false;
     }
 
+    /** Returns whether it is a query or a change of rows, and not a definition or a session command. */
+    default boolean isDataStatement() {
+        return false;
+    }
+
     /** Whether it changes who may use the database, which concerns no mount. */
     default boolean isAboutUsers() {
         return false;

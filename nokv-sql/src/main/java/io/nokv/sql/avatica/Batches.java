@@ -32,13 +32,14 @@ final class Batches {
             return run(c, () -> update(c, s, plans, rows));
         }
         c.serves(s.id);
+        c.noteExecution(s.prepared);
         s.closeCursor();
         BatchKeys keys = new BatchKeys(c.memory.newCharge());
         try {
             Meta.ExecuteBatchResult counts = run(c, () -> rows.stream()
                     .mapToLong(row -> readRows(c, s, s.plans.planFor(row.types(), c.session), row.values(), keys::add))
                     .toArray());
-            s.cursor = new RowCursor(keys, true, c.keptFrames);
+            s.cursor = new RowCursor(keys, true, false, c.keptFrames);
             return counts;
         } catch (RuntimeException | Error e) {
             keys.close();
@@ -88,6 +89,7 @@ final class Batches {
 
     static long[] update(ClientConnection c, OpenStatement s, PreparedSql plan, List<List<Object>> rows) {
         c.serves(s.id);
+        c.noteExecution(plan);
         s.closeCursor();
         if (plan.returnsRows()) {
             return rows.stream().mapToLong(row -> readRows(c, s, plan, row, _ -> {})).toArray();

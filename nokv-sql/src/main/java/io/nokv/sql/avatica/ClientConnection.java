@@ -4,6 +4,7 @@ import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.system.WaitFree;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlResult;
@@ -48,6 +49,14 @@ final class ClientConnection {
     boolean isCommitting;
     /** The timer for the idle timeout that the session has set, or null. */
     Scheduler.Timer idleTimer;
+    /** The sequence number of the latest deferred calls that were applied. */
+    long appliedDeferredCalls;
+    /** Whether a session command may have changed the meaning of a text. {@link SessionHeaders} reports and resets it. */
+    boolean ranCommand;
+    /** The same as {@link #ranCommand} for a definition, which concerns other sessions too. */
+    boolean ranDefinition;
+    /** Whether a statement has run since the client last ended a transaction. */
+    boolean ranStatement;
     private final MetaOptions limits;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -115,13 +124,34 @@ final class ClientConnection {
         mayHaveCommittedEarly = !options.instants() && session.autoCommit() && !session.inTransaction();
     }
 
+    /** Records that a statement is about to run. */
+    void noteExecution(PreparedSql plan) {
+        ranStatement = true;
+        if (!plan.isDataStatement() && plan.kind() != PreparedSql.Kind.CONTROL) {
+            ranCommand = true;
+            ranDefinition |= plan.kind() == PreparedSql.Kind.CHANGE;
+        }
+    }
+
+    /** Returns whether a change of the JDBC modes would neither fail nor end anything. */
+    boolean isBetweenTransactions() {
+        return (session.autoCommit() || !ranStatement) && !transactionLost && !session.inTransaction()
+                && !session.holdsLocks() && openCursors() == 0;
+    }
+
+    /** Returns how long the session stays open without a request. */
+    long idleLimitMillis() {
+        long ofServer = (limits.idleNanos() > 0 ? limits.idleNanos() : Long.MAX_VALUE) / 1_000_000;
+        return session.idleMillis() > 0 ? Math.min(ofServer, session.idleMillis()) : ofServer;
+    }
+
     /** Prepares or executes a statement. An error aborts the transaction if the client has chosen PostgreSQL's behavior. */
     <T> T runStatement(Function<ClientConnection, T> work) {
         isCommitting = false;
         try {
             return work.apply(this);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            if (options.likePostgres() && !isCommitting) {
+            if (options.likePostgres() && !isCommitting && !(e instanceof WaitFree.WouldWait)) {
                 session.abortTransaction();
             }
             throw e;
@@ -217,11 +247,16 @@ final class ClientConnection {
         return !begun && session.autoCommit() && !session.inTransaction();
     }
 
-    void checkCursors() {
+    private int openCursors() {
         int open = 0;
         for (OpenStatement s : statements.values()) {
             open += s.hasOpenCursor() ? 1 : 0;
         }
+        return open;
+    }
+
+    void checkCursors() {
+        int open = openCursors();
         if (open >= limits.maxCursorsPerConnection()) {
             throw Failures.of("54000", "TOO_MANY_RESULTS",
                     "this connection has reached its limit of " + open
@@ -234,6 +269,9 @@ final class ClientConnection {
         served = context;
         session.sendNoticesTo(context.notices());
         touch();
+        if (context.session() != null) {
+            context.session().applyTo(this);
+        }
         if (context.cookie() != null && context.cookie().isOfOtherSession(id, sessionTag)) {
             begun = true;
             transactionLost = true;
@@ -254,6 +292,9 @@ final class ClientConnection {
         RequestContext context = served;
         if (context != null && context.cookie() != null) {
             context.cookie().update(id, sessionTag, begun);
+        }
+        if (context != null && context.session() != null) {
+            context.session().report(this);
         }
         served = null;
         servedStatement = 0;

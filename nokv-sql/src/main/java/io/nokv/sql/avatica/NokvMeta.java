@@ -138,6 +138,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             case Service.ExecuteRequest r -> {
                 ClientConnection c = connections.find(r.statementHandle.connectionId, principal);
                 OpenStatement s = c == null ? null : c.find(r.statementHandle.id);
+                if (c != null && s == null && textOf(r.statementHandle) != null) {
+                    yield c.texts.isBrief(textOf(r.statementHandle)) && !c.session.inTransaction();
+                }
                 PreparedSql prepared = s == null ? null : s.prepared;
                 // A change in a transaction first reads what is left of open results.
                 yield prepared == null || prepared.isBrief() && !c.session.inTransaction();
@@ -163,7 +166,14 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         }
         ClientConnection c = connections.find(r.statementHandle.connectionId, principal);
         OpenStatement s = c == null ? null : c.find(r.statementHandle.id);
-        return s != null && c.needsNoWait(s);
+        return s != null
+                ? c.needsNoWait(s)
+                : c != null && c.isOutsideTransaction() && c.texts.isPointQuery(textOf(r.statementHandle));
+    }
+
+    /** Returns the text with which NoKV's driver prepares a statement in its first execution, or null. */
+    private static String textOf(StatementHandle h) {
+        return h.id >= ClientConnection.FIRST_CLIENT_MADE_ID && h.signature != null ? h.signature.sql : null;
     }
 
     /** Closes connections that nobody used for the time allowed; also done by a timer. */
@@ -289,6 +299,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
             if (wanted.isAutoCommit() != null && wanted.isAutoCommit() != s.autoCommit()) {
                 s.setAutoCommit(wanted.isAutoCommit());
+                c.ranStatement = false;
             }
             return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), c.reportIsolation(),
                     "", s.builtInCatalog().schema());
@@ -329,6 +340,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         on(ch.id, c -> {
             c.failLostTransaction();
             c.session.commit();
+            c.ranStatement = false;
             return null;
         });
     }
@@ -338,6 +350,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         on(ch.id, c -> {
             c.forgetLostTransaction();
             c.session.rollback();
+            c.ranStatement = false;
             if (c.mayHaveCommittedEarly) {
                 c.mayHaveCommittedEarly = false;
                 throw Failures.of("25000", "ALREADY_COMMITTED",
@@ -369,20 +382,27 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public StatementHandle prepare(ConnectionHandle ch, String sql, long maxRowCount) {
         return onStatement(ch.id, c -> {
             c.mayHaveCommittedEarly = false;
-            boolean keepsKeys = sql != null && sql.startsWith(SqlLexer.BATCH_KEYS);
-            TypedStatement plans = TypedStatement.prepare(c.session,
-                    keepsKeys ? sql.substring(SqlLexer.BATCH_KEYS.length()) : sql);
-            OpenStatement s = c.create(c.nextStatementId());
-            s.keepsBatchKeys = keepsKeys;
-            try {
-                adopt(c, s, plans.inferred(), maxRowCount);
-            } catch (RuntimeException e) {
-                c.closeStatement(s.id);
-                throw e;
-            }
-            s.plans = plans;
+            OpenStatement s = prepare(c, c.nextStatementId(), sql, maxRowCount);
             return new StatementHandle(c.id, s.id, s.signature);
         });
+    }
+
+    private static OpenStatement prepare(ClientConnection c, int id, String sql, long maxRowCount) {
+        boolean keepsKeys = sql != null && sql.startsWith(SqlLexer.BATCH_KEYS);
+        TypedStatement plans = TypedStatement.prepare(c.session,
+                keepsKeys ? sql.substring(SqlLexer.BATCH_KEYS.length()) : sql);
+        c.texts.add(sql, plans.inferred());
+        OpenStatement s = c.create(id);
+        s.keepsBatchKeys = keepsKeys;
+        s.isReusable = true;
+        try {
+            adopt(c, s, plans.inferred(), maxRowCount);
+        } catch (RuntimeException e) {
+            c.closeStatement(s.id);
+            throw e;
+        }
+        s.plans = plans;
+        return s;
     }
 
     private static void adopt(ClientConnection c, OpenStatement s, PreparedSql prepared, long maxRowCount) {
@@ -437,6 +457,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public ExecuteResult execute(StatementHandle h, List<TypedValue> values, int maxRowsInFirstFrame) {
         return onStatement(h.connectionId, c -> {
+            if (textOf(h) != null && c.find(h.id) == null) {
+                c.serves(h.id);
+                prepare(c, h.id, textOf(h), 0);
+            }
             OpenStatement s = prepared(c, h.id);
             Parameters parameters = parameters(c, s, values);
             if (!c.needsNoWait(s)) {
@@ -490,6 +514,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (s.prepared.returnsRows()) {
             c.checkCursors();
         }
+        c.noteExecution(s.prepared);
         SqlResult result = c.session.execute(s.prepared, values, s.id,
                 context.maxRows() > 0 ? context.maxRows() : s.maxRows,
                 context.timeoutMillis());
@@ -499,7 +524,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
         }
         s.cursor = new RowCursor(c.rowsForClient(result, s.prepared.columns()),
-                s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), c.keptFrames);
+                s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), s.prepared.isRepeatable(), c.keptFrames);
         Frame first = read(c, s, 0, firstFrameRows);
         if (first.done) {
             s.closeCursor();
@@ -529,7 +554,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     }
 
     private static void dropWhenFinished(ClientConnection c, OpenStatement s) {
-        if (s.id >= ClientConnection.FIRST_CLIENT_MADE_ID && !s.hasOpenCursor()) {
+        if (s.id >= ClientConnection.FIRST_CLIENT_MADE_ID && !s.isReusable && !s.hasOpenCursor()) {
             c.closeStatement(s.id);
         }
     }

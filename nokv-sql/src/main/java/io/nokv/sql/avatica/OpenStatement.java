@@ -18,6 +18,8 @@ final class OpenStatement {
     long maxRows;
     /** Whether the client fetches the rows that a batch returns, as its generated keys. */
     boolean keepsBatchKeys;
+    /** Whether it was prepared by itself or with its first execution, so that it outlives its results. */
+    boolean isReusable;
     /** The result that is not read to its end, or null. */
     RowCursor cursor;
 

@@ -14,9 +14,10 @@ import java.util.function.Consumer;
  * @param responseMemory receives the size of the rows in the response, and is released by the transport; null if the response is not encoded
  * @param cookie null if the request did not come over HTTP
  * @param notices receives the notices of the statements that this request executes
+ * @param session null unless the client is NoKV's driver of release 0.8.0 or later, over HTTP
  */
 public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows,
-        Reservation responseMemory, TransactionCookie cookie, Consumer<String> notices) {
+        Reservation responseMemory, TransactionCookie cookie, Consumer<String> notices, SessionHeaders session) {
     /** No principal, no limits: what a plain call of the Java API means. */
     public static final RequestContext NONE = new RequestContext("", "", 0, 0);
 
@@ -25,6 +26,12 @@ public record RequestContext(String principal, String mount, long timeoutMillis,
     public RequestContext {
         Objects.requireNonNull(principal, "principal");
         Objects.requireNonNull(mount, "mount");
+    }
+
+    /** Creates the context of a request whose client defers no calls. */
+    public RequestContext(String principal, String mount, long timeoutMillis, long maxRows, Reservation responseMemory,
+            TransactionCookie cookie, Consumer<String> notices) {
+        this(principal, mount, timeoutMillis, maxRows, responseMemory, cookie, notices, null);
     }
 
     /** Creates the context of a request whose client cannot receive notices. */

@@ -16,10 +16,13 @@ import org.apache.calcite.avatica.Meta;
  * last, so that a fetch whose answer was lost can be repeated; never the rest. Used under its connection's turn.
  */
 final class RowCursor implements AutoCloseable {
-    /** Rows of a frame when the client does not say. */
+    /** The rows of the first frame if the client does not choose. */
     static final int DEFAULT_FRAME_ROWS = 1_000;
     /** Most rows of a frame. */
     static final int MAX_FRAME_ROWS = 5_000;
+    /** The later frames of a query grow up to this size, if the client does not choose. */
+    static final int MAX_GROWN_FRAME_ROWS = 20_000;
+    private static final int GROWTH_FACTOR = 4;
     /** A frame ends with the row that reaches this estimate of its size. */
     static final int MAX_FRAME_BYTES = 1 << 20;
     /** The heap that a value takes besides its bytes. */
@@ -27,7 +30,10 @@ final class RowCursor implements AutoCloseable {
 
     private final SqlResult result;
     private final boolean isOfChange;
+    private final boolean mayGrow;
     private final MemoryPool kept;
+    /** The failure that ended a grown frame, and that the next fetch reports. Null if there is none. */
+    private RuntimeException failure;
     private Object[] ahead;
     private boolean ended;
     private long position;
@@ -35,8 +41,12 @@ final class RowCursor implements AutoCloseable {
     private Meta.Frame last;
     private long lastBytes;
 
-    /** @param isOfChange whether the rows are those of a change or claim that may have committed; a lack of memory then does not fail them */
-    RowCursor(SqlResult result, boolean isOfChange, MemoryPool kept) {
+    /**
+     * @param isOfChange whether the rows are those of a change or claim that may have committed; a lack of memory then does not fail them
+     * @param mayGrow whether reading ahead has no side effects
+     */
+    RowCursor(SqlResult result, boolean isOfChange, boolean mayGrow, MemoryPool kept) {
+        this.mayGrow = mayGrow;
         this.isOfChange = isOfChange;
         this.result = result;
         this.kept = kept;
@@ -60,7 +70,13 @@ final class RowCursor implements AutoCloseable {
             throw Failures.of("24000", "BAD_OFFSET",
                     "cannot fetch row " + offset + ": rows before " + position + " were already sent");
         }
-        int limit = clamp(wantedRows);
+        if (failure != null) {
+            throw failure;
+        }
+        boolean grows = mayGrow && wantedRows <= 0 && position > 0;
+        int limit = grows
+                ? Math.clamp(GROWTH_FACTOR * position, DEFAULT_FRAME_ROWS, MAX_GROWN_FRAME_ROWS)
+                : clamp(wantedRows);
         List<Object> rows = new ArrayList<>(Math.min(limit, 256));
         long bytes = 0;
         Reservation memory = RequestContext.current().responseMemory();
@@ -79,12 +95,22 @@ final class RowCursor implements AutoCloseable {
             }
             rows.add(Arrays.asList(row));
             bytes += more;
-            row = advance();
+            try {
+                row = advance();
+            } catch (RuntimeException e) {
+                if (!grows || rows.size() <= DEFAULT_FRAME_ROWS) {
+                    throw e;
+                }
+                // The client receives the same rows before the error as with frames of the default size.
+                rows.subList((rows.size() - 1) / DEFAULT_FRAME_ROWS * DEFAULT_FRAME_ROWS, rows.size()).clear();
+                failure = e;
+                row = null;
+            }
             if (rows.size() >= limit || bytes >= MAX_FRAME_BYTES) {
                 break;
             }
         }
-        if (!ended) {
+        if (!ended && failure == null) {
             result.pause();
         }
         ahead = row;

@@ -64,6 +64,11 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
     }
 
     @Override
+    public boolean isDataStatement() {
+        return true;
+    }
+
+    @Override
     public Kind kind() {
         return plan.changes() ? Kind.CHANGE : Kind.QUERY;
     }

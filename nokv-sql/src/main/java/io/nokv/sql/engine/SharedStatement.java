@@ -19,6 +19,11 @@ record SharedStatement(String sql, Prepared shared, List<List<Object>> rows) imp
     }
 
     @Override
+    public boolean isDataStatement() {
+        return true;
+    }
+
+    @Override
     public Kind kind() {
         return shared.kind();
     }

@@ -36,6 +36,7 @@ import io.nokv.sql.avatica.Failures;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
+import io.nokv.sql.avatica.SessionHeaders;
 import io.nokv.sql.avatica.TransactionCookie;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +77,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     private boolean closedForIdleness;
     /** The cookie of the request whose response is written next, or null. */
     private TransactionCookie cookie;
+    /** The session headers of the request whose response is written next, or null. */
+    private SessionHeaders session;
     /** The notices of that request. */
     private final NoticeHeaders notices = new NoticeHeaders();
 
@@ -353,9 +356,11 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         Reservation memory = endpoint.newResponseMemory();
         cookie = new TransactionCookie(headers.get(HttpHeaderNames.COOKIE));
+        String deferred = headers.get(SessionHeaders.REQUEST);
+        session = deferred == null ? null : new SessionHeaders(deferred);
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
                 number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie,
-                notices::add);
+                notices::add, session);
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;
@@ -447,6 +452,10 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         if (cookie != null && cookie.responseHeader() != null) {
             response.headers().set(HttpHeaderNames.SET_COOKIE, cookie.responseHeader());
         }
+        if (session != null && session.state() != null) {
+            response.headers().set(SessionHeaders.RESPONSE, session.state());
+        }
+        session = null;
         cookie = null;
         requestId = null;
         notices.moveTo(response.headers());

@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.proto.Common;
 import org.apache.calcite.avatica.proto.Requests;
@@ -75,7 +76,10 @@ final class ProtobufCodec implements WireCodec {
             values.add(value.getImplicitlyNull() ? null : TypedValue.fromProto(value));
         }
         Common.StatementHandle handle = message.getStatementHandle();
-        return new Service.ExecuteRequest(new Meta.StatementHandle(handle.getConnectionId(), handle.getId(), null),
+        Meta.Signature text = handle.hasSignature()
+                ? new Meta.Signature(List.of(), handle.getSignature().getSql(), List.of(), Map.of(), null, null)
+                : null;
+        return new Service.ExecuteRequest(new Meta.StatementHandle(handle.getConnectionId(), handle.getId(), text),
                 values, message.getFirstFrameMaxSize());
     }
 
