@@ -177,6 +177,11 @@ public interface NamespaceView extends AutoCloseable {
         return false;
     }
 
+    /** Returns whether the rows are in the PostgreSQL store, where each uncached read is a round trip. */
+    default boolean hasExternalStore() {
+        return false;
+    }
+
     /**
      * Returns a way to scan a table in the regions that store it. Returns null if the caller should scan this view itself, for example because this
      * node has all the rows. Only a view {@link #withoutTrash} offers it.

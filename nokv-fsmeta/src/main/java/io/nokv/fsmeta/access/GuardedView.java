@@ -307,6 +307,11 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public boolean hasExternalStore() {
+        return all.hasExternalStore();
+    }
+
+    @Override
     public RegionScans inRegions(String mount, RegionScans.Table table, List<RegionScans.Range> ranges) {
         SubtreeView part = part(mount);
         if (part == null) {

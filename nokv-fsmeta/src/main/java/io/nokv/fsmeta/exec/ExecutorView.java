@@ -178,7 +178,12 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final boolean hasRegions() {
-        return view.remote() != null;
+        return view.regions() != null;
+    }
+
+    @Override
+    public final boolean hasExternalStore() {
+        return view.remote() != null && view.regions() == null;
     }
 
     @Override

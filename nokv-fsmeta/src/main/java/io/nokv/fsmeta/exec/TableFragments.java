@@ -46,13 +46,13 @@ public final class TableFragments implements RegionScans {
     private static final int TRASH_LISTED = 2;
 
     private final NamespaceReads reads;
-    private final RemoteReads remote;
+    private final RemoteReads.Fragments remote;
     private final Table table;
     private final List<Span> spans;
     private final byte[] writes;
     private final boolean listsTrash;
 
-    private TableFragments(NamespaceReads reads, RemoteReads remote, Table table, List<Span> spans, byte[] writes,
+    private TableFragments(NamespaceReads reads, RemoteReads.Fragments remote, Table table, List<Span> spans, byte[] writes,
             boolean listsTrash) {
         this.reads = reads;
         this.remote = remote;
@@ -64,9 +64,9 @@ public final class TableFragments implements RegionScans {
 
     /** Implements {@link NamespaceView#inRegions} for the reads of tables. */
     static @Nullable RegionScans of(NamespaceReads reads, Table table, List<Range> ranges) {
-        RemoteReads remote = reads.view.remote();
+        RemoteReads.Fragments remote = reads.view.regions();
         List<Span> spans = spans(reads.mount, ranges);
-        byte[] writes = remote != null && remote.isRemote(spans) ? reads.view.uncommitted(MAX_WRITE_BYTES) : null;
+        byte[] writes = remote != null && reads.view.remote().isRemote(spans) ? reads.view.uncommitted(MAX_WRITE_BYTES) : null;
         return remote == null || writes == null
                 ? null
                 : new TableFragments(reads, remote, table, spans, writes,

@@ -93,7 +93,7 @@ public final class Fsck {
     private static FsckReport check(@Nullable TxnRunner runner, @Nullable TableCodec tables, View view, int maxRows,
             Consumer<Finding> findings, LongConsumer progress) {
         Fsck fsck = new Fsck(runner, tables, view, (mount, from, to, results) -> {
-            RemoteReads remote = view.remote();
+            RemoteReads.Fragments remote = view.regions();
             if (remote == null) {
                 checkHere(view, mount, new Span(from, to), maxRows, results);
             } else {
@@ -113,7 +113,7 @@ public final class Fsck {
         }
     }
 
-    private static void checkAtRegions(View view, RemoteReads remote, CheckedMount mount, Span span,
+    private static void checkAtRegions(View view, RemoteReads.Fragments remote, CheckedMount mount, Span span,
             Consumer<SpanResult> results) {
         try (RemoteReads.Results parts = remote.fragments(FRAGMENT_KIND, span, mount.encode())) {
             for (RemoteReads.Result part = parts.next(() -> {}); part != null; part = parts.next(() -> {})) {

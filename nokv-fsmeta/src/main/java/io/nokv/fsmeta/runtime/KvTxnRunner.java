@@ -22,6 +22,7 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.backup.ExportHeader;
 import io.nokv.kv.backup.RowExport;
+import io.nokv.kv.client.RangeReader;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.lsm.DiskSpace;
@@ -135,7 +136,8 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     View view(RowReader reader) {
-        return new KvView(kv::requireOpen, reader, this::latest);
+        View stored = new KvView(kv::requireOpen, reader, this::latest);
+        return reader instanceof RangeReader ranges ? new PostgresView(kv::requireOpen, stored, ranges) : stored;
     }
 
     @Override

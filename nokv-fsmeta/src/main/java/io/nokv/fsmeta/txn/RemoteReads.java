@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batched reads of a view whose rows may be on other nodes. Prefetched rows go into a bounded cache, from which the view serves its ordinary reads.
+ * The batched reads of a view whose rows may be on other nodes, or in PostgreSQL. Prefetched rows go into a bounded cache, from which the view serves its ordinary reads.
  * So prefetching never changes a result, only the number of calls between nodes.
  */
 public interface RemoteReads {
@@ -32,17 +32,24 @@ public interface RemoteReads {
     /** Caches that the store has no rows in {@code span}. */
     void assumeEmpty(Span span);
 
-    /**
-     * Runs the {@link FragmentHandler} of each region on its part of {@code spans}, which are ascending and disjoint.
-     *
-     * @param writes the result of {@link View#uncommitted}
-     * @param request returns the request for keys within the given span; any thread may call it
-     * @param eager whether the caller will read all results
-     */
-    Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager);
+    /** Returns the means to compute at the regions, or null for the PostgreSQL store, which has none. */
+    @Nullable
+    Fragments regions();
 
-    /** Runs the handler of another {@code kind} of fragment on all of {@code span}, eagerly and without uncommitted writes. */
-    Results fragments(int kind, Span span, byte[] request);
+    /** Computations that run where the rows are stored. */
+    interface Fragments {
+        /**
+         * Runs the {@link FragmentHandler} of each region on its part of {@code spans}, which are ascending and disjoint.
+         *
+         * @param writes the result of {@link View#uncommitted}
+         * @param request returns the request for keys within the given span; any thread may call it
+         * @param eager whether the caller will read all results
+         */
+        Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager);
+
+        /** Runs the handler of another {@code kind} of fragment on all of {@code span}, eagerly and without uncommitted writes. */
+        Results fragments(int kind, Span span, byte[] request);
+    }
 
     /** The results of a fragment in key order. Not thread-safe. */
     interface Results extends AutoCloseable {

@@ -45,9 +45,15 @@ public interface View {
         return null;
     }
 
-    /** Returns the batched reads of this view, or null if its store has no regions on other nodes. */
+    /** Returns the batched reads of this view, or null if its store is a local engine. */
     default RemoteReads remote() {
         return null;
+    }
+
+    /** Returns the means to compute at the regions of this view, or null if its store is not a cluster. */
+    default RemoteReads.@Nullable Fragments regions() {
+        RemoteReads remote = remote();
+        return remote == null ? null : remote.regions();
     }
 
     /** Returns the encoded writes that this view shows and its store lacks, or null if they exceed {@code maxBytes}. */

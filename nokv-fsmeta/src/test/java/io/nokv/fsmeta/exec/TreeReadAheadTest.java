@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Random walks over a cache whose prefetches end early and whose rows are evicted. Reading ahead must never change a listing. */
@@ -89,13 +88,8 @@ class TreeReadAheadTest {
         }
 
         @Override
-        public Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Results fragments(int kind, Span span, byte[] request) {
-            throw new UnsupportedOperationException();
+        public Fragments regions() {
+            return null;
         }
     }
 

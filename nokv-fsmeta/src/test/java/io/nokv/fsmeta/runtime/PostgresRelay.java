@@ -130,7 +130,13 @@ public final class PostgresRelay implements AutoCloseable {
 
     /** Replaces {@code text} in every statement, to imitate another database. */
     public void rewrite(String text, String replacement) {
-        rewriter = sql -> sql.replace(text, replacement);
+        rewrite(sql -> sql.replace(text, replacement));
+    }
+
+    /** Passes each Parse message through {@code function}, after the earlier ones. */
+    public void rewrite(UnaryOperator<String> function) {
+        UnaryOperator<String> earlier = rewriter;
+        rewriter = sql -> function.apply(earlier.apply(sql));
     }
 
     /** Returns the size in bytes of the largest response so far. */

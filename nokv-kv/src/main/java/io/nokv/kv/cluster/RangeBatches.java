@@ -6,6 +6,7 @@ import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.time.Timestamp;
+import io.nokv.kv.client.RangePrefix;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.cluster.RegionReads.KeyedRow;
@@ -23,13 +24,6 @@ import java.util.stream.IntStream;
 public final class RangeBatches {
     /** The byte budget that every region gets at least. */
     private static final int MIN_REGION_BYTES = 4 << 10;
-
-    /**
-     * The first rows of a range.
-     *
-     * @param end the rows are complete below this key; it equals the start of the range if the budget was used up before
-     */
-    public record Prefix(List<byte[]> keys, List<StoredRow> rows, byte[] end) {}
 
     private record Request(List<KeyRange> ranges, Timestamp at, int maxBytes) {}
 
@@ -85,10 +79,10 @@ public final class RangeBatches {
      *
      * @param ranges not empty, each with an end
      */
-    public List<Prefix> read(List<KeyRange> ranges, Timestamp at, int maxBytes) {
+    public List<RangePrefix> read(List<KeyRange> ranges, Timestamp at, int maxBytes) {
         List<Numbered> sorted = IntStream.range(0, ranges.size()).mapToObj(i -> new Numbered(i, ranges.get(i)))
                 .sorted(Comparator.comparing(each -> each.range.from(), Bytes.ORDER)).toList();
-        Prefix[] prefixes = new Prefix[ranges.size()];
+        RangePrefix[] prefixes = new RangePrefix[ranges.size()];
         ReadMeter.Listener meter = ReadMeter.current();
         regions.forEach(sorted, each -> each.range.from(), regions.clientPatience(), Router::isTransient,
                 (group, patience) -> {
@@ -120,13 +114,13 @@ public final class RangeBatches {
         return List.of(prefixes);
     }
 
-    private static Prefix prefix(KeyRange range, Response response, int index) {
+    private static RangePrefix prefix(KeyRange range, Response response, int index) {
         if (index >= response.ranges.size()) {
-            return new Prefix(List.of(), List.of(), range.from());
+            return new RangePrefix(List.of(), List.of(), range.from());
         }
         List<KeyedRow> rows = response.ranges.get(index);
         boolean isCut = response.isCut && index == response.ranges.size() - 1;
-        return new Prefix(rows.stream().map(KeyedRow::key).toList(), rows.stream().map(KeyedRow::row).toList(),
+        return new RangePrefix(rows.stream().map(KeyedRow::key).toList(), rows.stream().map(KeyedRow::row).toList(),
                 isCut ? Bytes.successor(rows.getLast().key()) : range.to());
     }
 }

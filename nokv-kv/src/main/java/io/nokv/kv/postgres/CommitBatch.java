@@ -33,18 +33,18 @@ final class CommitBatch {
                     + HotRows.NOT_REPLACED + " FROM n WHERE is_hot"
                     + " UNION ALL SELECT p.key, p.version, NULL, p.expires, p.value, p.replaced FROM led,"
                     + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bytea[], ?::bigint[])"
-                    + " AS p (key, version, expires, value, replaced)" + HotRows.REPLACE + "),"
+                    + " AS p (key, version, expires, value, replaced)" + HotRows.REPLACE + " RETURNING 1),"
                     + " written AS (INSERT INTO nokv.rows (key, version, base, expires, value) SELECT key,"
                     + " CASE WHEN is_hot THEN " + HotRows.MARKER + " ELSE version END, base, expires,"
                     + " CASE WHEN is_hot THEN ''::bytea ELSE value END FROM n WHERE NOT (was_hot AND is_hot)"
                     + " ON CONFLICT (key) DO UPDATE SET version = excluded.version,"
-                    + " base = excluded.base, expires = excluded.expires, value = excluded.value),"
+                    + " base = excluded.base, expires = excluded.expires, value = excluded.value RETURNING 1),"
                     + " garbage AS (INSERT INTO nokv.leftovers (at, key) SELECT g.at, g.key FROM led,"
-                    + " unnest(?::bigint[], ?::bytea[]) AS g (at, key) ON CONFLICT (at, key) DO NOTHING),"
+                    + " unnest(?::bigint[], ?::bytea[]) AS g (at, key) ON CONFLICT (at, key) DO NOTHING RETURNING 1),"
                     + " told AS (INSERT INTO nokv.changes (version, annotation) SELECT c.version, c.annotation FROM led,"
-                    + " unnest(?::bigint[], ?::bytea[]) AS c (version, annotation))";
+                    + " unnest(?::bigint[], ?::bytea[]) AS c (version, annotation) RETURNING 1)";
     private static final String DECISIONS = ", decided AS (INSERT INTO nokv.decisions (txn, version)"
-            + " SELECT d.txn, d.version FROM led, unnest(?::bigint[], ?::bigint[]) AS d (txn, version))";
+            + " SELECT d.txn, d.version FROM led, unnest(?::bigint[], ?::bigint[]) AS d (txn, version) RETURNING 1)";
 
     private record Told(long version, byte[] annotation) {}
 

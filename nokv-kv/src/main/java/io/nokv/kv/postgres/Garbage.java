@@ -31,7 +31,7 @@ final class Garbage {
     private static final String PAST = ARGUMENTS + " gone AS (DELETE FROM nokv.past WHERE (key, version) IN"
             + " (SELECT key, version FROM nokv.past WHERE replaced BETWEEN ? AND ? AND NOT "
             + isKept("version", "replaced") + " ORDER BY replaced LIMIT " + STEP + ") RETURNING replaced)"
-            + " SELECT (SELECT count(*) FROM a), count(*), coalesce(max(replaced), 0), ''::bytea FROM gone";
+            + " SELECT (SELECT count(*) FROM a), count(*), coalesce(max(replaced), 0), ''::bytea, false FROM gone";
 
     private static final String IS_DEAD = " AND version <= (SELECT safe FROM a) AND staged IS NULL AND (value IS NULL"
             + " OR expires <> 0 AND expires <= (SELECT safe FROM a) / " + VERSIONS_PER_MILLI + ")";
@@ -42,7 +42,7 @@ final class Garbage {
      * Readers find a key's older versions through its row. While a kept version needs that row, the key is listed at the end of the newest version that
      * is needed, which is in the window that opens when the kept version is released.
      */
-    private static final String LEFTOVERS = ARGUMENTS + " due AS (SELECT at, key FROM nokv.leftovers"
+    private static final String DUE = ARGUMENTS + " due AS (SELECT at, key FROM nokv.leftovers"
             + " WHERE (at, key) >= (?, ?) AND at <= ? AND EXISTS (SELECT 1 FROM a) ORDER BY at, key LIMIT " + STEP
             + "),"
             + " dead AS (SELECT key, version, expires, value IS NULL AS is_deleted FROM nokv.rows"
@@ -50,22 +50,28 @@ final class Garbage {
             + " needed AS (SELECT CASE WHEN NOT is_deleted AND " + isKept("version", EXPIRY) + " THEN " + EXPIRY
             + " ELSE (SELECT replaced FROM nokv.past WHERE past.key = dead.key ORDER BY past.version DESC LIMIT 1)"
             + " END AS at, key FROM dead),"
-            + " gone AS (DELETE FROM nokv.rows WHERE key = ANY (ARRAY(SELECT key FROM needed WHERE at IS NULL))"
-            + IS_DEAD + "),"
+            + " unlisted AS (SELECT at, key FROM needed WHERE at IS NOT NULL AND (SELECT 1 FROM nokv.leftovers AS l"
+            + " WHERE l.at = needed.at AND l.key = needed.key) IS NULL)";
+
+    /** Keeps the entry of a key that {@link #RELIST} must list first. CockroachDB lets a statement change each table only once. */
+    private static final String LEFTOVERS = DUE + ", gone AS (DELETE FROM nokv.rows WHERE key = ANY (ARRAY(SELECT key FROM needed WHERE at IS NULL))"
+            + IS_DEAD + " RETURNING 1),"
             + " done AS (DELETE FROM nokv.leftovers WHERE (at, key) IN (SELECT at, key FROM due"
-            + " EXCEPT SELECT at, key FROM needed)),"
-            + " later AS (INSERT INTO nokv.leftovers (at, key) SELECT at, key FROM needed WHERE at IS NOT NULL"
-            + " EXCEPT SELECT at, key FROM due ON CONFLICT (at, key) DO NOTHING)"
+            + " WHERE key NOT IN (SELECT key FROM unlisted) EXCEPT SELECT at, key FROM needed) RETURNING 1)"
             + " SELECT (SELECT count(*) FROM a), count(*), coalesce(max(at), 0),"
-            + " coalesce((SELECT key FROM due ORDER BY at DESC, key DESC LIMIT 1), ''::bytea) FROM due";
+            + " coalesce((SELECT key FROM due ORDER BY at DESC, key DESC LIMIT 1), ''::bytea),"
+            + " EXISTS (SELECT 1 FROM unlisted) FROM due";
+    private static final String RELIST = DUE + " INSERT INTO nokv.leftovers (at, key) SELECT at, key FROM unlisted"
+            + " ON CONFLICT (at, key) DO NOTHING RETURNING 1";
 
     /**
      * The result of one statement.
      *
      * @param isCurrent whether the database stores the expected set; otherwise nothing was deleted
      * @param at the position at which the next statement continues, together with {@code key}
+     * @param hasUnlisted whether entries were kept for {@link #RELIST}
      */
-    private record Step(boolean isCurrent, long rows, long at, byte[] key) {}
+    private record Step(boolean isCurrent, long rows, long at, byte[] key, boolean hasUnlisted) {}
 
     private final Lease lease;
     /** The set by which the last complete round collected. A lost update only makes the next round visit more. */
@@ -97,11 +103,25 @@ final class Garbage {
         Long[] lasts = IntStream.range(0, kept.size()).mapToObj(kept::last).toArray(Long[]::new);
         long safe = readable.safePoint().value();
         byte[] expected = stored.encode();
-        if (visit(windows, (from, last) -> new Query(PAST, firsts, lasts, safe, expected, from.at, last))
+        if (visit(windows, (from, last) -> run(new Query(PAST, firsts, lasts, safe, expected, from.at, last)))
                 && visit(windows,
-                        (from, last) -> new Query(LEFTOVERS, firsts, lasts, safe, expected, from.at, from.key, last))) {
+                        (from, last) -> collectLeftovers(firsts, lasts, safe, expected, from.at, from.key, last))) {
             collected = readable;
         }
+    }
+
+    private Step collectLeftovers(Object... parameters) {
+        while (true) {
+            Step step = run(new Query(LEFTOVERS, parameters));
+            if (!step.hasUnlisted || lease.query(new Query(RELIST, parameters), _ -> true).isEmpty()) {
+                return step;
+            }
+        }
+    }
+
+    private Step run(Query statement) {
+        return lease.query(statement, row -> new Step(row.getLong(1) == 1, row.getLong(2), row.getLong(3),
+                row.getBytes(4), row.getBoolean(5))).getFirst();
     }
 
     /** Returns the versions at which a row may end that {@code before} needed and {@code now} does not. */
@@ -119,12 +139,10 @@ final class Garbage {
     }
 
     /** Runs a statement until it has passed each window. Returns false if the database stores another set than expected. */
-    private boolean visit(VersionRanges windows, BiFunction<Step, Long, Query> statement) {
+    private boolean visit(VersionRanges windows, BiFunction<Step, Long, Step> statement) {
         for (int i = 0; i < windows.size(); i++) {
-            for (Step step = new Step(true, STEP, windows.first(i), Bytes.EMPTY); step.rows == STEP;) {
-                step = lease.query(statement.apply(step, windows.last(i)),
-                        row -> new Step(row.getLong(1) == 1, row.getLong(2), row.getLong(3), row.getBytes(4)))
-                        .getFirst();
+            for (Step step = new Step(true, STEP, windows.first(i), Bytes.EMPTY, false); step.rows == STEP;) {
+                step = statement.apply(step, windows.last(i));
                 if (!step.isCurrent) {
                     return false;
                 }

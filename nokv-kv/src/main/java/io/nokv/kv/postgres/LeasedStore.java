@@ -27,18 +27,16 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class LeasedStore implements TransactionalStore, FormatGate
         permits PostgresKv, SharedPostgresKv {
     private static final System.Logger LOG = System.getLogger(LeasedStore.class.getName());
-    /** The fixed size of a row of {@code nokv.past}, with its two index entries. */
-    private static final int PAST_ROW_BYTES = 100;
-    private static final int PAGE_BYTES = 8 << 10;
-
     final BackgroundWork background;
     final PeriodicTasks tasks;
     final LeaseRenewer renewer;
     private final Lease lease;
+    private final TableSamples samples;
     private volatile boolean closed;
 
     LeasedStore(Lease lease) {
         this.lease = lease;
+        this.samples = new TableSamples(lease);
         this.background = new BackgroundWork(lease.ports.scheduler());
         this.tasks = new PeriodicTasks(lease.ports.scheduler(), background);
         this.renewer = new LeaseRenewer(lease.connections, lease, background, lease.ports);
@@ -160,29 +158,16 @@ public abstract sealed class LeasedStore implements TransactionalStore, FormatGa
         lease.query(LossRecord.DELETE, _ -> true);
     }
 
-    /** Reads random pages of the table of replaced rows. */
     @Override
     public final void sample(HeldBytes estimate) {
         requireOpen();
-        long stored = lease.query(new Query("SELECT pg_relation_size('nokv.past')"), row -> row.getLong(1)).getFirst();
-        double scale = Math.max(1, (double) stored / HeldBytes.SAMPLE_BYTES);
-        // The primary key repeats the key.
-        Query rows = new Query("SELECT version, replaced, 2 * octet_length(key) + coalesce(pg_column_size(value), 0)"
-                + " FROM nokv.past" + (scale == 1 ? "" : " TABLESAMPLE SYSTEM (" + 100 / scale + ")")
-                + " WHERE replaced <> " + HotRows.NOT_REPLACED);
-        for (long[] row : lease.query(rows, row -> new long[]{row.getLong(1), row.getLong(2), row.getLong(3)})) {
-            estimate.add(row[0], row[1], scale * (PAST_ROW_BYTES + row[2]));
-        }
+        samples.addReplaced(estimate);
     }
 
-    /** Reads random pages of the latest rows, and takes few keys of each, because a page has adjacent rows. */
     @Override
     public final List<byte[]> sampleKeys(byte[] from, byte[] to, int count) {
         requireOpen();
-        long stored = lease.query(new Query("SELECT pg_relation_size('nokv.rows')"), row -> row.getLong(1)).getFirst();
-        double percent = Math.min(100, 100.0 * count * PAGE_BYTES / Math.max(1, stored));
-        return lease.query(new Query("SELECT key FROM nokv.rows TABLESAMPLE SYSTEM (" + percent
-                + ") WHERE key >= ? AND key < ? AND random() < 0.03 ORDER BY key", from, to), row -> row.getBytes(1));
+        return samples.keys(from, to, count);
     }
 
     /** Returns null: there is no index by version, which every change would pay for. */

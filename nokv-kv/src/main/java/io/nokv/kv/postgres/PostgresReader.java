@@ -2,11 +2,13 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.client.RowReader;
+import io.nokv.kv.client.RangePrefix;
+import io.nokv.kv.client.RangeReader;
 import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.store.StoredRow;
+import io.nokv.raft.region.KeyRange;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads at one version: the newest rows, and what was there before those that have changed since. Thread-safe. */
-final class PostgresReader implements RowReader {
+final class PostgresReader implements RangeReader {
     /** The values of one response. The row that passes this limit is the last. */
     private static final long MAX_RESPONSE_BYTES = 4 << 20;
     private static final String ROWS = "SELECT key, version, base, expires, value, staged FROM " + HotRows.NEWEST
@@ -27,6 +31,19 @@ final class PostgresReader implements RowReader {
             + " FROM unnest(?::bytea[]) AS k (key) CROSS JOIN LATERAL (SELECT version, expires, value, replaced"
             + " FROM nokv.past WHERE past.key = k.key AND past.version <= ? ORDER BY past.version DESC LIMIT 1) AS p"
             + " WHERE p.replaced > ?";
+
+    /** One statement for several ranges reads so many of them, and so many rows of the first. The others share twice these rows. */
+    private static final int MAX_RANGES = 512;
+    private static final int MAX_RANGE_ROWS = 4_096;
+    /** The size that a row has in a response besides its key and value. */
+    private static final int ROW_BYTES = 32;
+    private static final String RANGES = "SELECT * FROM (SELECT *, sum(bytes) OVER (ORDER BY place, key ROWS UNBOUNDED"
+            + " PRECEDING) - bytes AS bytes_before FROM (SELECT *, octet_length(key) + coalesce(octet_length(value), 0) + "
+            + ROW_BYTES + " AS bytes FROM (SELECT f.*, 0::bigint AS place FROM (" + ROWS
+            + "key >= ? AND key < ? ORDER BY key LIMIT " + MAX_RANGE_ROWS + ") AS f UNION ALL SELECT o.*, s.place"
+            + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS s (low, high, place) CROSS JOIN LATERAL (" + ROWS
+            + "key >= s.low AND key < s.high ORDER BY key LIMIT ?) AS o) AS unlimited) AS sized) AS counted"
+            + " WHERE bytes_before < ? ORDER BY place, key";
 
     /** @param value null when it is not there at the reader's version */
     record Found(byte[] key, StoredRow value) {}
@@ -40,8 +57,9 @@ final class PostgresReader implements RowReader {
     /**
      * @param staged the large transaction that has staged the row, or 0
      * @param bytes the size of the stored value
+     * @param place the index of the row's range, if the statement reads several
      */
-    private record Row(byte[] key, WriteRecord record, long staged, long bytes) {}
+    private record Row(byte[] key, WriteRecord record, long staged, long bytes, int place) {}
 
     private final Lease lease;
     private final KnownRows known;
@@ -139,6 +157,45 @@ final class PostgresReader implements RowReader {
         return new Page(found, newest.size() < limit && !isFull(newest) && found.size() == newest.size());
     }
 
+    @Override
+    public List<RangePrefix> prefixes(List<KeyRange> ranges, int maxBytes) {
+        List<KeyRange> others = ranges.subList(1, Math.min(ranges.size(), MAX_RANGES));
+        long limit = Math.min(MAX_RANGE_ROWS, 2 * MAX_RANGE_ROWS / Math.max(1, others.size()));
+        List<Row> rows = query(new Query(RANGES, ranges.getFirst().from(), ranges.getFirst().to(),
+                others.stream().map(KeyRange::from).toArray(byte[][]::new),
+                others.stream().map(KeyRange::to).toArray(byte[][]::new), limit, (long) Math.max(1, maxBytes)),
+                row -> row(row, row.getInt("place")));
+        Map<byte[], Row> distinct = new TreeMap<>(Bytes.ORDER);
+        rows.forEach(row -> distinct.putIfAbsent(row.key, row));
+        Map<byte[], StoredRow> values = new TreeMap<>(Bytes.ORDER);
+        visible(List.copyOf(distinct.values()), "key").forEach(row -> values.put(row.key, row.value));
+        safePoint.check(at);
+        if (values.size() < distinct.size() && ranges.size() > 1) {
+            // The older values have filled a response, perhaps before any of the first range.
+            List<RangePrefix> prefixes = new ArrayList<>(prefixes(ranges.subList(0, 1), maxBytes));
+            ranges.stream().skip(1).forEach(range -> prefixes.add(prefix(range, List.of(), values, false)));
+            return prefixes;
+        }
+        boolean isCut = values.size() < distinct.size()
+                || rows.stream().mapToLong(row -> row.key.length + row.bytes + ROW_BYTES).sum() >= Math.max(1, maxBytes);
+        int reached = isCut ? rows.getLast().place : others.size() + 1;
+        Map<Integer, List<Row>> byRange = rows.stream().filter(row -> values.containsKey(row.key))
+                .collect(Collectors.groupingBy(Row::place));
+        return IntStream.range(0, ranges.size()).mapToObj(i -> {
+            List<Row> own = byRange.getOrDefault(i, List.of());
+            return prefix(ranges.get(i), own, values, i < reached && own.size() < (i == 0 ? MAX_RANGE_ROWS : limit));
+        }).toList();
+    }
+
+    /** @param values has the visible value, or null, for the key of each row */
+    private static RangePrefix prefix(KeyRange range, List<Row> rows, Map<byte[], StoredRow> values, boolean isWhole) {
+        List<byte[]> keys = rows.stream().map(Row::key).filter(key -> values.get(key) != null).toList();
+        byte[] end = isWhole
+                ? range.to()
+                : rows.isEmpty() ? range.from() : Arrays.copyOf(rows.getLast().key, rows.getLast().key.length + 1);
+        return new RangePrefix(keys, keys.stream().map(values::get).toList(), end);
+    }
+
     /** Returns the first keys of a range as {@link #page} does, without looking up what this reader sees. */
     NewestPage newest(byte[] from, byte @Nullable [] to, int limit) {
         List<Row> rows = firstRows(from, to, "key", limit);
@@ -177,8 +234,12 @@ final class PostgresReader implements RowReader {
 
     /** Reads the newest rows. It first resolves the staged writes that this reader must see. */
     private List<Row> query(Query query) {
+        return query(query, row -> row(row, 0));
+    }
+
+    private List<Row> query(Query query, Query.RowParser<Row> parser) {
         while (true) {
-            List<Row> rows = lease.query(query, PostgresReader::row);
+            List<Row> rows = lease.query(query, parser);
             List<Row> staged = rows.stream().filter(row -> row.staged != 0).toList();
             if (staged.isEmpty() || !StagedRows.hasCommitted(lease,
                     staged.stream().map(Row::staged).distinct().toArray(Long[]::new), at)) {
@@ -188,11 +249,11 @@ final class PostgresReader implements RowReader {
         }
     }
 
-    private static Row row(ResultSet row) throws SQLException {
+    private static Row row(ResultSet row, int place) throws SQLException {
         byte[] value = row.getBytes(5);
         return new Row(row.getBytes(1),
                 NewestRows.record(row.getLong(2), row.getLong(3), row.getLong(4), value == null, value),
-                row.getLong(6), value == null ? 0 : value.length);
+                row.getLong(6), value == null ? 0 : value.length, place);
     }
 
     /**
@@ -224,7 +285,7 @@ final class PostgresReader implements RowReader {
 
     private Row earlierRow(ResultSet row) throws SQLException {
         byte[] value = row.getBytes(4);
-        return new Row(row.getBytes(1), PastRow.read(row.getLong(2), row.getLong(3), value, at), 0, value.length);
+        return new Row(row.getBytes(1), PastRow.read(row.getLong(2), row.getLong(3), value, at), 0, value.length, 0);
     }
 
     /** Null when it is deleted or has expired. */

@@ -19,7 +19,7 @@ final class Schema {
      */
     private static final int FORMAT = StorageFormat.AUTOMATIC;
     private static final int VERSIONED_FORMAT = 4;
-    /** The format of {@link #TABLES} with {@link #SHARED_TABLES}. A new store starts with it, and is then migrated like any other. */
+    /** The first format with {@link #SHARED_TABLES}. */
     private static final int SHARED_FORMAT = 3;
     /** An expression over {@code nokv.store}: the stored lifetime clock, or else the time of the last version. It is 0 for a new store. */
     static final String LAST_LIFETIME = "coalesce(nullif(lifetime, 0),"
@@ -28,13 +28,30 @@ final class Schema {
     private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710", "42P10");
     private static final int MOST_ATTEMPTS = 10;
 
+    private static final String MARKS_INDEX = "CREATE INDEX IF NOT EXISTS marks_version ON nokv.marks (version ASC)";
+    private static final String CLAIMS = """
+            CREATE TABLE IF NOT EXISTS nokv.claims (key bytea PRIMARY KEY, next bigint NOT NULL,
+            used timestamptz NOT NULL)""";
+    private static final String SEGMENTS = """
+            CREATE TABLE IF NOT EXISTS nokv.segments (txn bigint NOT NULL, first bytea NOT NULL, owner text NOT NULL,
+            keys bytea[] NOT NULL, PRIMARY KEY (txn ASC, first ASC))""";
+    private static final String DECISIONS = "CREATE TABLE IF NOT EXISTS nokv.decisions (txn bigint PRIMARY KEY, version bigint NOT NULL)";
+    private static final String READABLE = "CREATE TABLE IF NOT EXISTS nokv.readable (id integer PRIMARY KEY, versions bytea NOT NULL)";
+    private static final String ALL_READABLE = "INSERT INTO nokv.readable VALUES (1, decode('0000000000000000', 'hex'))"
+            + " ON CONFLICT (id) DO NOTHING";
+
+    /**
+     * A new store. It needs no migration, because other databases cannot change a primary key in a transaction. The last statement writes all first
+     * rows; the key of {@code readable} never changes, so only one server does that.
+     */
     private static final List<String> TABLES = List.of(
             """
                     CREATE TABLE IF NOT EXISTS nokv.rows (key bytea NOT NULL, version bigint NOT NULL, base bigint NOT NULL,
-                    expires bigint NOT NULL, value bytea, PRIMARY KEY (key ASC))""",
+                    expires bigint NOT NULL, value bytea, staged bigint, staged_ttl bigint, staged_value bytea,
+                    PRIMARY KEY (key ASC))""",
             """
                     CREATE TABLE IF NOT EXISTS nokv.past (key bytea NOT NULL, version bigint NOT NULL, expires bigint NOT NULL,
-                    value bytea, replaced bigint NOT NULL, PRIMARY KEY (key ASC, version ASC))""",
+                    value bytea, replaced bigint NOT NULL, base bigint, PRIMARY KEY (key ASC, version ASC))""",
             "CREATE INDEX IF NOT EXISTS past_replaced ON nokv.past (replaced ASC)",
             """
                     CREATE TABLE IF NOT EXISTS nokv.leftovers (at bigint NOT NULL, key bytea NOT NULL,
@@ -46,23 +63,36 @@ final class Schema {
                     CREATE TABLE IF NOT EXISTS nokv.openings (version bigint NOT NULL, before bigint NOT NULL,
                     PRIMARY KEY (version ASC))""",
             """
-                    CREATE TABLE IF NOT EXISTS nokv.store (id integer PRIMARY KEY, format integer NOT NULL,
+                    CREATE TABLE IF NOT EXISTS nokv.store (id integer NOT NULL, format integer NOT NULL,
                     leader text NOT NULL, place text NOT NULL, token bigint NOT NULL, until timestamptz NOT NULL,
-                    batch bigint NOT NULL, timestamps bigint NOT NULL, safe_point bigint NOT NULL, forgotten bigint NOT NULL)""",
-            "INSERT INTO nokv.store VALUES (1, " + SHARED_FORMAT
-                    + ", '', '', 0, now(), 0, 0, 0, 0) ON CONFLICT (id) DO NOTHING");
+                    batch bigint NOT NULL, timestamps bigint NOT NULL, safe_point bigint NOT NULL, forgotten bigint NOT NULL,
+                    lifetime bigint NOT NULL DEFAULT 0, revision bigint NOT NULL DEFAULT 0,
+                    PRIMARY KEY (id ASC, revision ASC))""",
+            """
+                    CREATE TABLE IF NOT EXISTS nokv.servers (id text PRIMARY KEY, joined bigint NOT NULL,
+                    place text NOT NULL, address text NOT NULL, until timestamptz NOT NULL, lifetime bigint NOT NULL,
+                    oldest bigint NOT NULL, safe_point bigint NOT NULL, format integer NOT NULL, needed bytea,
+                    adopted bytea, CONSTRAINT servers_format CHECK (format = %d))""".formatted(StorageFormat.NEWEST),
+            """
+                    CREATE TABLE IF NOT EXISTS nokv.marks (topic bigint NOT NULL, version bigint NOT NULL,
+                    PRIMARY KEY (topic ASC, version ASC))""",
+            """
+                    CREATE TABLE IF NOT EXISTS nokv.writers (slot bigint NOT NULL, owner text NOT NULL, batch bigint NOT NULL,
+                    version bigint NOT NULL, logged bigint NOT NULL, PRIMARY KEY (slot ASC, version ASC))""",
+            MARKS_INDEX, CLAIMS, SEGMENTS, DECISIONS, READABLE,
+            "WITH won AS (" + ALL_READABLE + " RETURNING 1), slots AS (INSERT INTO nokv.writers SELECT slot, '', 0, 0, 0"
+                    + " FROM won, generate_series(0, " + (VersionStripes.SLOTS - 1) + ") AS s (slot) RETURNING 1)"
+                    + " INSERT INTO nokv.store SELECT 1, " + StorageFormat.NEWEST
+                    + ", '', '', 0, now(), 0, 0, 0, 0, 0, 0 FROM won");
 
-    /** The tables of active servers. The rows of {@code writers} come last, and mark them as complete. */
+    /** The tables of active servers as of format 3. The rows of {@code writers} come last, and mark them as complete. */
     private static final List<String> SHARED_TABLES = List.of(
             """
                     CREATE TABLE IF NOT EXISTS nokv.servers (id text PRIMARY KEY, joined bigint NOT NULL,
                     place text NOT NULL, address text NOT NULL, until timestamptz NOT NULL, lifetime bigint NOT NULL,
                     oldest bigint NOT NULL, safe_point bigint NOT NULL)""",
             "CREATE TABLE IF NOT EXISTS nokv.marks (topic bigint PRIMARY KEY, version bigint NOT NULL)",
-            "CREATE INDEX IF NOT EXISTS marks_version ON nokv.marks (version ASC)",
-            """
-                    CREATE TABLE IF NOT EXISTS nokv.claims (key bytea PRIMARY KEY, next bigint NOT NULL,
-                    used timestamptz NOT NULL)""",
+            MARKS_INDEX, CLAIMS,
             """
                     CREATE TABLE IF NOT EXISTS nokv.writers (slot bigint NOT NULL, owner text NOT NULL,
                     batch bigint NOT NULL, version bigint NOT NULL, logged bigint NOT NULL, PRIMARY KEY (slot ASC))""",
@@ -72,11 +102,7 @@ final class Schema {
     /** The state of large transactions; see {@link StagedRows}. Earlier releases ignore it. The last table marks it as complete. */
     private static final List<String> STAGING = List.of("""
             ALTER TABLE nokv.rows ADD COLUMN IF NOT EXISTS staged bigint, ADD COLUMN IF NOT EXISTS staged_ttl bigint,
-            ADD COLUMN IF NOT EXISTS staged_value bytea""",
-            """
-                    CREATE TABLE IF NOT EXISTS nokv.segments (txn bigint NOT NULL, first bytea NOT NULL, owner text NOT NULL,
-                    keys bytea[] NOT NULL, PRIMARY KEY (txn ASC, first ASC))""",
-            "CREATE TABLE IF NOT EXISTS nokv.decisions (txn bigint PRIMARY KEY, version bigint NOT NULL)");
+            ADD COLUMN IF NOT EXISTS staged_value bytea""", SEGMENTS, DECISIONS);
 
     /** The last stored reading of {@link io.nokv.kv.gc.Lifetimes}, or 0. Earlier releases ignore it. */
     private static final String LIFETIME = """
@@ -101,8 +127,7 @@ final class Schema {
     /** The readable versions; see {@link StoredVersions} and {@link SharedSafePoint}. */
     private static final List<String> KEPT_VERSIONS = List.of(
             "ALTER TABLE nokv.servers ADD COLUMN IF NOT EXISTS needed bytea, ADD COLUMN IF NOT EXISTS adopted bytea",
-            "CREATE TABLE IF NOT EXISTS nokv.readable (id integer PRIMARY KEY, versions bytea NOT NULL)",
-            "INSERT INTO nokv.readable VALUES (1, int8send(0)) ON CONFLICT (id) DO NOTHING");
+            READABLE, ALL_READABLE);
 
     /** Records that the store had format 6 or earlier, in a row like that of {@link LossRecord}. */
     private static final String MARK_MIGRATED = "INSERT INTO nokv.claims VALUES ('old', 0, '9999-01-01') ON CONFLICT (key) DO NOTHING";
@@ -141,12 +166,14 @@ final class Schema {
             // In this order: another server creates the store's row before it writes any other.
             boolean hasData = hasRows(statement, "rows");
             if (!hasRows(statement, "store")) {
-                if (hasData) {
-                    throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: the table "
-                            + "nokv.rows has data but nokv.store is empty or"
+                if (!hasData) {
+                    create(statement, TABLES);
+                }
+                if (hasData || !hasRows(statement, "store")) {
+                    throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: the table nokv."
+                            + (hasData ? "rows" : "readable") + " has data but nokv.store is empty or"
                             + " missing; finish restoring the schema nokv before starting a server");
                 }
-                create(statement, TABLES);
             }
             int format;
             try (ResultSet found = statement.executeQuery("SELECT format FROM nokv.store")) {

@@ -60,6 +60,7 @@ final class SharedLease extends Lease {
         clock.observe(connections.call(connection -> DatabaseClock.READ.execute(connection, row -> row.getLong(1)))
                 .rows().getFirst());
         String id = newId(ports);
+        IsolationProbe.run(connections, id);
         long sent = ports.clock().bootNanos();
         ActiveServers.Joined joined = ActiveServers.join(connections, id, options, clock(options, clock));
         return new SharedLease(connections, ports, whenEnded, id, options, joined, clock, holdMillis, sent);

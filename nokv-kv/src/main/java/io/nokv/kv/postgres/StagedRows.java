@@ -25,8 +25,10 @@ final class StagedRows {
     private static final String STAGE = " marked AS (INSERT INTO nokv.rows (key, version, base, expires, staged, staged_ttl,"
             + " staged_value) SELECT s.key, 0, 0, 0, ?, s.ttl, s.value FROM led,"
             + " unnest(?::bytea[], ?::bigint[], ?::bytea[]) AS s (key, ttl, value) ON CONFLICT (key) DO UPDATE"
-            + " SET staged = excluded.staged, staged_ttl = excluded.staged_ttl, staged_value = excluded.staged_value),"
-            + " listed AS (INSERT INTO nokv.segments (txn, first, owner, keys) SELECT ?, ?, ?, ?::bytea[] FROM led)"
+            + " SET staged = excluded.staged, staged_ttl = excluded.staged_ttl, staged_value = excluded.staged_value"
+            + " RETURNING 1),"
+            + " listed AS (INSERT INTO nokv.segments (txn, first, owner, keys) SELECT ?, ?, ?, ?::bytea[] FROM led"
+            + " RETURNING 1)"
             + " SELECT batch FROM led";
 
     /**
@@ -45,13 +47,13 @@ final class StagedRows {
             + " CASE WHEN writes THEN staged_value ELSE value END AS value FROM newest),"
             + " older AS (INSERT INTO nokv.past (key, version, expires, value, replaced)"
             + " SELECT key, newest_version, expires, value, at FROM newest WHERE writes AND value IS NOT NULL"
-            + HotRows.REPLACE + "),"
+            + HotRows.REPLACE + " RETURNING 1),"
             + " garbage AS (INSERT INTO nokv.leftovers (at, key) SELECT CASE WHEN value IS NULL THEN version"
             + " ELSE expires * " + VERSIONS_PER_MILLI + " END, key FROM resolved WHERE value IS NULL OR expires <> 0"
-            + " ON CONFLICT (at, key) DO NOTHING),"
+            + " ON CONFLICT (at, key) DO NOTHING RETURNING 1),"
             + " written AS (UPDATE nokv.rows AS r SET version = n.version, base = n.base, expires = n.expires,"
             + " value = n.value, staged = NULL, staged_ttl = NULL, staged_value = NULL FROM resolved AS n"
-            + " WHERE r.key = n.key) SELECT count(*) FROM locked";
+            + " WHERE r.key = n.key RETURNING 1) SELECT count(*) FROM locked";
 
     private final long txn;
     private final String owner;

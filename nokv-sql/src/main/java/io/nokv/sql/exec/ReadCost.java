@@ -1,5 +1,7 @@
 package io.nokv.sql.exec;
 
+import io.nokv.fsmeta.api.NamespaceView;
+
 /** The costs by which an execution compares its ways to read and join tables. The unit is one row of a sequential scan. */
 public final class ReadCost {
     /** One row of a batch that is read by key. */
@@ -19,8 +21,9 @@ public final class ReadCost {
 
     private ReadCost() {}
 
-    /** Returns the cost of starting a scan or a batch, which takes a round trip in a cluster. */
+    /** Returns the cost of starting a scan or a batch, which takes a round trip in a cluster and with the PostgreSQL store. */
     public static int request(Execution x) {
-        return x.views().current().hasRegions() ? REMOTE_REQUEST : LOCAL_REQUEST;
+        NamespaceView view = x.views().current();
+        return view.hasRegions() || view.hasExternalStore() ? REMOTE_REQUEST : LOCAL_REQUEST;
     }
 }

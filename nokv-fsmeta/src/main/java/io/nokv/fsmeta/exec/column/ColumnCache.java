@@ -123,10 +123,10 @@ public final class ColumnCache implements AutoCloseable {
         return feed == null || feed.isCompleteAt(version);
     }
 
-    /** Returns whether this node stores all of a range of groups. */
+    /** Returns false if this node is part of a cluster, and lacks some of a range of groups. */
     static boolean isLocal(View view, long mount, long from, long to) {
         RemoteReads remote = view.remote();
-        return remote == null
+        return remote == null || remote.regions() == null
                 || !remote.isRemote(List.of(new Span(Keys.groupPrefix(mount, from), Keys.groupPrefix(mount, to))));
     }
 

@@ -478,7 +478,8 @@ public final class StoredScan implements StreamingOperator, TableRead {
                 bytes += value == null ? 0 : value.length;
             }
             slot.set(bytes);
-            batch = Math.clamp(Math.min(2L * batch, BATCH_BYTES * batch / bytes), 1, MAX_BATCH);
+            long wanted = x.views().current().hasExternalStore() ? MAX_BATCH : 2L * batch;
+            batch = Math.clamp(Math.min(wanted, BATCH_BYTES * batch / bytes), 1, MAX_BATCH);
             position = 0;
             return !values.isEmpty();
         }

@@ -118,7 +118,17 @@ public final class FileReader {
                 ? view.batchLookup(mount,
                         entries.stream().map(entry -> new EntryKey(entry.parent(), entry.name())).toList())
                 : entries;
-        return whole.stream().map(this::rowOf).toList();
+        return rowsOf(whole);
+    }
+
+    /** Returns the rows of entries that the view has returned. It reads the paths of their directories together. */
+    List<FileRow> rowsOf(List<Entry> entries) {
+        List<Long> unknown = entries.stream().map(Entry::parent).distinct()
+                .filter(parent -> parent != Namespace.ROOT_INODE && paths.get(parent) == null).toList();
+        if (unknown.size() > 1) {
+            view.pathsOf(mount, unknown).forEach((directory, path) -> paths.put(directory, NameEscapes.escape(path)));
+        }
+        return entries.stream().map(this::rowOf).toList();
     }
 
     /** Returns the row of each path, or null where there is none. Each round reads one more name of all paths. */

@@ -46,14 +46,12 @@ final class FileWalk implements Rows<FileRow> {
             Runnable tick) {
         this.options = options;
         this.tick = tick;
+        int depth = Math.clamp(options.maxDepth - FileRow.depth(base), 0, Integer.MAX_VALUE);
         BlockListing root = BlockListing.root(
                 new BlockListing.Reads(view, mount, options.fields,
-                        whole -> view.scanBlocks(mount, EntryRange.of(whole), options.fields), options.glob, false),
+                        view.directoryScans(mount, depth, options.fields), options.glob, false),
                 directory, base, range);
-        int baseDepth = FileRow.depth(base);
-        this.walk = root == null || options.maxDepth <= baseDepth
-                ? null
-                : new PathOrderWalk<>(mount, root, (int) Math.min(options.maxDepth - baseDepth, Integer.MAX_VALUE));
+        this.walk = root == null || depth == 0 ? null : new PathOrderWalk<>(mount, root, depth);
     }
 
     @Override

@@ -72,7 +72,8 @@ public final class TreeScan implements StreamingOperator {
             return new MountEntries(x, from, scan, request);
         }
         // One pass over ranges needs all rights, and directories that are numbered after their parents. A cluster spreads the numbers.
-        return isRestricted || from.view().hasRegions()
+        // With an external store, each gap between the numbers would cost a round trip.
+        return isRestricted || from.view().hasRegions() || from.view().hasExternalStore()
                 ? new LevelEntries(x, from, scan, roots)
                 : new SubtreeEntries(x, from, scan, roots.getFirst());
     }
