@@ -2,6 +2,7 @@ package io.nokv.benchmark.files;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.benchmark.process.DelayedNetwork;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.spark.MinioServer;
@@ -94,8 +95,9 @@ final class NokvTargets {
             MinioServer minio = peers.startMinio(kind + "/store");
             processes.add(minio.process().handle());
             gateway.environment().putAll(minio.environment());
-            gateway.command().addAll(
-                    List.of("--endpoint", daemons.own(new DelayProxy(minio.endpoint().getPort(), latency)).endpoint()));
+            DelayedNetwork network = daemons.own(new DelayedNetwork());
+            network.setRoundTrip(latency);
+            gateway.command().addAll(List.of("--endpoint", "http://127.0.0.1:" + network.proxy(minio.endpoint().getPort())));
             storage = MountStorage.NONE.withBlobStore("s3://" + MinioServer.BUCKET);
         } else {
             storage = MountStorage.NONE.withBlobStore(daemons.directory(kind + "/blobs").toString());

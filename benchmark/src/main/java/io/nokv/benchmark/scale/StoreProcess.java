@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,17 @@ final class StoreProcess implements AutoCloseable {
         return "127.0.0.1:" + grpcPort();
     }
 
+    int jdbcPort() {
+        return ports[2];
+    }
+
     String jdbcAddress() {
-        return "127.0.0.1:" + ports[2];
+        return "127.0.0.1:" + jdbcPort();
+    }
+
+    int postgresPort() {
+        String address = Objects.requireNonNull(server.addresses().get("postgres"));
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
     /** Connects with PostgreSQL's driver. */
