@@ -323,6 +323,11 @@ public interface NamespaceView extends AutoCloseable {
 
     List<SnapshotInfo> snapshots(String mount);
 
+    /** Returns a list that includes the snapshots with this label or version. For the label of fixed snapshots, it need not read the others. */
+    default List<SnapshotInfo> snapshotsNamed(String mount, String name) {
+        return snapshots(mount);
+    }
+
     /** By number. */
     default List<Session> sessions(String mount) {
         throw NamespaceException.notImplemented(this, "sessions");

@@ -101,7 +101,7 @@ interface GuardedSnapshots extends GuardedCalls {
         return guard().read(mount, 0, () -> all().resolveVersion(mount, name, path),
                 part -> {
                     ResolvedVersion found = new LabelResolver(this, all(), mount)
-                            .resolve(usable(part, mount, name, path), name, path);
+                            .resolve(usable(part, name, path), name, path);
                     return found.snapshot() == null
                             ? found
                             : new ResolvedVersion(found.version(), part.withVisiblePath(found.snapshot()));
@@ -113,7 +113,7 @@ interface GuardedSnapshots extends GuardedCalls {
         return guard().read(mount, 0, () -> all().resolvePath(mount, name, path),
                 part -> {
                     ResolvedPath found = new LabelResolver(this, all(), mount)
-                            .resolvePath(usable(part, mount, name, path), name, path);
+                            .resolvePath(usable(part, name, path), name, path);
                     return found.snapshot() == null
                             ? found
                             : new ResolvedPath(found.version(), part.withVisiblePath(found.snapshot()), found.path(),
@@ -127,8 +127,8 @@ interface GuardedSnapshots extends GuardedCalls {
                 : snapshot;
     }
 
-    private List<SnapshotInfo> usable(SubtreeView part, String mount, String name, @Nullable EntryPath path) {
-        List<SnapshotInfo> named = all().snapshots(mount).stream()
+    private List<SnapshotInfo> usable(SubtreeView part, String name, @Nullable EntryPath path) {
+        List<SnapshotInfo> named = part.allSnapshotsNamed(name).stream()
                 .filter(one -> one.label().equals(name) || name.endsWith(Long.toString(one.readVersion())))
                 .toList();
         List<SnapshotInfo> usable = new ArrayList<>(named.stream().filter(part::shows).toList());

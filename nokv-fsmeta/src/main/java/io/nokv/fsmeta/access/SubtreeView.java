@@ -624,6 +624,11 @@ final class SubtreeView {
         return all.snapshots(mount).stream().filter(this::shows).map(this::withVisiblePath).toList();
     }
 
+    /** Returns the result of {@link NamespaceView#snapshotsNamed} for the whole mount, including hidden snapshots. */
+    List<SnapshotInfo> allSnapshotsNamed(String name) {
+        return all.snapshotsNamed(mount, name);
+    }
+
     /** The user who created a snapshot knows its path. */
     SnapshotInfo withVisiblePath(SnapshotInfo snapshot) {
         return isUser.test(snapshot.owner()) ? snapshot : SnapshotPlace.withVisiblePath(all, this, snapshot);

@@ -2,7 +2,11 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LabelResolver;
+import io.nokv.fsmeta.api.ResolvedPath;
+import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
@@ -14,6 +18,7 @@ import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of a {@link NamespaceExecutor} that keep, compare and restore versions of a tree. */
 interface ExecutorSnapshots extends ExecutorCalls {
@@ -86,6 +91,20 @@ interface ExecutorSnapshots extends ExecutorCalls {
     @Override
     default List<SnapshotInfo> snapshots(String mount) {
         return gate().read(mount, 0, parts().snapshots::list);
+    }
+
+    @Override
+    default ResolvedVersion resolveVersion(String mount, String name, @Nullable EntryPath path) {
+        return new LabelResolver(this, this, mount).resolve(named(mount, name), name, path);
+    }
+
+    @Override
+    default ResolvedPath resolvePath(String mount, String name, EntryPath path) {
+        return new LabelResolver(this, this, mount).resolvePath(named(mount, name), name, path);
+    }
+
+    private List<SnapshotInfo> named(String mount, String name) {
+        return gate().read(mount, 0, reads -> parts().snapshots.named(reads, name));
     }
 
     @Override

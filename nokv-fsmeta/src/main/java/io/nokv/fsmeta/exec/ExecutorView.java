@@ -457,6 +457,11 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
+    public final List<SnapshotInfo> snapshotsNamed(String mount, String name) {
+        return call(() -> sources.snapshots().named(reads(mount), name));
+    }
+
+    @Override
     public final List<Session> sessions(String mount) {
         return call(() -> Sessions.list(reads(mount)));
     }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -16,6 +17,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -28,6 +30,8 @@ public final class FixedLabels {
     private final DirectoryCache directories;
     /** The fixed snapshots of each mount by label, so that an ordinary snapshot does not read all the others. */
     private final Map<Long, TopicCache<Map<String, List<SnapshotInfo>>>> caches = new ConcurrentHashMap<>();
+    /** The labels of each mount's other snapshots, and of some retired ones. */
+    private final Map<Long, TopicCache<Set<String>>> otherLabels = new ConcurrentHashMap<>();
 
     FixedLabels(TxnRunner runner, DirectoryCache directories) {
         this.directories = directories;
@@ -40,6 +44,16 @@ public final class FixedLabels {
                 .get(reads.view.version(), () -> Snapshots.list(reads.view, reads.mount, reads.mountName).stream()
                         .filter(SnapshotInfo::isFixed).collect(Collectors.groupingBy(SnapshotInfo::label)))
                 .getOrDefault(label, List.of());
+    }
+
+    /** Returns the fixed snapshots with a label, or none if another kind of snapshot may have it too. */
+    List<SnapshotInfo> onlyFixed(NamespaceReads reads, String label) {
+        List<SnapshotInfo> fixed = runner.isActive(FormatFeature.FIXED_SNAPSHOTS) ? fixed(reads, label) : List.of();
+        return fixed.isEmpty() || otherLabels
+                .computeIfAbsent(reads.mount, mount -> new TopicCache<>(runner, Topic.SNAPSHOT_LABELS.of(mount)))
+                .get(reads.view.version(), () -> Snapshots.list(reads.view, reads.mount, reads.mountName).stream()
+                        .filter(one -> !one.isFixed()).map(SnapshotInfo::label).collect(Collectors.toSet()))
+                .contains(label) ? List.of() : fixed;
     }
 
     /**

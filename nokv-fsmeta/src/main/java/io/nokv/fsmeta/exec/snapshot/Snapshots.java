@@ -300,6 +300,22 @@ public final class Snapshots {
         return list(reads.view, reads.mount, reads.mountName);
     }
 
+    /** Implements {@link io.nokv.fsmeta.api.NamespaceView#snapshotsNamed}. */
+    public List<SnapshotInfo> named(NamespaceReads reads, String name) {
+        List<SnapshotInfo> fixed = labels.onlyFixed(reads, name);
+        List<SnapshotInfo> current = new ArrayList<>();
+        // The cache does not follow the owners.
+        for (SnapshotInfo cached : fixed) {
+            byte[] key = keyOf(reads, cached.rootInode(), cached.readVersion());
+            byte[] row = reads.view.get(key);
+            if (row != null) {
+                current.add(info(reads.mountName, cached.rootInode(), cached.readVersion(),
+                        NamespaceReads.decoded(key, row, SnapshotRecord::decode)));
+            }
+        }
+        return current.isEmpty() ? list(reads) : current;
+    }
+
     static List<SnapshotInfo> list(View view, long mount, String name) {
         List<SnapshotInfo> snapshots = new ArrayList<>();
         SettingsRows.snapshots(view, mount)
