@@ -88,6 +88,12 @@ class CopiesTest(FileSystemCase):
             copy(pathlib.Path(source, "one"), pathlib.Path(target, "one"))
             self.assertEqual({"one": "one"}, self.tree(target))
 
+    def test_directories_that_are_path_objects_keep_their_names_below_a_final_slash(self):
+        for copy, source, target in self.directions:
+            for name in "ab":
+                copy(pathlib.Path(source, name), target + "/", recursive=True)
+            self.assertEqual({"a/x": "a/x", "b/x": "b/x"}, self.tree(target))
+
     def test_a_pattern_that_ends_with_a_slash_moves_and_removes_only_directories(self):
         self.fs.mv(self.root + "/s/[ao]*/", self.root + "/moved/")
         self.fs.rm(self.root + "/s/*/", recursive=True)

@@ -61,6 +61,12 @@ class FileSystemTest(FileSystemCase):
         owner.rm(root + "/own", recursive=True)
         self.assertEqual([root + "/old"], fs.ls(root, detail=False))
 
+    def test_pandas_reports_a_wrong_password(self):
+        # If botocore is installed, pandas adds this option to its second attempt.
+        for retry in ({}, {"anon": True}):
+            self.assertRaises(nokv.PermissionDenied, pandas.read_csv, f"nokv://{SERVERS}{self.root}/a.csv",
+                              storage_options={**OPTIONS, "password": "wrong", **retry})
+
     def test_missing_bytes_are_an_error(self):
         blob = CLIENT.begin_uploads()[0]
         self.store.write(blob, b"abc")

@@ -78,7 +78,10 @@ def plan(origin: AbstractFileSystem, source: Any, destination: AbstractFileSyste
     if isinstance(source, os.PathLike) and isinstance(target, str):
         source_name = os.fspath(source)
         if recursive and origin.isdir(source_name):
-            return _with_trees(origin, [(origin._strip_protocol(source_name), destination._strip_protocol(target))], maxdepth, set())
+            top, copy = origin._strip_protocol(source_name), destination._strip_protocol(target)
+            # As for a string, a final slash means that the directory is copied into the target. Path(".") has no name, like "dir/".
+            name = os.path.basename(source_name) if target.endswith("/") else ""
+            return _with_trees(origin, [(top, copy if name in ("", ".", "..") else posixpath.join(copy, name))], maxdepth, set())
         if (recursive and is_pattern(origin, source_name)) or os.path.basename(source_name) == posixpath.basename(target):
             source = source_name
     copies = []

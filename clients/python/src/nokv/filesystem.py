@@ -102,6 +102,7 @@ class NokvFileSystem(AbstractFileSystem):
             options.pop(name, None)  # fsspec's own options. This class caches only the listings of snapshots, and callers wrap it for asyncio.
         for name in ("client_kwargs", "hf"):
             options.pop(name, None)  # Hugging Face's datasets adds these to the options of every file system.
+        options.pop("anon", None)  # pandas repeats a rejected call with it. The same login then reports the real error.
         self._client = _MountClient(servers, **options)
         # The URLs of a discovered server name none, so that they keep its TLS settings and login.
         self._url_servers = _DISCOVERED if servers is None and _discovery.find() else ",".join(self._client._connection.servers)
