@@ -36,11 +36,15 @@ import io.nokv.server.cli.transfer.ExportCommand;
 import io.nokv.server.cli.transfer.HoldCommand;
 import io.nokv.server.cli.transfer.ImportCommand;
 import io.nokv.server.cli.transfer.LoadCommand;
+import io.nokv.server.cli.transfer.LogCommand;
 import io.nokv.server.cli.transfer.MarkRestoredCommand;
+import io.nokv.server.cli.transfer.MergeCommand;
+import io.nokv.server.cli.transfer.PruneCommand;
 import io.nokv.server.cli.transfer.PullCommand;
 import io.nokv.server.cli.transfer.PushCommand;
 import io.nokv.server.cli.transfer.RecheckCommand;
 import io.nokv.server.cli.transfer.RestoreCommand;
+import io.nokv.server.cli.transfer.TrackCommand;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -70,7 +74,8 @@ final class NokvCommand implements Runnable, Terminal.Owner {
                             RelayCommand.class,
                             McpCommand.class)),
             new Group("Version datasets",
-                    List.of(PushCommand.class, PullCommand.class, SnapshotCommand.class, DraftCommand.class)),
+                    List.of(TrackCommand.class, PushCommand.class, PullCommand.class, MergeCommand.class, LogCommand.class,
+                            PruneCommand.class, SnapshotCommand.class, DraftCommand.class)),
             new Group("Serve files", List.of(FuseCommand.class, S3Command.class, BlobsCommand.class)),
             new Group("Work in a team", List.of(SecureCommand.class, LoginCommand.class, LogoutCommand.class)),
             new Group("Manage the namespace",

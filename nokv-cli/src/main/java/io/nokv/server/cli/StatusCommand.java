@@ -16,6 +16,7 @@ import io.nokv.server.cli.support.Servers;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.transfer.FolderSummary;
+import io.nokv.server.cli.transfer.TrackedSummary;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
 
 /** The command {@code nokv status}. It creates no database, and migrates none. */
 @Command(name = "status", description = {"Shows which database this directory uses, and why.",
-        "It also shows the database's mode, blob store and storage format, and whether a server is running. In a versioned folder, it lists the changes of both sides and the recent versions.",
+        "It also shows the database's mode, blob store and storage format, and whether a server is running. For tracked paths, it lists your changes, and those that a pull would bring.",
         "Exits with 1 if there is no database, and with 3 if its server is unreachable."}, footer = {
                 "", "Example: nokv status"})
 final class StatusCommand implements Callable<Integer> {
@@ -57,7 +58,8 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        FolderSummary folder = FolderSummary.select(where, terminal);
+        TrackedSummary tracked = TrackedSummary.select(where, terminal);
+        FolderSummary folder = tracked.paths().isEmpty() ? FolderSummary.select(where, terminal) : null;
         Servers servers = where.servers();
         ServerUrl url = where.choice().url();
         facts.put("database", url != null
@@ -77,6 +79,8 @@ final class StatusCommand implements Callable<Integer> {
             describe(open.namespace());
             if (folder != null) {
                 folder.describe(open.namespace(), facts);
+            } else if (!tracked.paths().isEmpty()) {
+                tracked.describe(open.namespace(), facts);
             }
         } finally {
             print();

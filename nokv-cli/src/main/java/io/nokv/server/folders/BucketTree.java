@@ -6,7 +6,6 @@ import io.nokv.load.bucket.S3Address;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +55,7 @@ public final class BucketTree extends FileTree {
         for (String file : paths((path, item) -> item.isFile() && RelativePaths.hasName(path, IgnoreRules.FILE))) {
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             copy(file, text, _ -> {});
-            rules.add(RelativePaths.parent(file), text.toString(StandardCharsets.UTF_8));
+            rules.add(RelativePaths.parent(file), IgnoreRules.decode(text.toByteArray(), file));
         }
         paths((path, item) -> ignores(path, Item.isDirectory(item))).forEach(this::skip);
     }

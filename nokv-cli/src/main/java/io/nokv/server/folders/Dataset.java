@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
@@ -15,14 +16,68 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
+import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The directory of a mount that a folder is pushed to or pulled from. It need not exist. */
 public record Dataset(MountContents contents, EntryPath path) {
+    private static final int MAX_COMPARED_LABELS = 16;
+
+    /** Lists a fixed snapshot of the dataset, or only its differences from the listing in {@code known}. */
+    StoredTree list(SnapshotInfo version, FolderRecord known) throws IOException {
+        StoredTree tree = StoredTree.list(contents, version.rootInode(), version.readVersion(), known);
+        tree.skipSpecial();
+        return tree;
+    }
+
+    /** Returns the fixed snapshots of the dataset, the newest first. */
+    public List<SnapshotInfo> versions() {
+        return versions(find(0));
+    }
+
+    /** Returns the size of the files of each version. */
+    public List<Long> sizes(List<SnapshotInfo> versions) throws IOException {
+        List<Long> sizes = new ArrayList<>();
+        FolderRecord known = new FolderRecord();
+        for (SnapshotInfo version : versions) {
+            StoredTree tree = list(version, known);
+            sizes.add(tree.items.values().stream().mapToLong(Item::size).sum());
+            known = FolderRecord.ofListing(tree);
+        }
+        return sizes;
+    }
+
+    /** Returns whether the live directory is missing or has no entries. */
+    public boolean isEmpty() {
+        long directory = find(0);
+        return directory == 0 || namespace().readDirPlus(mount(), directory, null, 1, 0).entries().isEmpty();
+    }
+
+    /** Returns the dataset's own label that has the tree of the live directory, after creating it if necessary. */
+    public SnapshotInfo labelLive(CommitLabel label) {
+        long directory = find(0);
+        SnapshotInfo equal = snapshotOf(directory, namespace().readVersion());
+        return equal != null && equal.rootInode() == directory
+                ? equal : label(label);
+    }
+
+    /** Labels the live directory. */
+    public SnapshotInfo label(CommitLabel label) {
+        return namespace().createFixedSnapshot(mount(), find(0), label.name(), label.message(), label.author(), false);
+    }
+
+    /** Returns the dataset's own fixed snapshot with a label, or fails. */
+    public SnapshotInfo version(String label) throws IOException {
+        return versions().stream().filter(one -> one.label().equals(label)).findFirst()
+                .orElseThrow(() -> new IOException(path + " has no version called " + label + "; nokv log lists them"));
+    }
+
     Namespace namespace() {
         return contents.namespace();
     }
@@ -71,23 +126,47 @@ public record Dataset(MountContents contents, EntryPath path) {
                 .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).toList();
     }
 
-    /** Returns a fixed snapshot that has the tree of a version, or null. Unlike a bare version, it stays readable. */
+    /**
+     * Returns a fixed snapshot that has the tree of a version, or null. Unlike a bare version, it stays readable. It may
+     * be of a directory above the dataset, or the older one to which the dataset was rolled back.
+     */
     public @Nullable SnapshotInfo snapshotOf(long directory, long version) {
-        SnapshotInfo last = versions(directory).stream()
-                .filter(one -> one.rootInode() == directory && one.readVersion() <= version).findFirst().orElse(null);
-        if (last == null || last.readVersion() == version) {
-            return last;
+        List<SnapshotInfo> candidates = namespace().snapshots(mount()).stream()
+                .filter(one -> one.fixed() != null && one.readVersion() <= version
+                        && (one.rootInode() == directory || path.startsWith(one.fixed().path())))
+                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_COMPARED_LABELS)
+                .toList();
+        for (SnapshotInfo one : candidates) {
+            try {
+                if ((one.readVersion() == version || !differs(directory, one.readVersion(), version))
+                        && (one.rootInode() == directory || one.equals(labelled(one.label())))) {
+                    return one;
+                }
+            } catch (NamespaceException e) {
+                if (e.reason() == Reason.UNSUPPORTED) {
+                    // A user with a uid cannot compare trees.
+                    return find(one.readVersion()) != directory || hasChangeAfter(directory, version, one.readVersion())
+                            ? null
+                            : one;
+                } else if (!Set.of(Reason.NOT_FOUND, Reason.VERSION_TOO_OLD, Reason.TOO_LARGE, Reason.OVERLOADED)
+                        .contains(e.reason())) {
+                    throw e;
+                }
+            }
         }
-        try (Rows<Difference> changes = namespace().diffTrees(new TreeRef(mount(), directory, last.readVersion()),
-                new TreeRef(mount(), directory, version), _ -> {})) {
-            return changes.next() == null ? last : null;
-        } catch (NamespaceException e) {
-            return switch (e.reason()) {
-                // A user with a uid cannot compare trees.
-                case UNSUPPORTED -> hasChangeAfter(directory, version, last.readVersion()) ? null : last;
-                case NOT_FOUND, VERSION_TOO_OLD, TOO_LARGE, OVERLOADED -> null;
-                default -> throw e;
-            };
+        return null;
+    }
+
+    /** Returns whether anything below a directory differs between two versions. */
+    private boolean differs(long directory, long earlier, long later) {
+        try (Rows<Difference> changes = namespace().diffTrees(new TreeRef(mount(), directory, earlier),
+                new TreeRef(mount(), directory, later), _ -> {})) {
+            for (Difference change = changes.next(); change != null; change = changes.next()) {
+                if ((change.after() == null ? change.pathBefore() : change.pathAfter()).length > 0) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 

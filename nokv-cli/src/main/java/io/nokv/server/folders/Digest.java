@@ -21,9 +21,15 @@ record Digest(long a, long b, long c, long d) {
     /** Creating a digest takes longer than hashing a short text. */
     private static final ThreadLocal<MessageDigest> OF_TEXTS = ThreadLocal.withInitial(Digest::sha256);
 
-    private static Digest of(byte[] bytes) {
+    static Digest of(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new Digest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    static Digest ofBytes(byte[] bytes, int length) {
+        MessageDigest sha = sha256();
+        sha.update(bytes, 0, length);
+        return of(sha.digest());
     }
 
     static Digest ofText(String text) {
@@ -53,14 +59,18 @@ record Digest(long a, long b, long c, long d) {
     }
 
     String checksum() {
-        return Content.SHA256_PREFIX + firstHalf() + HexFormat.of().toHexDigits(c) + HexFormat.of().toHexDigits(d);
+        return Content.SHA256_PREFIX + hex();
+    }
+
+    String hex() {
+        return firstHalf() + HexFormat.of().toHexDigits(c) + HexFormat.of().toHexDigits(d);
     }
 
     String firstHalf() {
         return HexFormat.of().toHexDigits(a) + HexFormat.of().toHexDigits(b);
     }
 
-    private static MessageDigest sha256() {
+    static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

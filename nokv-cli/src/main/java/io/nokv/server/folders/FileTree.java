@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -29,6 +30,8 @@ public abstract class FileTree {
     final Set<String> mountPoints = new TreeSet<>();
     /** The permissions for a copy of the top directory. */
     int topMode = 0755;
+    /** Receives the block digests of the large files that are read. */
+    BlockDigests blocks = BlockDigests.NONE;
     private final AtomicBoolean hasReportedAcl = new AtomicBoolean();
 
     FileTree(SortedMap<String, Item> initial) {
@@ -102,15 +105,19 @@ public abstract class FileTree {
     /** Copies a file that the caller has opened, and closes it. */
     final void copy(String path, InputStream opened, OutputStream out, LongConsumer progress) throws IOException {
         Item listed = item(path);
+        BlockDigests.Recorder recorder = blocks.recorder(listed, out);
         Digest digest;
         try (opened) {
-            digest = Digest.copy(opened, listed.size(), out, progress);
+            digest = Digest.copy(opened, listed.size(), recorder == null ? out : recorder, progress);
         }
         if (digest == null || !hasListedStamp(path) || (!listed.lacksDigest() && !digest.equals(listed.digest()))) {
             throw mismatch(path);
         }
         if (listed.lacksDigest()) {
             items.put(path, listed.withDigest(digest));
+        }
+        if (recorder != null) {
+            recorder.save(digest);
         }
     }
 
@@ -124,6 +131,13 @@ public abstract class FileTree {
                         transfers.listener.notice(path + " counts as different: " + e.getMessage());
                     }
                 });
+    }
+
+    /** Hashes the files of two trees that have the same path and size, and returns the paths at which the trees differ. */
+    final NavigableSet<String> compareWith(FileTree other, Transfers transfers) throws IOException {
+        hash((path, item) -> item.hasSizeOf(other.items.get(path)), transfers);
+        other.hash((path, item) -> item.hasSizeOf(items.get(path)), transfers);
+        return RelativePaths.differing(items, other.items);
     }
 
     /** Returns the matching paths in their order. */

@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
@@ -13,11 +14,11 @@ import java.util.stream.Stream;
 record FolderIdentity(long inode, long birthNs) {
     static final FolderIdentity NONE = new FolderIdentity(0, 0);
 
-    static FolderIdentity of(LocalTree folder) throws IOException {
-        if (Files.notExists(folder.top)) {
+    static FolderIdentity of(Path folder) throws IOException {
+        if (Files.notExists(folder)) {
             return NONE;
         }
-        LocalTree.Status status = LocalTree.Status.of(folder.top);
+        LocalTree.Status status = LocalTree.Status.of(folder.toRealPath());
         return new FolderIdentity(status.inode(), status.birthNs());
     }
 

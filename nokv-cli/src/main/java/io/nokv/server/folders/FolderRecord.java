@@ -55,6 +55,20 @@ final class FolderRecord {
     boolean isConfirmed;
     final Set<String> mountPoints = new TreeSet<>();
 
+    /** Whether the record exists only during one command, so that its listing needs no history mark. */
+    boolean isTransient;
+
+    /** Returns a record with which other versions are listed by their differences from a tree. */
+    static FolderRecord ofListing(StoredTree tree) {
+        FolderRecord record = new FolderRecord();
+        record.base.putAll(tree.items);
+        record.base.putAll(tree.skippedItems);
+        record.listedDirectory = tree.directory;
+        record.listedVersion = tree.version;
+        record.isTransient = true;
+        return record;
+    }
+
     /** Discards everything that is known about the dataset. */
     void discardBase() {
         base.forEach(hashed.changed()::putIfAbsent);

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.folders.FolderRecord.Provenance;
+import io.nokv.server.project.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,13 @@ public final class FolderState implements AutoCloseable {
     private final @Nullable FolderLock lock;
     /** The last commands of this folder with other datasets. */
     private final CommandOrder others;
+    /** The block digests of the base's large files. Only a tracked path has them. */
+    BlockDigests blocks = BlockDigests.NONE;
+    /** Whether the base of a tracked path was recorded for another directory, or is missing. */
+    boolean isForeign;
+    private boolean isTracked;
+    /** The state in the folder that this one replaces, or null. */
+    private @Nullable Path converted;
     private boolean isOutsideFolder;
     private boolean isSaved;
     private boolean canMark = true;
@@ -56,6 +64,16 @@ public final class FolderState implements AutoCloseable {
         return state;
     }
 
+    /** Opens the state of a folder with a target. After the checkout of a commit from before its conversion, that is its tracked state. */
+    public static FolderState ofFolder(Path folder, Environment environment, Dataset dataset, boolean isDryRun,
+            Transfers.Listener listener) throws IOException {
+        TrackedPath path = folder.getParent() == null ? null : TrackedPath.of(folder, environment);
+        String name = PREFIX + "-" + FileTree.fingerprint(dataset.identity());
+        return path != null && Files.exists(path.stateDirectory().resolve(name)) && Files.notExists(folder.resolve(name))
+                ? inDirectory(path.stateDirectory(), dataset, isDryRun, listener)
+                : inFolder(folder, dataset, isDryRun, listener);
+    }
+
     /** Works like {@link #inFolder} for a directory outside the folder, which it creates if necessary. */
     public static FolderState inDirectory(Path directory, Dataset dataset, boolean isDryRun,
             Transfers.Listener listener) throws IOException {
@@ -65,6 +83,50 @@ public final class FolderState implements AutoCloseable {
         FolderState state = open(directory, directory, dataset, isDryRun, listener);
         state.isOutsideFolder = true;
         return state;
+    }
+
+    /** Locks and reads the state of a tracked path. It takes over the base that a folder has from before its conversion. */
+    static FolderState ofTracked(TrackedPath path, Dataset dataset, boolean isDryRun, Transfers.Listener listener)
+            throws IOException {
+        Path directory = path.stateDirectory();
+        Path inFolder = path.data().resolve(PREFIX + "-" + FileTree.fingerprint(dataset.identity()));
+        if (!isDryRun) {
+            TrackedPath.createUnversioned(path.localDirectory());
+        }
+        FolderState state = inDirectory(directory, dataset, isDryRun, listener);
+        if (Files.notExists(state.file) && Files.isRegularFile(inFolder)) {
+            try {
+                FolderRecord record = StateFile.read(inFolder);
+                if (StateFile.readOrderOfOthers(inFolder).deleted() > record.order.completed()
+                        && record.provenance == Provenance.OWN) {
+                    record.provenance = Provenance.COPIED;
+                }
+                record.folder = FolderIdentity.of(path.data());
+                // The next listing reads the large files again, and so records their blocks.
+                record.base.replaceAll((_, item) -> item.size() < BlockDigests.MIN_FILE_BYTES
+                        ? item
+                        : item.withStamp(item.identity(), 0, false));
+                state = new FolderState(state.file, record, dataset, listener, state.lock);
+                state.requireHistory();
+                state.converted = inFolder;
+            } catch (IOException | RuntimeException e) {
+                state.close();
+                throw e;
+            }
+        }
+        state.isOutsideFolder = true;
+        state.isTracked = true;
+        state.blocks = isDryRun ? BlockDigests.NONE : new BlockDigests(directory.resolve("blocks"));
+        return state;
+    }
+
+    /** Returns whether the folder has last pushed or pulled this version. */
+    public boolean isBasedOn(long version) {
+        return record.baseVersion == version;
+    }
+
+    boolean isTracked() {
+        return isTracked;
     }
 
     private static FolderState open(Path directory, Path legacy, Dataset dataset, boolean isDryRun,
@@ -128,6 +190,7 @@ public final class FolderState implements AutoCloseable {
     StoredTree list(long directory, long version, FileTree folder) throws IOException {
         listener.phase("listing " + dataset.path(), 0);
         StoredTree stored = StoredTree.list(dataset.contents(), directory, version, record);
+        stored.blocks = blocks;
         stored.skipAs(folder);
         return stored;
     }
@@ -155,7 +218,7 @@ public final class FolderState implements AutoCloseable {
         }
         record.provenance = Provenance.OWN;
         if (folder instanceof LocalTree local) {
-            bindTo(local);
+            bindTo(local, transfers);
         }
         if (isRecovered && lock != null) {
             write();
@@ -163,15 +226,30 @@ public final class FolderState implements AutoCloseable {
     }
 
     /** Drops the missing entries of the base, unless the user has deleted them from this directory. */
-    private void bindTo(LocalTree folder) throws IOException {
-        FolderIdentity identity = FolderIdentity.of(folder);
+    private void bindTo(LocalTree folder, Transfers transfers) throws IOException {
+        FolderIdentity identity = FolderIdentity.of(folder.top);
         if (isOutsideFolder && !identity.owns(record, folder)) {
+            if (isTracked) {
+                dropDifferent(folder, transfers);
+            }
             dropMissing(folder, "the base was recorded for another directory");
             record.base.replaceAll((path, item) -> GitRepository.isInternal(path) ? item : item.withStamp(0, 0, false));
         } else if (others.deleted() > record.order.completed()) {
             dropMissing(folder, "a pull of another dataset has deleted files here");
         }
         record.folder = identity;
+    }
+
+    /** Drops the entries that a replaced folder has with other contents. A cache may have restored them from any version. */
+    private void dropDifferent(LocalTree folder, Transfers transfers) throws IOException {
+        isForeign = true;
+        folder.hash((path, item) -> item.hasSizeOf(record.base.get(path)), transfers);
+        if (record.base.entrySet().removeIf(entry -> folder.items.containsKey(entry.getKey())
+                && !Item.areSame(entry.getValue(), folder.item(entry.getKey())))) {
+            record.hasGaps = true;
+            record.listedDirectory = 0;
+            record.intention = null;
+        }
     }
 
     /** Keeps the entries of unmounted file systems, for which {@link #requireMounted} fails. */
@@ -326,6 +404,9 @@ public final class FolderState implements AutoCloseable {
         record.listedDirectory = directory;
         record.listedVersion = version;
         write();
+        if (isTracked) {
+            blocks.retain(Stream.concat(record.base.values().stream(), record.hashed.changed().values().stream()));
+        }
     }
 
     private void write() throws IOException {
@@ -342,6 +423,10 @@ public final class FolderState implements AutoCloseable {
         record.listedDirectory = canMark ? record.listedDirectory : 0;
         StateFile.write(file, record);
         isSaved = true;
+        if (converted != null) {
+            Files.deleteIfExists(converted);
+            converted = null;
+        }
     }
 
     @Override

@@ -31,7 +31,7 @@ public record FolderTarget(String database, String mount, String dataset, String
         @Nullable HistoryMark history) {
     /** The name of the file. Release 0.6.0 neither pushes nor deletes a file of this name. */
     public static final String FILE = ".nokv-push-target";
-    private static final int MAX_BYTES = 64 << 10;
+    static final int MAX_BYTES = 64 << 10;
     private static final Pattern LINE = Pattern.compile("([a-z-]+): ?(.*)", Pattern.DOTALL);
     private static final Pattern ESCAPED = Pattern.compile("[%+\\p{Cntrl}]| $");
 
@@ -52,17 +52,22 @@ public record FolderTarget(String database, String mount, String dataset, String
             return null;
         }
         try {
-            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > MAX_BYTES) {
-                throw new IllegalArgumentException("it is not a small regular file");
-            }
-            return parse(new String(Files.readAllBytes(file), UTF_8));
+            return parse(readText(file));
         } catch (IllegalArgumentException e) {
             throw new IOException("cannot read " + file + ": " + e.getMessage()
                     + "; resolve its Git conflict, or delete it and name the dataset and the folder", e);
         }
     }
 
-    private static FolderTarget parse(String text) {
+    static String readText(Path file) throws IOException {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > MAX_BYTES) {
+            throw new IllegalArgumentException("it is not a small regular file");
+        }
+        return new String(Files.readAllBytes(file), UTF_8);
+    }
+
+    /** Returns the values of the lines {@code key: value}. */
+    static Map<String, String> fields(String text) {
         Map<String, String> values = new HashMap<>();
         text.lines().filter(line -> !line.isBlank() && !line.startsWith("#")).forEach(line -> {
             Matcher field = LINE.matcher(line);
@@ -70,6 +75,11 @@ public record FolderTarget(String database, String mount, String dataset, String
                 throw new IllegalArgumentException("the line '" + line + "' is invalid or repeats a key");
             }
         });
+        return values;
+    }
+
+    private static FolderTarget parse(String text) {
+        Map<String, String> values = fields(text);
         long version = Long.parseLong(required(values, "version"));
         if (version <= 0) {
             throw new IllegalArgumentException(version + " is no version");
@@ -80,7 +90,7 @@ public record FolderTarget(String database, String mount, String dataset, String
                         : null);
     }
 
-    private static String required(Map<String, String> values, String key) {
+    static String required(Map<String, String> values, String key) {
         String value = values.getOrDefault(key, "");
         if (value.isEmpty()) {
             throw new IllegalArgumentException("it has no " + key);
@@ -102,7 +112,7 @@ public record FolderTarget(String database, String mount, String dataset, String
         StateFile.sync(folder);
     }
 
-    private static String line(String key, String value) {
+    static String line(String key, String value) {
         return value.isEmpty()
                 ? ""
                 : key + ": " + ESCAPED.matcher(value)

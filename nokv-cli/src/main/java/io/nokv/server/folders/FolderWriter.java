@@ -1,13 +1,16 @@
 package io.nokv.server.folders;
 
-import java.nio.file.FileSystemException;
+import io.nokv.content.ContentReader;
 import io.nokv.content.MissingBytesException;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -18,8 +21,10 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -28,9 +33,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The writes of a pull. Files are downloaded into a temporary directory of the folder, and renamed into place after all of them have been verified. */
+/** The writes of a pull. Files are collected in a {@link DownloadDirectory}, and renamed into place after all of them have been verified. */
 final class FolderWriter {
-    static final String DOWNLOADS = FolderState.PREFIX + ".downloads";
+    /** The result of {@link #fetch} for a file that needed no download. */
+    static final long LOCAL = -1;
     /** The bytes after which a download starts a shared sync, so that the disk writes while the other downloads go on. */
     private static final long MAX_UNSYNCED_BYTES = 64 << 20;
     private static final Map<Integer, FileAttribute<Set<PosixFilePermission>>> PERMISSIONS = new ConcurrentHashMap<>();
@@ -42,15 +48,20 @@ final class FolderWriter {
     private final AtomicLong fetchedBytes = new AtomicLong();
     /** The downloads of interrupted pulls. */
     private final Set<Path> leftovers = new HashSet<>();
-    final Path downloads;
+    private final Path downloads;
+    private final FolderState state;
+    private final FileCache cache;
+    private final long startNs = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
 
-    FolderWriter(LocalTree folder, StoredTree stored, Transfers transfers, SharedSyncs syncs) throws IOException {
+    FolderWriter(LocalTree folder, StoredTree stored, FolderState state, FileCache cache, Path downloads,
+            Transfers transfers, SharedSyncs syncs) throws IOException {
+        this.state = state;
+        this.cache = cache;
         this.syncs = syncs;
         this.folder = folder;
         this.stored = stored;
         this.transfers = transfers;
-        this.downloads = folder.top.resolve(DOWNLOADS);
-        createPrivate(downloads);
+        this.downloads = downloads;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(downloads)) {
             files.forEach(leftovers::add);
         }
@@ -65,23 +76,6 @@ final class FolderWriter {
         Files.createDirectories(directory, permissions(0700));
     }
 
-    /** Deletes the directories that pulls have left in a folder. A data loader would take each for a class. */
-    static void deleteOwnDirectories(Path top) throws IOException {
-        deleteDownloads(top.resolve(DOWNLOADS));
-        LegacyState.deleteDirectory(top.resolve(LegacyState.DIRECTORY));
-    }
-
-    static void deleteDownloads(Path directory) throws IOException {
-        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            try (DirectoryStream<Path> unused = Files.newDirectoryStream(directory)) {
-                for (Path file : unused) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(directory);
-        }
-    }
-
     /** Reads a stored entry, and gives its item the mode and the mtime for a copy. */
     private Stat load(String path, Stat.Part... parts) {
         Stat stat = stored.stat(path, parts);
@@ -90,7 +84,8 @@ final class FolderWriter {
                 (mode & 0077) != 0 && StoredTree.hasAcl(stat.xattrs())
                         ? stored.restrictToOwner(path, mode, transfers.listener)
                         : mode,
-                stat.entry().attributes().mtimeNs()));
+                // As after a Git checkout, make must see that a tracked file is new.
+                state.isTracked() ? startNs : stat.entry().attributes().mtimeNs()));
         return stat;
     }
 
@@ -116,30 +111,30 @@ final class FolderWriter {
     }
 
     /**
-     * Prepares a file, and returns whether it had to be downloaded.
+     * Prepares a file, and returns the number of downloaded bytes, or {@link #LOCAL}.
      *
      * @param equal a file of the folder with the same bytes, or null
      */
-    boolean fetch(String path, @Nullable String equal) throws IOException {
+    long fetch(String path, @Nullable String equal) throws IOException {
         Stat stat = load(path, Stat.Part.XATTRS, Stat.Part.CONTENT);
         Path file = download(path);
         boolean isSyncedLater = syncs.covers(downloads);
         boolean isLeftOver = leftovers.contains(file) && LocalTree.hasBytesOf(file, stored.item(path));
+        long downloaded = LOCAL;
         if (isLeftOver) {
             transfers.listener.advance(stored.item(path).size());
         } else {
             if (leftovers.contains(file)) {
                 Files.deleteIfExists(file);
             }
-            try (OutputStream out = create(path, file)) {
-                if (equal == null) {
-                    stored.copy(path, stored.open(stat), out, transfers.listener::advance);
-                } else {
-                    folder.copy(equal, out, transfers.listener::advance);
-                }
+            try {
+                downloaded = write(path, stat, equal);
             } catch (MissingBytesException e) {
                 throw StoredTree.damage(path + ": " + e.getMessage(), e);
             }
+        }
+        if (downloaded != LOCAL || isLeftOver) {
+            cache.keepDownload(file, stored.item(path));
         }
         if (folder.items.getOrDefault(path, Item.SPECIAL).isFile()) {
             keepOwner(path, file);
@@ -151,7 +146,66 @@ final class FolderWriter {
         } else if (fetchedBytes.getAndAdd(size) % MAX_UNSYNCED_BYTES + size >= MAX_UNSYNCED_BYTES) {
             syncs.sync();
         }
-        return !isLeftOver && equal == null;
+        return downloaded;
+    }
+
+    /** Writes a download from the cheapest source whose bytes match: the folder, the cache, the file that it replaces, or the store. */
+    private long write(String path, Stat stat, @Nullable String equal) throws IOException {
+        if (equal != null) {
+            try (OutputStream out = create(path, download(path))) {
+                folder.copy(equal, out, transfers.listener::advance);
+            }
+            return LOCAL;
+        }
+        Path cached = cache.find(stored.item(path));
+        if (cached != null) {
+            boolean isIntact = tryWrite(path, () -> Files.newInputStream(cached, LinkOption.NOFOLLOW_LINKS));
+            cache.used(cached, isIntact);
+            if (isIntact) {
+                return LOCAL;
+            }
+        }
+        List<ChangedRanges.Shared> shared = sharedRanges(path);
+        if (!shared.isEmpty()) {
+            try (ContentReader remote = stored.open(stat);
+                    ChangedRanges ranges = new ChangedRanges(shared, remote, folder.top.resolve(path))) {
+                if (tryWrite(path, () -> ranges)) {
+                    return ranges.downloadedBytes();
+                }
+            }
+        }
+        try (OutputStream out = create(path, download(path))) {
+            stored.copy(path, stored.open(stat), out, transfers.listener::advance);
+        }
+        return stored.item(path).size();
+    }
+
+    /** A source of a file's bytes. */
+    private interface Source {
+        InputStream open() throws IOException;
+    }
+
+    /** Returns false if a source fails or has other bytes. A failure of the destination recurs with the next source. */
+    private boolean tryWrite(String path, Source source) throws IOException {
+        try (OutputStream out = create(path, download(path))) {
+            stored.copy(path, source.open(), out, transfers.listener::advance);
+            return true;
+        } catch (IOException _) {
+            Files.deleteIfExists(download(path));
+            return false;
+        }
+    }
+
+    /** Returns the ranges of a large stored file that the local file at its path has, if that is unchanged since the base. */
+    private List<ChangedRanges.Shared> sharedRanges(String path) {
+        Item old = folder.items.get(path);
+        Digest digest = old == null || old.size() < BlockDigests.MIN_FILE_BYTES ? null : old.digest();
+        Content earlier = digest == null || stored.item(path).lacksDigest() || state.record.baseVersion == 0
+                ? null
+                : stored.contentAt(path, state.record.baseVersion);
+        return earlier == null || !Objects.equals(digest, Digest.ofChecksum(earlier.checksum()))
+                ? List.of()
+                : ChangedRanges.between(earlier, stored.content(path));
     }
 
     /** Creates a download with the group and the ACL that the kernel would give it at its final path. */
@@ -161,7 +215,7 @@ final class FolderWriter {
             return createFile(download, mode(path));
         }
         requireDirectory(folder.top.relativize(directory).toString());
-        Path empty = directory.resolve(DOWNLOADS + "." + download.getFileName());
+        Path empty = directory.resolve(DownloadDirectory.NAME + "." + download.getFileName());
         Files.deleteIfExists(empty);
         OutputStream out = createFile(empty, mode(path));
         try {
@@ -218,7 +272,9 @@ final class FolderWriter {
             Item old = folder.items.get(path);
             Item item = stored.items.get(path);
             if (old != null && (item == null || Item.isDirectory(old) || Item.isDirectory(item))) {
-                Files.delete(checked(path));
+                Path target = checked(path);
+                cache.keepReplaced(target, old);
+                Files.delete(target);
                 folder.items.remove(path);
             }
         }
@@ -238,7 +294,8 @@ final class FolderWriter {
             }
         }
         syncs.sync();
-        deleteOwnDirectories(folder.top);
+        DownloadDirectory.delete(downloads);
+        DownloadDirectory.deleteAll(folder);
     }
 
     private void place(String path) throws IOException {
@@ -252,6 +309,7 @@ final class FolderWriter {
                 Files.deleteIfExists(file);
                 Files.createSymbolicLink(file, Path.of(item.target()));
             }
+            cache.keepReplaced(target, folder.items.getOrDefault(path, Item.SPECIAL));
             Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
         }
         LocalTree.Status status = LocalTree.Status.of(target);
@@ -260,6 +318,9 @@ final class FolderWriter {
                 .item(item.type(), item.target(),
                         status.mtimeNs() == item.mtimeNs() && LocalTree.isSettled(status.mtimeNs()))
                 .withDigest(item.digest());
+        if (!folder.hasExecutableBits && item.isFile()) {
+            placed = placed.withAttributes(item.applyTo(placed.mode()), placed.mtimeNs());
+        }
         folder.items.put(path, placed);
         if (item.storage() == Item.Storage.PUSHED && Item.areSame(item, placed)) {
             stored.items.put(path, placed);

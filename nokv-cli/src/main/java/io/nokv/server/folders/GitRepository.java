@@ -14,7 +14,7 @@ record GitRepository(Path workTree, Path directory) {
     private static final String EXCLUDED = FolderState.PREFIX + "*";
     private static final String LINK = "gitdir:";
 
-    private static @Nullable GitRepository around(Path folder) throws IOException {
+    static @Nullable GitRepository around(Path folder) throws IOException {
         for (Path at = folder.toRealPath(); at != null; at = at.getParent()) {
             Path git = at.resolve(IgnoreRules.GIT);
             String link = Files.isRegularFile(git) && Files.isReadable(git) ? text(git) : "";
@@ -42,6 +42,18 @@ record GitRepository(Path workTree, Path directory) {
                 && text(git.directory.resolve("index")).contains(git.workTree.relativize(file.toRealPath()).toString());
     }
 
+    /** Returns the directory that all work trees share. */
+    private Path commonDirectory() throws IOException {
+        Path link = directory.resolve("commondir");
+        return directory.resolve(Files.isRegularFile(link) ? text(link).strip() : "");
+    }
+
+    /** Returns whether a line of the repository's own configuration matches a regular expression. */
+    boolean hasSetting(String pattern) throws IOException {
+        Path config = commonDirectory().resolve("config");
+        return Files.isReadable(config) && text(config).lines().anyMatch(line -> line.strip().matches(pattern));
+    }
+
     /** Keeps state files out of the repository around one of them, if there is any. It changes no file that Git tracks. */
     static void exclude(Path state, Transfers.Listener listener) {
         try {
@@ -49,8 +61,7 @@ record GitRepository(Path workTree, Path directory) {
             if (git == null) {
                 return;
             }
-            Path link = git.directory.resolve("commondir");
-            Path info = git.directory.resolve(Files.isRegularFile(link) ? text(link).strip() : "").resolve("info");
+            Path info = git.commonDirectory().resolve("info");
             Path file = info.resolve("exclude");
             if (Files.notExists(file) || text(file).lines().noneMatch(EXCLUDED::equals)) {
                 Files.createDirectories(info);

@@ -1,9 +1,13 @@
 package io.nokv.server.folders;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.glob.Glob;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,9 +20,51 @@ final class IgnoreRules {
     private record Rule(Glob pattern, boolean isNegated, boolean needsDirectory) {}
 
     private final Map<String, List<Rule>> byDirectory = new HashMap<>();
+    /** The path of the folder below the directory of the outermost rules. */
+    private final String prefix;
+
+    IgnoreRules() {
+        this("");
+    }
+
+    private IgnoreRules(String prefix) {
+        this.prefix = prefix;
+    }
+
+    /** Returns the rules of the directories from {@code root} down to the parent of {@code folder}. */
+    static IgnoreRules above(Path folder, Path root) throws IOException {
+        IgnoreRules rules = new IgnoreRules(root.relativize(folder).toString());
+        for (String path : RelativePaths.withAncestors(rules.prefix)) {
+            Path file = root.resolve(path).resolveSibling(FILE);
+            if (Files.isRegularFile(file)) {
+                rules.addLines(RelativePaths.parent(path), decode(Files.readAllBytes(file), file.toString()));
+            }
+        }
+        return rules;
+    }
+
+    IgnoreRules copy() {
+        IgnoreRules copy = new IgnoreRules(prefix);
+        byDirectory.forEach((directory, rules) -> copy.byDirectory.put(directory, new ArrayList<>(rules)));
+        return copy;
+    }
+
+    /** Returns the text of a file in UTF-8, or in UTF-16 with a byte order mark, as PowerShell writes it. */
+    static String decode(byte[] bytes, String file) throws IOException {
+        int mark = bytes.length < 2 ? 0 : ((bytes[0] & 0xFF) << 8) | (bytes[1] & 0xFF);
+        String text = new String(bytes, mark == 0xFEFF || mark == 0xFFFE ? UTF_16 : UTF_8);
+        if (text.indexOf(0) >= 0 || (mark >= 0xFEFF && text.indexOf(0xFFFD) >= 0)) {
+            throw new IOException("cannot read the patterns in " + file + "; save it as UTF-8 text");
+        }
+        return text;
+    }
 
     /** Adds the lines of a directory's file. They take precedence over earlier lines, and over those of its ancestors. */
     void add(String directory, String text) {
+        addLines(directory.isEmpty() ? prefix : RelativePaths.child(prefix, directory), text);
+    }
+
+    private void addLines(String directory, String text) {
         for (String raw : text.replaceFirst("^\uFEFF", "").split("\r?\n", -1)) {
             String line = withoutTrailingSpaces(asBytes(raw));
             if (!line.isEmpty() && !line.startsWith("#")) {
@@ -62,7 +108,8 @@ final class IgnoreRules {
     }
 
     /** Returns whether a path itself is ignored. The caller also skips everything below an ignored directory. */
-    boolean matches(String path, boolean isDirectory) {
+    boolean matches(String inFolder, boolean isDirectory) {
+        String path = RelativePaths.child(prefix, inFolder);
         for (String directory = path; !directory.isEmpty() && !isEmpty();) {
             directory = RelativePaths.parent(directory);
             List<Rule> rules = byDirectory.get(directory);

@@ -65,7 +65,7 @@ final class LegacyState {
     /** Deletes the downloads in a folder's {@code .nokv}, and the directory unless it has other files. */
     static void deleteDirectory(Path legacy) throws IOException {
         if (Files.isDirectory(legacy, LinkOption.NOFOLLOW_LINKS)) {
-            FolderWriter.deleteDownloads(legacy.resolve("downloads"));
+            DownloadDirectory.delete(legacy.resolve("downloads"));
             try {
                 Files.delete(legacy);
             } catch (DirectoryNotEmptyException _) {

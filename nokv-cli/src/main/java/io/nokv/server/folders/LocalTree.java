@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,12 @@ public final class LocalTree extends FileTree {
     final Path top;
     /** The files with rules that are above an ignored entry. */
     final Set<String> usedRules = new HashSet<>();
-    private final IgnoreRules rules = new IgnoreRules();
+    /** The name of the only entry of {@link #top} that belongs to the tree, or null if all do. */
+    final @Nullable String onlyName;
+    /** False if the file system shows the same mode for all files. */
+    boolean hasExecutableBits = true;
+    private final IgnoreRules outerRules;
+    private final IgnoreRules rules;
     /** The rules that a pull has written since the listing. They can only uncover paths, because the listed entries stay. */
     private final List<IgnoreRules> pulledRules = new ArrayList<>();
     /** A description of the group and the ACL that a directory gives to new entries, if it gives any. */
@@ -106,8 +112,11 @@ public final class LocalTree extends FileTree {
     private final Set<String> secrets = new HashSet<>();
     private final boolean skipsGit;
 
-    private LocalTree(Path top, boolean skipsGit) {
+    private LocalTree(Path top, boolean skipsGit, @Nullable String onlyName, IgnoreRules outerRules) {
         super(new TreeMap<>());
+        this.onlyName = onlyName;
+        this.outerRules = outerRules;
+        this.rules = outerRules.copy();
         this.top = top;
         this.skipsGit = skipsGit;
     }
@@ -115,10 +124,21 @@ public final class LocalTree extends FileTree {
     /** Lists a folder, with the digests that its state has for unchanged files. A folder that does not exist is empty. */
     public static LocalTree list(Path folder, Exclusions exclusions, FolderState state, Transfers.Listener listener)
             throws IOException {
+        return list(folder, null, new IgnoreRules(), exclusions, state, listener);
+    }
+
+    /**
+     * Lists a folder, or only one of its entries.
+     *
+     * @param outerRules the patterns of the directories above the folder
+     */
+    static LocalTree list(Path folder, @Nullable String onlyName, IgnoreRules outerRules, Exclusions exclusions,
+            FolderState state, Transfers.Listener listener) throws IOException {
         if (Files.notExists(folder)) {
-            return new LocalTree(folder, exclusions.skipsGit);
+            return new LocalTree(folder, exclusions.skipsGit, onlyName, outerRules);
         }
-        LocalTree tree = new LocalTree(folder.toRealPath(), exclusions.skipsGit);
+        LocalTree tree = new LocalTree(folder.toRealPath(), exclusions.skipsGit, onlyName, outerRules);
+        tree.blocks = state.blocks;
         for (Path directory : exclusions.own) {
             tree.own.add(Files.exists(directory) ? directory.toRealPath() : directory);
         }
@@ -142,11 +162,15 @@ public final class LocalTree extends FileTree {
         return tree;
     }
 
-    /** Returns whether a directory has the data, the blobs or the secrets of any database. */
     private boolean isOwn(Path directory) throws IOException {
+        return own.contains(directory) || hasOwnData(directory);
+    }
+
+    /** Returns whether a directory has the data, the blobs or the secrets of any database. */
+    static boolean hasOwnData(Path directory) throws IOException {
         String name = String.valueOf(directory.getFileName());
         Path mark = directory.resolve(BlobStore.OWNER);
-        return own.contains(directory) || ProjectSecrets.isAt(directory) || DataDirectory.holdsDatabase(directory)
+        return ProjectSecrets.isAt(directory) || DataDirectory.holdsDatabase(directory)
                 || BackupDirectory.hasBlobs(directory)
                 || (name.endsWith("-blobs") && DataDirectory
                         .holdsDatabase(directory.resolveSibling(name.substring(0, name.lastIndexOf('-')))))
@@ -156,7 +180,7 @@ public final class LocalTree extends FileTree {
 
     @Override
     boolean ignores(String path, boolean isDirectory) {
-        return secrets.contains(path) || (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
+        return (onlyName != null && !path.equals(onlyName)) || secrets.contains(path) || (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
                 || (rules.matches(path, isDirectory)
                         && pulledRules.stream().allMatch(later -> later.matches(path, isDirectory)))
                 || (selectsDatabase(path) && Project.isMarked(top.resolve(RelativePaths.parent(path))));
@@ -164,14 +188,24 @@ public final class LocalTree extends FileTree {
 
     private void readRules(String directory, IgnoreRules into) throws IOException {
         Path file = top.resolve(directory).resolve(IgnoreRules.FILE);
-        if (Files.isRegularFile(file)) {
-            into.add(directory, new String(Files.readAllBytes(file), UTF_8));
+        if (onlyName == null && Files.isRegularFile(file)) {
+            into.add(directory, IgnoreRules.decode(Files.readAllBytes(file), file.toString()));
+        }
+    }
+
+    /** Gives each file the executable bit of its counterpart, if the file system has no such bits. A file without one gets none. */
+    void takeExecutableBits(Function<String, @Nullable Item> counterparts) {
+        if (!hasExecutableBits) {
+            items.replaceAll((path, item) -> item.isFile()
+                    ? item.withAttributes(Objects.requireNonNullElse(counterparts.apply(path), Item.SPECIAL)
+                            .applyTo(item.mode()), item.mtimeNs())
+                    : item);
         }
     }
 
     /** Stops ignoring the paths that the rules on disk no longer match. The skipped local entries stay skipped. */
     void rereadRules(Transfers.Listener listener) throws IOException {
-        IgnoreRules now = new IgnoreRules();
+        IgnoreRules now = outerRules.copy();
         readRules("", now);
         for (String directory : paths((_, item) -> Item.isDirectory(item))) {
             readRules(directory, now);
@@ -219,7 +253,8 @@ public final class LocalTree extends FileTree {
         void run(@Nullable Posix posix, Deque<String> subdirectories) throws IOException {
             Path local = top.resolve(directory);
             readRules(directory, rules);
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(local);
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(local,
+                    file -> onlyName == null || file.endsWith(onlyName));
                     Posix.Directory open = posix == null
                             ? null
                             : posix.openDirectory(local.toString().getBytes(UTF_8), false)) {
@@ -275,7 +310,9 @@ public final class LocalTree extends FileTree {
                         item.mtimeNs());
             }
             items.put(earlier == null ? path : earlier.getKey(), item);
-            if (Item.isDirectory(item)) {
+            if (Item.isDirectory(item) && onlyName != null) {
+                throw new IOException(file + " is a directory, but its pointer names a file; move it away");
+            } else if (Item.isDirectory(item)) {
                 subdirectories.push(path);
             }
         }

@@ -28,7 +28,7 @@ final class NameCollisions {
     /** Checks the directories in which a pull changes the paths {@code taken}, one at a time. */
     static void check(NavigableSet<String> taken, LocalTree folder, StoredTree stored, Probe probe) throws IOException {
         NavigableSet<String> skipped = new TreeSet<>(folder.skipped);
-        skipped.addAll(List.of(LegacyState.DIRECTORY, FolderTarget.FILE, FolderWriter.DOWNLOADS));
+        skipped.addAll(List.of(LegacyState.DIRECTORY, FolderTarget.FILE, DownloadDirectory.NAME));
         for (String directory : taken.stream().map(RelativePaths::parent).collect(Collectors.toSet())) {
             check(Stream.of(skipped, folder.items.navigableKeySet(), taken)
                     .flatMap(paths -> RelativePaths.names(paths, directory))

@@ -9,17 +9,26 @@ import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The uploads of a {@link PushPlan}, and the staging of its edits. It stages small batches, so that an interruption loses few uploads. */
 final class PatchUpload implements AutoCloseable {
     /** Files up to this size are stored with their metadata. One transaction publishes them all, so it is below the database's limit. */
     private static final int MAX_INLINE_BYTES = 1_024;
+    /** Files up to this size are read into memory, so that their digests are known before their upload. */
+    private static final int MAX_BUFFERED_BYTES = 256 << 10;
+    private static final int SAMPLE_BYTES = 4_096;
     /** The limits on the work that an interruption loses. */
     private static final int MAX_BATCH_UPLOADS = 1_000;
     private static final long MAX_BATCH_UPLOAD_BYTES = 16 << 20;
@@ -48,6 +57,11 @@ final class PatchUpload implements AutoCloseable {
     private final Map<String, Metadata> inherited = new ConcurrentHashMap<>();
     /** Guards {@link #stagedBatches}, and keeps the edits of one file together. */
     private final Object stagingLock = new Object();
+    /** The digests of the uploads, and the files that equal one of them. */
+    private final Set<Digest> claimed = ConcurrentHashMap.newKeySet();
+    private final Queue<String> duplicates = new ConcurrentLinkedQueue<>();
+    final LongAdder sentFiles = new LongAdder();
+    final LongAdder sentBytes = new LongAdder();
     private int stagedBatches;
     private Batch batch = new Batch();
 
@@ -69,33 +83,98 @@ final class PatchUpload implements AutoCloseable {
         transfers.forEach(plan.writes.stream().filter(known::has).toList(),
                 path -> add(edits(path, known.content(path)), null));
         stage(takeBatch());
+        hashSimilar(uploads);
         try {
-            transfers.forEach("uploading", plan.folder, uploads, this::upload);
+            transfers.forEach("uploading", plan.folder, uploads, path -> upload(path, known));
         } catch (IOException e) {
             // The next push reuses the files that are complete.
             stage(takeBatch());
             throw e;
         }
         stage(takeBatch());
+        if (!duplicates.isEmpty()) {
+            Set<Digest> wanted = duplicates.stream().map(this::digest).collect(Collectors.toSet());
+            Map<Digest, Content> staged = KnownContents.readStaged(dataset, patch.directory(), patch.id(),
+                    wanted::contains);
+            for (String path : duplicates) {
+                Content content = staged.get(digest(path));
+                if (content == null) {
+                    throw new IOException("another push has replaced the patch of this one; push again");
+                }
+                add(edits(path, content), null);
+            }
+            stage(takeBatch());
+        }
     }
 
-    private void upload(String path) throws IOException {
-        if (plan.folder.item(path).size() <= MAX_INLINE_BYTES) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private Digest digest(String path) {
+        return Objects.requireNonNull(plan.folder.item(path).digest());
+    }
+
+    /** Hashes the large local files that may equal another upload, because they have its size and its first bytes. */
+    private void hashSimilar(List<String> uploads) throws IOException {
+        Map<Long, List<String>> bySize = uploads.stream()
+                .filter(path -> plan.folder.item(path).size() > MAX_BUFFERED_BYTES && !(plan.folder instanceof BucketTree))
+                .collect(Collectors.groupingBy(path -> plan.folder.item(path).size()));
+        Map<Digest, String> samples = new ConcurrentHashMap<>();
+        Set<String> similar = ConcurrentHashMap.newKeySet();
+        transfers.forEach(bySize.values().stream().filter(same -> same.size() > 1).flatMap(List::stream).toList(),
+                path -> {
+                    try (InputStream in = plan.folder.open(path)) {
+                        byte[] sample = in.readNBytes(SAMPLE_BYTES);
+                        String other = samples.putIfAbsent(Digest.ofBytes(sample, sample.length), path);
+                        if (other != null) {
+                            similar.addAll(List.of(path, other));
+                        }
+                    }
+                });
+        if (!similar.isEmpty()) {
+            plan.folder.hash((path, _) -> similar.contains(path), transfers);
+        }
+    }
+
+    private void upload(String path, KnownContents known) throws IOException {
+        long size = plan.folder.item(path).size();
+        ByteArrayOutputStream bytes = size <= MAX_BUFFERED_BYTES ? new ByteArrayOutputStream((int) size) : null;
+        if (bytes != null) {
             plan.folder.copy(path, bytes, transfers.listener::advance);
-            add(edits(path, bytes.size() == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray())), null);
+        }
+        if (bytes != null && size <= MAX_INLINE_BYTES) {
+            add(edits(path, size == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray())), null);
+            sentBytes.add(size);
+        } else if (!plan.folder.item(path).lacksDigest() && !claimed.add(digest(path))) {
+            transfers.listener.advance(bytes == null ? size : 0);
+            duplicates.add(path);
             return;
+        } else {
+            StagedContent blobs = dataset.contents().stage(patch.directory(), syncs::covers);
+            List<PatchEdit> edits;
+            try {
+                edits = edits(path, write(path, bytes, known, blobs));
+            } catch (IOException | RuntimeException e) {
+                blobs.close();
+                throw e;
+            }
+            sentBytes.add(blobs.size());
+            add(edits, blobs);
         }
-        StagedContent blobs = dataset.contents().stage(patch.directory(), syncs::covers);
-        List<PatchEdit> edits;
-        try {
+        sentFiles.increment();
+    }
+
+    /** @param bytes the file's bytes, or null if they have not been read */
+    private Content write(String path, @Nullable ByteArrayOutputStream bytes, KnownContents known, StagedContent blobs)
+            throws IOException {
+        ChangedBlocks.Earlier earlier = bytes == null ? known.earlier(path) : null;
+        if (bytes != null) {
+            bytes.writeTo(blobs);
+        } else if (earlier == null) {
             plan.folder.copy(path, blobs, transfers.listener::advance);
-            edits = edits(path, blobs.finish());
-        } catch (IOException | RuntimeException e) {
-            blobs.close();
-            throw e;
+        } else {
+            ChangedBlocks changed = new ChangedBlocks(earlier, blobs);
+            plan.folder.copy(path, changed, transfers.listener::advance);
+            return changed.finish();
         }
-        add(edits, blobs);
+        return blobs.finish();
     }
 
     private List<PatchEdit> edits(String path, Content content) {

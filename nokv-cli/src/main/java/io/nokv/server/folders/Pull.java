@@ -1,14 +1,9 @@
 package io.nokv.server.folders;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.nokv.fsmeta.api.EntryPath;
-import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.merge.MergePlan;
-import io.nokv.fsmeta.merge.Pair;
-import io.nokv.fsmeta.merge.TreePath;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,13 +21,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** One pull. It merges a version of the dataset into the folder, by the rules of {@link MergePlan}. */
 public final class Pull {
-    /** The start of the paths that stand for lost entries of the base. No real entry has such a name. */
-    private static final String UNKNOWN_PATH = FolderState.PREFIX + ".";
-
     /** The treatment of local changes. */
     public enum Policy {
         /** A conflict prevents the pull. */
@@ -50,8 +41,10 @@ public final class Pull {
      *
      * @param only the paths to fetch or restore; empty for the whole dataset
      * @param isNamed whether the user has named the dataset. Otherwise a Git checkout may have selected it
+     * @param isRecorded whether the version is the one that the folder's pointer names
      */
-    public record Options(Policy policy, List<String> only, boolean isNamed, boolean dryRun) {}
+    public record Options(Policy policy, List<String> only, boolean isNamed, boolean isRecorded, boolean dryRun,
+            FileCache cache) {}
 
     private final LocalTree folder;
     private final FolderState state;
@@ -86,6 +79,7 @@ public final class Pull {
             state.requireMounted(folder);
         }
         StoredTree stored = state.list(directory, version, folder);
+        folder.takeExecutableBits(path -> state.record.base.getOrDefault(path, stored.items.get(path)));
         skipLocalRepositories(stored);
         stored.reportSkipped(transfers.listener);
         for (String path : options.only) {
@@ -96,6 +90,7 @@ public final class Pull {
         hash(base, stored);
         NavigableMap<String, Report.Kind> differences = Report.between(selected(folder.items), selected(stored.items));
         long differing = differences.size();
+        Set<String> kept = state.isTracked() ? new TreeSet<>(differences.keySet()) : new TreeSet<>();
         if (options.policy != Policy.MIRROR) {
             merge(selected(base), stored, differences.navigableKeySet());
         }
@@ -116,11 +111,18 @@ public final class Pull {
                     + "; check the hooks and the configuration before you run Git there");
         }
         Map<Digest, String> localByDigest = folder.pathsByDigest(files.stream().map(stored::item));
-        Collection<String> downloaded = options.dryRun || !conflicts.isEmpty()
-                ? files.stream().filter(path -> !localByDigest.containsKey(stored.item(path).digest())).toList()
+        Collection<Long> downloads = options.dryRun || !conflicts.isEmpty()
+                ? files.stream().map(stored::item)
+                        .filter(item -> !localByDigest.containsKey(item.digest()) && options.cache.find(item) == null)
+                        .map(Item::size).toList()
                 : write(stored, differences.navigableKeySet(), files, localByDigest);
-        Report report = new Report(version, differences, conflicts, downloaded.size(),
-                downloaded.stream().mapToLong(path -> stored.item(path).size()).sum(), differing - differences.size());
+        kept.removeAll(differences.keySet());
+        if (!kept.isEmpty() && conflicts.isEmpty()) {
+            transfers.listener.notice("keeping local changes of " + Report.sample(kept)
+                    + "; nokv status lists them, and nokv pull --force discards them");
+        }
+        Report report = new Report(version, differences, conflicts, downloads.size(),
+                downloads.stream().mapToLong(Long::longValue).sum(), differing - differences.size());
         boolean hasNewRules = !options.dryRun && conflicts.isEmpty()
                 && differences.keySet().stream().anyMatch(path -> RelativePaths.hasName(path, IgnoreRules.FILE));
         return hasNewRules ? pullUncovered(stored, report) : report;
@@ -234,44 +236,32 @@ public final class Pull {
     }
 
     /** Finds the conflicts, and removes the paths that keep their local state from {@code differing}. */
-    private void merge(NavigableMap<String, Item> known, StoredTree stored, NavigableSet<String> differing) {
+    private void merge(NavigableMap<String, Item> recorded, StoredTree stored, NavigableSet<String> differing) {
+        NavigableMap<String, Item> known = recorded;
         NavigableMap<String, Item> local = selected(folder.items);
         NavigableMap<String, Item> version = selected(stored.items);
-        if (!options.only.isEmpty()) {
+        if (!options.only.isEmpty() || state.isTracked()) {
             // The user wants the missing files back.
+            known = new TreeMap<>(recorded);
             known.keySet().retainAll(local.keySet());
         }
         if (RelativePaths.differing(known, local).isEmpty()) {
             return;
         }
         NavigableMap<String, Item> base = state.record.hasGaps ? withLostEntries(known, local, version) : known;
-        long baseVersion = state.record.baseVersion;
+        // The pushes of other branches remove and create the directories of a tracked dataset, so their inodes prove nothing.
+        long baseVersion = state.isTracked() ? 0 : state.record.baseVersion;
         Winner winner = options.policy == Policy.STORED_WINS
                 ? Winner.DRAFT
                 : options.policy == Policy.LOCAL_WINS ? Winner.ORIGIN : Winner.NONE;
         PullSides sides = new PullSides(base, version, local,
                 path -> baseVersion != 0 && stored.isReplacedSince(path, baseVersion));
-        MergePlan<ListedNode> plan = new MergePlan<>(sides, ListedNode.top(local), winner, _ -> {})
-                .compute(new Pair<>(TreePath.TOP, null, ListedNode.top(base), ListedNode.top(version)));
-        Set<String> taken = new HashSet<>();
-        plan.edits.forEach(edit -> taken.addAll(RelativePaths.atOrBelow(differing, text(edit.pair().path().bytes()))));
-        for (MergeConflict conflict : plan.conflicts) {
-            String path = text(conflict.path());
-            String inStore = text(conflict.pathInDraft());
-            if (options.policy == Policy.FAIL) {
-                conflicts.add(
-                        path.isEmpty() ? "." : path.startsWith(UNKNOWN_PATH) ? text(conflict.pathInOrigin()) : path);
-            } else if (conflict.isDuplicated() && !local.containsKey(inStore)
-                    && Item.areSame(base.get(path), version.get(inStore))) {
-                taken.remove(inStore);
-            } else {
-                conflict.duplicateWarning().ifPresent(warning -> transfers.listener.notice("warning: " + warning));
-            }
-        }
+        ListingMerge merge = new ListingMerge(sides, winner, differing, transfers.listener);
+        conflicts.addAll(merge.conflicts);
         if (options.policy == Policy.STORED_WINS) {
-            keepNewFiles(taken, base, version, sides.contestedMoves());
+            keepNewFiles(merge.taken, base, version, sides.contestedMoves());
         }
-        differing.retainAll(taken);
+        differing.retainAll(merge.taken);
     }
 
     /** Keeps the new local files of directories that have lost a conflict, unless a stored file replaces the directory. No version has a copy of them. */
@@ -304,12 +294,8 @@ public final class Pull {
         });
         NavigableMap<String, Item> base = new TreeMap<>(known);
         new Moves(onlyLocal, onlyStored).byEvidence().found.keySet()
-                .forEach(path -> base.put(UNKNOWN_PATH + base.size(), local.get(path)));
+                .forEach(path -> base.put(ListingMerge.UNKNOWN_PATH + base.size(), local.get(path)));
         return base;
-    }
-
-    private static String text(byte @Nullable [] path) {
-        return path == null ? "" : new String(path, UTF_8);
     }
 
     /** Keeps the entries of Git's directories, the rules that hide local files, and the directories of everything that stays. */
@@ -329,16 +315,19 @@ public final class Pull {
         }
     }
 
-    /** Returns the files that were downloaded. */
-    private Collection<String> write(StoredTree stored, NavigableSet<String> taken, List<String> files,
+    /** Returns the number of bytes of each download. */
+    private Collection<Long> write(StoredTree stored, NavigableSet<String> taken, List<String> files,
             Map<Digest, String> localByDigest) throws IOException {
-        List<String> downloaded = Collections.synchronizedList(new ArrayList<>());
-        try (SharedSyncs syncs = transfers.syncs.apply(files.size())) {
-            FolderWriter writer = new FolderWriter(folder, stored, transfers, syncs);
-            NameCollisions.check(taken, folder, stored, NameCollisions.in(writer.downloads));
+        List<Long> downloaded = Collections.synchronizedList(new ArrayList<>());
+        try (SharedSyncs syncs = transfers.syncs.apply(files.size());
+                DownloadDirectory downloads = new DownloadDirectory(folder)) {
+            FolderWriter writer = new FolderWriter(folder, stored, state, options.cache, downloads.path, transfers,
+                    syncs);
+            NameCollisions.check(taken, folder, stored, NameCollisions.in(downloads.path));
             transfers.forEach("downloading", stored, files, path -> {
-                if (writer.fetch(path, localByDigest.get(stored.item(path).digest()))) {
-                    downloaded.add(path);
+                long bytes = writer.fetch(path, localByDigest.get(stored.item(path).digest()));
+                if (bytes != FolderWriter.LOCAL) {
+                    downloaded.add(bytes);
                 }
             });
             // The base also needs the digests of the stored files that have lost a conflict.
@@ -358,6 +347,8 @@ public final class Pull {
                 state.complete();
             }
             state.save(folder, stored, stored.directory, stored.version);
+        } finally {
+            options.cache.trim(transfers.listener);
         }
         return downloaded;
     }
@@ -367,8 +358,8 @@ public final class Pull {
             return stored.items;
         }
         NavigableMap<String, Item> next = new TreeMap<>(state.record.base);
-        if (stored.version < state.record.baseVersion) {
-            // A path that is restored from an earlier version is a local change, which the next push publishes.
+        if (!options.isRecorded && (state.isTracked() || stored.version < state.record.baseVersion)) {
+            // A path that the user restores from another version is a local change, which the next push publishes.
             return next;
         }
         // An entry that both sides lack stays, so that a whole pull can trace where they have moved it.

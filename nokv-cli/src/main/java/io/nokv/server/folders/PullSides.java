@@ -57,7 +57,7 @@ final class PullSides implements MergeSides<ListedNode> {
         }
     }
 
-    private final NavigableMap<String, Item> base;
+    final NavigableMap<String, Item> base;
     private final Side stored;
     private final Side local;
     private final Predicate<String> isReplacedInStore;
@@ -70,6 +70,14 @@ final class PullSides implements MergeSides<ListedNode> {
         this.isReplacedInStore = isReplacedInStore;
         // A stored file that was both moved and changed has no other trace. A wrong guess for a local file could get it deleted.
         stored.moves.byGuess();
+    }
+
+    NavigableMap<String, Item> source() {
+        return stored.tree;
+    }
+
+    NavigableMap<String, Item> target() {
+        return local.tree;
     }
 
     /** Returns the new local paths of the moved files that the version has also moved, changed or removed. */

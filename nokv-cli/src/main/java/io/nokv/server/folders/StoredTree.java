@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.content.ContentReader;
 import io.nokv.content.MissingBytesException;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.acl.PosixAcl;
@@ -71,7 +72,7 @@ final class StoredTree extends FileTree {
     /** Lists a directory. If the listing in a folder's state is of a readable version, it reads only the differences from that. */
     static StoredTree list(MountContents contents, long directory, long version, FolderRecord known)
             throws IOException {
-        if (directory != 0 && directory == known.listedDirectory && known.mark != null) {
+        if (directory != 0 && directory == known.listedDirectory && (known.mark != null || known.isTransient)) {
             StoredTree tree = new StoredTree(contents, directory, version, known.base);
             known.listed.applyTo(tree.items);
             if (tree.readChanges(known)) {
@@ -168,13 +169,17 @@ final class StoredTree extends FileTree {
     }
 
     private Content whole(long inode, @Nullable ContentPage first) {
+        return whole(inode, first, version);
+    }
+
+    private Content whole(long inode, @Nullable ContentPage first, long at) {
         if (first != null && first.next() == 0) {
             return first.content();
         }
         List<Extent> extents = new ArrayList<>();
         for (long from = 0;;) {
             ContentPage page = contents.namespace().contents().read(contents.mount(), inode, from, 0,
-                    Content.MAX_EXTENTS, version);
+                    Content.MAX_EXTENTS, at);
             extents.addAll(page.content().extents());
             from = page.next();
             if (from == 0) {
@@ -190,6 +195,18 @@ final class StoredTree extends FileTree {
                     + " is not valid UTF-8; rename it");
         }
         return text;
+    }
+
+    /** Returns a listing of the same version without the paths that a folder skips. */
+    StoredTree seenFrom(FileTree folder) {
+        StoredTree part = new StoredTree(contents, directory, version, items);
+        part.skipAs(folder);
+        return part;
+    }
+
+    /** Skips the entries that no command transfers. */
+    void skipSpecial() {
+        paths((_, item) -> item.type() == Item.SPECIAL.type()).forEach(this::skip);
     }
 
     /** Skips the special entries, and those that a folder skips or ignores. */
@@ -266,6 +283,31 @@ final class StoredTree extends FileTree {
         return whole(file.entry().inode(), file.content());
     }
 
+    /** Returns the content that a path had in another version, or null if that has no such file or cannot be read. */
+    @Nullable
+    Content contentAt(String path, long other) {
+        try {
+            Stat file = contents.namespace().stat(contents.mount(), at(path), Set.of(Stat.Part.CONTENT), other);
+            return file.entry().attributes().type() == FileType.FILE
+                    ? whole(file.entry().inode(), file.content(), other)
+                    : null;
+        } catch (NamespaceException e) {
+            return switch (e.reason()) {
+                case VERSION_TOO_OLD, NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS, PERMISSION_DENIED -> null;
+                default -> throw e;
+            };
+        }
+    }
+
+    /** Returns an item with the mode and the mtime of its stored entry. With an ACL, only the owner has rights. */
+    Item withStoredAttributes(String path, Item item, Transfers.Listener listener) {
+        Stat stat = stat(path, Stat.Part.XATTRS);
+        Attributes found = stat.entry().attributes();
+        return item.withAttributes((found.mode() & 0077) != 0 && hasAcl(stat.xattrs())
+                ? restrictToOwner(path, found.mode(), listener)
+                : found.mode(), found.mtimeNs());
+    }
+
     /**
      * Reads the files that have one of these digests, and marks the damaged ones. Returns their paths.
      *
@@ -303,7 +345,7 @@ final class StoredTree extends FileTree {
         return open(stat(path, Stat.Part.CONTENT));
     }
 
-    InputStream open(Stat file) throws IOException {
+    ContentReader open(Stat file) throws IOException {
         return contents.read(file);
     }
 

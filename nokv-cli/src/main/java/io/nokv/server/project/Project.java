@@ -43,7 +43,8 @@ public record Project(Path directory, @Nullable ServerUrl url) {
         return Files.exists(directory.resolve(FILE), LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static boolean isCeiling(Path directory, Environment environment) {
+    /** Returns whether the search for a project stops before a directory. */
+    public static boolean isCeiling(Path directory, Environment environment) {
         String ceilings = environment.get(CEILING);
         return ceilings != null && Stream.of(ceilings.split(":", -1)).map(Path::of).anyMatch(directory::equals);
     }

@@ -3,6 +3,7 @@ package io.nokv.server.cli.transfer;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
@@ -14,9 +15,11 @@ import io.nokv.server.folders.Dataset;
 import io.nokv.server.folders.FolderState;
 import io.nokv.server.folders.FolderTarget;
 import io.nokv.server.folders.LocalTree;
+import io.nokv.server.folders.Pointer;
 import io.nokv.server.folders.Report;
+import io.nokv.server.folders.TrackedPath;
 import io.nokv.server.folders.Transfers;
-import io.nokv.server.log.Amounts;
+import io.nokv.server.folders.WorkingCopy;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ServerUrl;
@@ -37,17 +40,29 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options, the progress and the output that {@code nokv push} and {@code nokv pull} share. */
-abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
+abstract class FolderCommand implements Callable<Integer> {
     private static final int MAX_THREADS = 256;
 
-    private record Phase(String name, long bytes, LongAdder done) {}
+    /**
+     * The result for one folder.
+     *
+     * @param prefix precedes its paths in a list of differences
+     * @param advice explains conflicts at the given paths, with a remedy
+     */
+    record Outcome(String mount, String path, @Nullable String label, String prefix, Report report,
+            UnaryOperator<String> advice) {}
+
+    /** The push or pull of one tracked path. */
+    interface TrackedTransfer {
+        Outcome run(TrackedPath path, Pointer pointer, Dataset dataset, WorkingCopy copy) throws IOException;
+    }
 
     @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
     private @Nullable String mount;
@@ -59,14 +74,14 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
     private boolean json;
 
     @Option(names = "--threads", paramLabel = "N", description = "The number of files that are transferred at once, 1 to 256. Default: 16.")
-    private int threads = 16;
+    private int threads = TrackedSession.DEFAULT_THREADS;
 
     @Option(names = "--state", paramLabel = "DIR", description = "Records what was last pushed or pulled in this directory, and nothing in the folder, which may be read-only. Give "
             + "each folder its own.")
     @Nullable
     Path state;
 
-    @Option(names = "--accept", description = "Accepts the host and the dataset that the folder's file names, without a prompt.")
+    @Option(names = "--accept", description = "Accepts a symlink in place of a tracked folder, or the host and the dataset that a folder's target names, without a prompt.")
     boolean accept;
 
     @Mixin
@@ -79,22 +94,17 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
     /** Whether the folder has selected another database than the working directory. */
     boolean isRedirected;
     private final String verb;
-    private volatile Phase phase = new Phase("starting", 0, new LongAdder());
+    final TransferProgress progress;
+    /** The errors of single tracked paths, after which the command has continued with the others. */
+    private final List<String> errors = new ArrayList<>();
 
     FolderCommand(Terminal terminal, String verb) {
         this.terminal = terminal;
         this.verb = verb;
+        this.progress = new TransferProgress(terminal, verb + "ing");
     }
 
-    abstract Report transfer(Transfers transfers) throws IOException;
-
-    /** Returns the path of the dataset. */
-    abstract String path();
-
-    abstract @Nullable String label();
-
-    /** Returns the explanation of conflicts at {@code paths}, with a remedy. */
-    abstract String explainConflicts(String paths);
+    abstract List<Outcome> transfer(Transfers transfers) throws IOException;
 
     @Override
     public final Integer call() {
@@ -102,64 +112,125 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
             throw new CommandFailure(ExitCode.USAGE,
                     "--threads must be between 1 and " + MAX_THREADS + ", not " + threads);
         }
-        Report report;
+        List<Outcome> outcomes;
         try (S3Arguments _ = s3) {
-            report = transfer(new Transfers(threads, this));
+            outcomes = transfer(new Transfers(threads, progress));
         } catch (IOException | InvalidPathException e) {
             throw failure(verb, e);
         }
-        int conflicts = report.conflicts().size();
-        if (dryRun || (json && conflicts > 0)) {
-            printDifferences(report);
+        List<Outcome> rejected = outcomes.stream().filter(one -> !one.report.conflicts().isEmpty()).toList();
+        if (dryRun || (json && !rejected.isEmpty())) {
+            printDifferences(dryRun ? outcomes : rejected);
         }
-        if (conflicts > 0) {
-            throw failure(verb, explainConflicts(Report.sample(report.conflicts())));
+        if (!json || (!dryRun && rejected.isEmpty())) {
+            printSummaries(outcomes.stream().filter(one -> one.report.conflicts().isEmpty()).toList());
         }
-        printSummary(report);
+        rejected.forEach(one -> errors.add(one.advice
+                .apply(Report.sample(one.report.conflicts().stream().map(path -> one.prefix + path).toList()))));
+        if (!errors.isEmpty()) {
+            errors.stream().skip(1).forEach(error -> progress.notice("cannot " + verb + ": " + error));
+            throw failure(verb, errors.getFirst());
+        }
         return ExitCode.OK;
     }
 
+    /** Returns the tracked paths that a command means, or none if it means a folder with a target. */
+    final List<TrackedPath> selectTracked(@Nullable String argument) throws IOException {
+        return state == null ? TrackedSession.select(argument, terminal.environment()) : List.of();
+    }
+
+    /**
+     * Runs a transfer for each tracked path. The failure of one does not stop the others.
+     *
+     * @param named the dataset that the command line names, or null
+     */
+    final List<Outcome> forEachTracked(List<TrackedPath> paths, @Nullable String named, Transfers transfers,
+            TrackedTransfer transfer) throws IOException {
+        List<Outcome> outcomes = new ArrayList<>();
+        try (TrackedSession session = new TrackedSession(where, terminal, s3.settings())) {
+            for (TrackedPath path : paths) {
+                try {
+                    Pointer pointer = Pointer.read(path.pointerFile());
+                    if ((named != null && !parse(named).equals(parse(pointer.dataset())))
+                            || (mount != null && !mount.equals(pointer.mount()))) {
+                        throw new IOException(path.relative() + " is tracked in " + pointer.mount() + ":" + pointer.dataset()
+                                + "; to use another dataset once, pass --state DIR");
+                    }
+                    Dataset dataset = session.open(path, pointer);
+                    try (WorkingCopy copy = session.workingCopy(path, pointer.isFile(), dataset, transfers, dryRun);
+                            TransferProgress.Display _ = progress.show()) {
+                        copy.confirmSymlink(TrackedSession.symlinkConfirmation(progress, accept));
+                        outcomes.add(transfer.run(path, pointer, dataset, copy));
+                    }
+                } catch (IOException | NamespaceException | CommandFailure e) {
+                    if (paths.size() == 1 || (e instanceof CommandFailure failure && failure.exitCode() == ExitCode.UNAVAILABLE)) {
+                        throw e;
+                    }
+                    errors.add(path.relative() + ": " + describe(e));
+                }
+            }
+        }
+        return outcomes;
+    }
+
+    /** Returns the text that makes the paths of a version relative to its root. */
+    static String prefix(TrackedPath path, Pointer pointer) {
+        return pointer.isFile()
+                ? path.relative().substring(0, path.relative().length() - path.name().length())
+                : path.relative() + "/";
+    }
+
     static CommandFailure failure(String verb, Exception e) {
-        return failure(verb, e.getMessage() + switch (e) {
+        return failure(verb, describe(e));
+    }
+
+    private static String describe(Exception e) {
+        return e.getMessage() + switch (e) {
             case AccessDeniedException _ -> ": permission denied";
             case NoSuchFileException _ -> ": no such file or directory";
             case FileAlreadyExistsException _,NotDirectoryException _ -> ": a file is in the way";
             case DirectoryNotEmptyException _ -> " has a new entry; run the command again";
             default -> "";
-        });
+        };
     }
 
     private static CommandFailure failure(String verb, String reason) {
         return new CommandFailure(ExitCode.FAILED, ControlCharacters.escape("cannot " + verb + ": " + reason));
     }
 
-    private void printDifferences(Report report) {
+    private void printDifferences(List<Outcome> outcomes) {
         Map<String, String> kinds = new TreeMap<>();
-        report.differences().forEach((path, kind) -> kinds.put(path, kind.name()));
-        report.conflicts().forEach(path -> kinds.put(path, "CONFLICT"));
+        for (Outcome one : outcomes) {
+            one.report.differences().forEach((path, kind) -> kinds.put(one.prefix + path, kind.name()));
+            one.report.conflicts().forEach(path -> kinds.put(one.prefix + path, "CONFLICT"));
+        }
         Table table = new Table("kind", "path");
         kinds.forEach((path, kind) -> table.row(kind, path));
         table.print(terminal.out(), json);
     }
 
-    private void printSummary(Report report) {
-        long created = report.count(Report.Kind.CREATED);
-        long changed = report.count(Report.Kind.CHANGED);
-        long removed = report.count(Report.Kind.REMOVED);
-        if (!json) {
-            terminal.out()
-                    .println((dryRun ? "would " + verb : verb + "ed") + " " + path()
-                            + (label() == null ? "" : "@" + label()) + ": " + created + " created, "
-                            + changed + " changed, " + removed + " removed; " + report.bytes() + " bytes "
-                            + (dryRun ? "to transfer" : "transferred")
-                            + (report.keptChanges() == 0 ? "" : "; local changes kept: " + report.keptChanges()));
-        } else if (!dryRun) {
-            Table table = new Table("mount", "path", "label", "version", "created", "changed", "removed",
-                    "transferred_files", "transferred_bytes", "kept_changes");
-            table.row(mount(), path(), label(), report.version(), created, changed, removed, report.files(),
-                    report.bytes(), report.keptChanges());
+    private void printSummaries(List<Outcome> outcomes) {
+        Table table = new Table("mount", "path", "label", "version", "created", "changed", "removed", "transferred_files",
+                "transferred_bytes", "kept_changes");
+        for (Outcome one : outcomes) {
+            Report report = one.report;
+            table.row(one.mount, one.path, one.label, report.version(), report.count(Report.Kind.CREATED),
+                    report.count(Report.Kind.CHANGED), report.count(Report.Kind.REMOVED), report.files(), report.bytes(),
+                    report.keptChanges());
+            if (!json) {
+                terminal.out().println(summary(dryRun ? "would " + verb : verb + "ed", one.path, one.label, report, dryRun));
+            }
+        }
+        if (json) {
             table.print(terminal.out(), true);
         }
+    }
+
+    static String summary(String action, String path, @Nullable String label, Report report, boolean isDryRun) {
+        return action + " " + path + (label == null ? "" : "@" + label) + ": " + report.count(Report.Kind.CREATED)
+                + " created, " + report.count(Report.Kind.CHANGED) + " changed, " + report.count(Report.Kind.REMOVED)
+                + " removed; " + report.bytes() + " bytes " + (isDryRun ? "to transfer" : "transferred")
+                + (report.keptChanges() == 0 ? "" : "; local changes kept: " + report.keptChanges());
     }
 
     final String mount() {
@@ -178,7 +249,7 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
         if (folder == null) {
             throw new CommandFailure(ExitCode.USAGE,
                     "neither the working directory nor one above it has been pushed or pulled;"
-                            + " name the folder and the dataset, as nokv " + verb + " --help shows");
+                            + " start with nokv track, or name the folder and the dataset, as nokv " + verb + " --help shows");
         }
         // The parent of a symlink's target is not the directory of the symlink.
         return Files.exists(folder) && folder.toString().contains("..") ? folder.toRealPath() : folder.normalize();
@@ -194,7 +265,7 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
         ServerUrl selected = where.choice().url();
         hasOther |= login != null && (selected == null || !login.servers().containsAll(selected.servers()));
         if (target != null && isRedirected && hasOther) {
-            notice("using the database of the folder: " + target.database());
+            progress.notice("using the database of the folder: " + target.database());
         }
         return target;
     }
@@ -211,8 +282,8 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
 
     final FolderState openState(Path folder, Dataset dataset) throws IOException {
         return state == null
-                ? FolderState.inFolder(folder, dataset, dryRun, this)
-                : FolderState.inDirectory(state, dataset, dryRun, this);
+                ? FolderState.ofFolder(folder, terminal.environment(), dataset, dryRun, progress)
+                : FolderState.inDirectory(state, dataset, dryRun, progress);
     }
 
     /** Writes the folder's target after a successful command. */
@@ -221,6 +292,10 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
             new FolderTarget(new RecordedDatabase(folder, where, terminal).describe(), mount(),
                     dataset.path().toString(),
                     label, report.version(), label.isEmpty() ? base.mark() : null).write(folder);
+            if (label.isEmpty()) {
+                progress.notice("warning: no label has this version of " + dataset.path() + ", so it expires with the"
+                        + " retention period; before you commit it, label it with nokv push --label LABEL");
+            }
         }
     }
 
@@ -243,31 +318,5 @@ abstract class FolderCommand implements Callable<Integer>, Transfers.Listener {
                 .filter(file -> !file.isEmpty()).map(Path::of).filter(Files::isRegularFile).forEach(own::add);
         return new LocalTree.Exclusions(own, where.choice().project() != null
                 || Stream.iterate(folder, Objects::nonNull, Path::getParent).anyMatch(Project::isMarked));
-    }
-
-    /** Starts showing the progress. A prompt must come before that. */
-    final StatusLine showProgress() {
-        return new StatusLine(terminal, this::status);
-    }
-
-    private String status() {
-        Phase now = phase;
-        return (terminal.interactiveOutput() ? StatusLine.bar(now.done.sum(), now.bytes) : verb + "ing: ") + now.name
-                + (now.bytes == 0 ? "" : ", " + Amounts.bytes(now.done.sum()) + " of " + Amounts.bytes(now.bytes));
-    }
-
-    @Override
-    public final void phase(String name, long bytes) {
-        phase = new Phase(name, bytes, new LongAdder());
-    }
-
-    @Override
-    public final void advance(long bytes) {
-        phase.done.add(bytes);
-    }
-
-    @Override
-    public final void notice(String message) {
-        StatusLine.print(terminal, message);
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.server.cli.transfer;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.Terminal;
@@ -13,6 +14,7 @@ import io.nokv.server.folders.FolderTarget;
 import io.nokv.server.folders.LocalTree;
 import io.nokv.server.folders.Report;
 import io.nokv.server.folders.Transfers;
+import io.nokv.server.folders.VersionHistory;
 import io.nokv.server.project.Project;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
@@ -59,11 +61,13 @@ public record FolderSummary(Path folder, FolderTarget target, NamespaceArguments
         Transfers.Listener listener = message -> StatusLine.print(terminal, message);
         try (MountContents contents = MountContents.open(namespace, target.mount(), ContentOptions.DEFAULT)) {
             Dataset dataset = new Dataset(contents, FolderCommand.parse(target.dataset()));
-            try (FolderState state = FolderState.inFolder(folder, dataset, true, listener)) {
-                FolderStatus status = FolderStatus.of(
-                        LocalTree.list(folder, FolderCommand.exclusions(folder, namespace, where, null), state,
-                                listener),
-                        dataset, state, new Transfers(THREADS, listener));
+            try (FolderState state = FolderState.ofFolder(folder, terminal.environment(), dataset, true, listener)) {
+                LocalTree tree = LocalTree.list(folder, FolderCommand.exclusions(folder, namespace, where, null), state, listener);
+                Transfers transfers = new Transfers(THREADS, listener);
+                FolderStatus status = FolderStatus.of(tree, dataset, state, transfers);
+                if (!state.isBasedOn(target.version())) {
+                    facts.put("unpulled", unpulled(tree, dataset, state, transfers));
+                }
                 facts.put("local", changes(status.local()));
                 facts.put("remote", changes(status.remote()));
                 facts.put("versions",
@@ -74,17 +78,26 @@ public record FolderSummary(Path folder, FolderTarget target, NamespaceArguments
         }
     }
 
+    /** Lists the changes that a pull would bring, after a checkout has selected another version than the folder has. */
+    private String unpulled(LocalTree tree, Dataset dataset, FolderState state, Transfers transfers) {
+        try {
+            return changes(FolderStatus.unpulled(tree, target.resolve(dataset), state, transfers));
+        } catch (IOException | NamespaceException e) {
+            return "unknown: " + e.getMessage();
+        }
+    }
+
     private static String version(SnapshotInfo snapshot) {
         SnapshotInfo.Fixed fixed = Objects.requireNonNull(snapshot.fixed());
         return String.join("  ", snapshot.label(), Instant.ofEpochSecond(snapshot.createdAtMillis() / 1_000).toString(),
-                fixed.author(), fixed.message()).strip();
+                fixed.author(), VersionHistory.message(snapshot)).strip();
     }
 
     private static String changes(Map<String, Report.Kind> changes) {
         return lines(changes.entrySet().stream().map(change -> change.getValue() + " " + change.getKey()));
     }
 
-    private static String lines(Stream<String> elements) {
+    static String lines(Stream<String> elements) {
         String text = elements.map(element -> ControlCharacters.escape(element).replace("\n", "\\n"))
                 .collect(Collectors.joining("\n"));
         return text.isEmpty() ? "none" : text;

@@ -5,6 +5,7 @@ import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.ResolvedPath;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.namespace.SnapshotVersion;
@@ -16,37 +17,41 @@ import io.nokv.server.folders.Dataset;
 import io.nokv.server.folders.FolderState;
 import io.nokv.server.folders.FolderTarget;
 import io.nokv.server.folders.LocalTree;
+import io.nokv.server.folders.Pointer;
 import io.nokv.server.folders.Pull;
 import io.nokv.server.folders.Report;
+import io.nokv.server.folders.TrackedPath;
 import io.nokv.server.folders.Transfers;
+import io.nokv.server.folders.WorkingCopy;
+import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv pull}: updates a folder to a version of a directory. */
-@Command(name = "pull", description = {"Updates a local folder to a version of a directory.",
-        "It downloads only what differs, verifies it, and keeps local changes."}, footer = {"",
-                "Example: nokv pull /datasets/images@v1 ./images"})
+@Command(name = "pull", description = {"Updates tracked folders and files to the versions that their pointers name.",
+        "It downloads only what differs, verifies it, and keeps local changes. With PATH and DIR, it pulls any directory into any folder."}, footer = {"",
+                "Example: nokv pull", "         nokv pull images@v1"})
 public final class PullCommand extends FolderCommand {
     /** The values of {@code --winner}. */
     private enum Side {
         local, remote
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PATH[@VERSION]", description = "The directory in the mount, with a label, a version number or a time. Without a version, it is the latest. End the "
-            + "path with / if its last name contains @. Inside a versioned folder, pass only @VERSION, or nothing for the recorded "
-            + "version.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PATH[@VERSION]", description = "A tracked path, or only @LABEL for the only one. Default: all of them. With DIR, it is a directory in the mount, whose "
+            + "version is a label, a number or a time, or else the latest. End it with / if its last name contains @.")
     private String source = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "DIR", description = "The local folder. It is created if necessary.")
     private @Nullable String destination;
 
-    @Option(names = "--latest", description = "Pulls the latest version instead of the recorded one.")
+    @Option(names = "--latest", description = "Pulls the last push of any branch instead of the recorded version.")
     private boolean latest;
 
     @Option(names = "--only", paramLabel = "PATH", description = "Fetches or restores only this path, which is relative to the dataset. With --force, it discards your changes there. "
@@ -60,6 +65,9 @@ public final class PullCommand extends FolderCommand {
             + "ignored.")
     private boolean force;
 
+    @Mixin
+    private CacheArguments cache = new CacheArguments();
+
     private String path = "";
     private @Nullable String label;
 
@@ -68,9 +76,37 @@ public final class PullCommand extends FolderCommand {
     }
 
     @Override
-    Report transfer(Transfers transfers) throws IOException {
+    List<Outcome> transfer(Transfers transfers) throws IOException {
         parseSource();
-        Pull.Options options = options();
+        List<TrackedPath> tracked = selectTracked(destination != null ? destination : path.isEmpty() ? null : path);
+        if (!tracked.isEmpty()) {
+            return forEachTracked(label == null && only.isEmpty() ? tracked : List.of(TrackedSession.single(tracked)),
+                    destination == null ? null : path, transfers, this::pullTracked);
+        } else if (destination == null && !path.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escape(path) + " is not tracked, and the name of the"
+                    + " folder is empty; use . for the working directory");
+        }
+        Report report = pullFolder(transfers);
+        return List.of(new Outcome(mount(), path, label, "", report, PullCommand::explainConflicts));
+    }
+
+    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy) throws IOException {
+        SnapshotInfo version = label != null
+                ? dataset.version(label)
+                : latest || destination != null
+                        ? dataset.versions().stream().findFirst()
+                                .orElseThrow(() -> new IOException(pointer.dataset() + " has no version that you may read"))
+                        : pointer.resolve(dataset);
+        Report report = copy.pull(version, options(pointer.to(version).equals(pointer), tracked.localDirectory()));
+        if (!dryRun && only.isEmpty() && report.conflicts().isEmpty()) {
+            TrackedSession.update(tracked, pointer).write(version);
+        }
+        return new Outcome(pointer.mount(), pointer.dataset(), version.label(), prefix(tracked, pointer), report,
+                PullCommand::explainConflicts);
+    }
+
+    private Report pullFolder(Transfers transfers) throws IOException {
+        Pull.Options options = options(destination == null && label == null && !latest, null);
         Path folder = folder(destination);
         FolderTarget recorded = selectDatabase(folder);
         path = destination == null ? adopt(recorded).dataset() : path;
@@ -79,7 +115,7 @@ public final class PullCommand extends FolderCommand {
         try (OpenNamespace open = where.openForImport(true);
                 MountContents contents = MountContents.open(open.namespace(), mount(),
                         ContentOptions.DEFAULT.withS3(s3.settings()));
-                StatusLine _ = showProgress()) {
+                TransferProgress.Display _ = progress.show()) {
             Dataset dataset = new Dataset(contents, parsed);
             TreeRef tree = wanted == null ? locate(open.namespace()) : wanted.resolve(dataset);
             SnapshotInfo snapshot = wanted == null ? dataset.snapshotOf(tree.directory(), tree.version()) : null;
@@ -92,7 +128,7 @@ public final class PullCommand extends FolderCommand {
                     base.confirm();
                 }
                 Report report = new Pull(
-                        LocalTree.list(folder, exclusions(folder, open.namespace(), where, state), base, this),
+                        LocalTree.list(folder, exclusions(folder, open.namespace(), where, state), base, progress),
                         base, options, transfers).run(tree.directory(), version);
                 if (wanted != null) {
                     label = wanted.label().isEmpty() ? Long.toString(version) : wanted.label();
@@ -108,7 +144,7 @@ public final class PullCommand extends FolderCommand {
         int at = source.lastIndexOf('@');
         label = at > source.lastIndexOf('/') ? source.substring(at + 1) : null;
         path = label == null ? source : source.substring(0, at);
-        if (destination == null ? !path.isEmpty() : destination.isEmpty()) {
+        if ("".equals(destination)) {
             throw new CommandFailure(ExitCode.USAGE,
                     "the name of the folder is empty; use . for the working directory");
         } else if (latest && label != null) {
@@ -116,7 +152,7 @@ public final class PullCommand extends FolderCommand {
         }
     }
 
-    private Pull.Options options() {
+    private Pull.Options options(boolean isRecorded, @Nullable Path ownCache) {
         if (force && winner != null) {
             throw new CommandFailure(ExitCode.USAGE, "specify either --force or --winner, not both");
         }
@@ -126,7 +162,7 @@ public final class PullCommand extends FolderCommand {
             case remote -> Pull.Policy.STORED_WINS;
         };
         return new Pull.Options(policy, only.stream().map(one -> Path.of(one).normalize().toString()).toList(),
-                destination != null, dryRun);
+                destination != null, isRecorded, dryRun, cache.open(ownCache, terminal.environment()));
     }
 
     private TreeRef locate(Namespace namespace) {
@@ -136,19 +172,7 @@ public final class PullCommand extends FolderCommand {
                 version);
     }
 
-    @Override
-    String path() {
-        return path;
-    }
-
-    @Override
-    @Nullable
-    String label() {
-        return label;
-    }
-
-    @Override
-    String explainConflicts(String paths) {
+    static String explainConflicts(String paths) {
         return "it would overwrite, delete or duplicate local changes: " + paths
                 + "; keep them with --winner local, or discard them with --winner remote";
     }

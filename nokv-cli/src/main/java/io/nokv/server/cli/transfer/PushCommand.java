@@ -5,8 +5,9 @@ import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.EntryPath;
-import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -20,14 +21,17 @@ import io.nokv.server.folders.FileTree;
 import io.nokv.server.folders.FolderState;
 import io.nokv.server.folders.FolderTarget;
 import io.nokv.server.folders.LocalTree;
+import io.nokv.server.folders.Pointer;
 import io.nokv.server.folders.Push;
 import io.nokv.server.folders.Report;
+import io.nokv.server.folders.TrackedPath;
 import io.nokv.server.folders.Transfers;
-import io.nokv.sqlline.ControlCharacters;
+import io.nokv.server.folders.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -36,25 +40,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv push}: publishes a folder as a labelled version of a directory. */
-@Command(name = "push", description = {"Publishes a local folder as a new version of a directory, with a fixed label.",
-        "It uploads only what differs, and fails if it would undo a change that the folder has not pulled."}, footer = {
-                "", "Example: nokv push ./images /datasets/images --label v2 -m \"Relabel the night scenes\""})
+@Command(name = "push", description = {"Publishes the changes of tracked folders and files as new versions, and updates their pointers.",
+        "It uploads only what differs. With SRC and PATH, it publishes any folder, and fails if that would undo a change that the folder has not pulled."}, footer = {
+                "", "Example: nokv push images --label v2 -m \"Relabel the night scenes\""})
 public final class PushCommand extends FolderCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "SRC", description = "The local folder, or s3://BUCKET/PREFIX. Default: the versioned folder around the working directory.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "SRC", description = "A tracked path, another folder, or s3://BUCKET/PREFIX. Default: the folder around the working directory, or all tracked paths.")
     private @Nullable String source;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "PATH", description = "The directory in the mount. A missing one is first created empty. It cannot be the root of the mount. Default: the "
             + "folder's dataset.")
     private @Nullable String path;
 
-    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the new version, without / or @. Required, except in a dry run.")
+    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the new version, without / or @. For a tracked path, the default is made from the time.")
     private @Nullable String label;
 
     @Option(names = {"-m", "--message"}, paramLabel = "TEXT", description = "A description of the new version.")
     private String message = "";
 
-    @Option(names = "--force", description = "Also overwrites and deletes entries that the folder has not pulled.")
+    @Option(names = "--force", description = "Also discards the changes of the dataset that no label holds. For an untracked folder, it discards all that the folder has not pulled.")
     private boolean force;
+
+    @Option(names = "--replace", description = "Publishes a tracked path as it is, without a prompt, although it is missing, emptied or replaced, or has not pulled its version.")
+    private boolean replace;
 
     @Option(names = "--verify", description = "Reads the stored bytes, and uploads the missing or damaged files again. Earlier labels stay damaged.")
     private boolean verify;
@@ -68,14 +75,39 @@ public final class PushCommand extends FolderCommand {
     }
 
     @Override
-    Report transfer(Transfers transfers) throws IOException {
-        if (label == null ? !dryRun : !label.matches("[^/@]+") || LabelResolver.literalVersion(label) != 0) {
-            throw new CommandFailure(ExitCode.USAGE,
-                    "a push needs a label that has no / or @ and is no version number, such as --label v1");
+    List<Outcome> transfer(Transfers transfers) throws IOException {
+        CommitLabel named = TrackedSession.label(label, message);
+        List<TrackedPath> tracked = source != null && S3Address.matches(source) ? List.of() : selectTracked(source);
+        if (!tracked.isEmpty()) {
+            return forEachTracked(tracked, path, transfers, this::pushTracked);
+        } else if (label == null && !dryRun) {
+            throw invalidLabel();
         }
-        Push.Options options = new Push.Options(
-                label == null ? null : new CommitLabel(label, message, System.getProperty("user.name", "")), force,
-                verify, dryRun);
+        Report report = pushUntracked(new Push.Options(label == null ? null : named, force, verify, dryRun), transfers);
+        return List.of(new Outcome(mount(), Objects.requireNonNull(path), label, "", report, this::explainConflicts));
+    }
+
+    static CommandFailure invalidLabel() {
+        return new CommandFailure(ExitCode.USAGE,
+                "a push needs a label that has no / or @ and is no version number, such as --label v1");
+    }
+
+    private Outcome pushTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy) throws IOException {
+        WorkingCopy.Pushed pushed = copy.push(pointer.resolve(dataset),
+                new Push.Options(TrackedSession.label(label, message), force, verify, dryRun), label != null, fact -> {
+                    if (!replace && !dryRun) {
+                        progress.confirm(fact, "Publish it as it is?",
+                                "run nokv pull, which keeps your changes, or publish it as it is with --replace");
+                    } else if (!replace) {
+                        progress.notice("warning: " + fact + ", so the push needs --replace");
+                    }
+                }, TrackedSession.update(tracked, pointer));
+        SnapshotInfo version = pushed.version();
+        return new Outcome(pointer.mount(), pointer.dataset(), version == null ? label : version.label(),
+                prefix(tracked, pointer), pushed.report(), paths -> WorkingCopy.explainUnlabelled(pointer.dataset(), paths));
+    }
+
+    private Report pushUntracked(Push.Options options, Transfers transfers) throws IOException {
         return source != null && S3Address.matches(source)
                 ? pushBucket(S3Address.parse(source.endsWith("/") ? source : source + "/"), options, transfers)
                 : pushFolder(folder(source), options, transfers);
@@ -85,8 +117,8 @@ public final class PushCommand extends FolderCommand {
         EntryPath target = target();
         try (OpenNamespace open = open(); MountContents contents = contents(open.namespace(), true)) {
             Dataset dataset = new Dataset(contents, target);
-            try (FolderState base = FolderState.inDirectory(stateDirectory(bucket), dataset, dryRun, this);
-                    StatusLine _ = showProgress()) {
+            try (FolderState base = FolderState.inDirectory(stateDirectory(bucket), dataset, dryRun, progress);
+                    TransferProgress.Display _ = progress.show()) {
                 return new Push(
                         BucketTree.list(s3.connection(terminal).listing(), s3.connection(terminal)::open, bucket, base),
                         dataset, base, options, transfers).run();
@@ -96,7 +128,7 @@ public final class PushCommand extends FolderCommand {
 
     private Report pushFolder(Path folder, Push.Options options, Transfers transfers) throws IOException {
         if ("".equals(source) || !Files.readAttributes(folder, BasicFileAttributes.class).isDirectory()) {
-            throw new IOException("'" + source + "' is not a directory");
+            throw new IOException("'" + source + "' is not a directory; to version a single file, use nokv track");
         }
         FolderTarget recorded = selectDatabase(folder);
         boolean isNamed = path != null;
@@ -110,9 +142,9 @@ public final class PushCommand extends FolderCommand {
                     confirm(folder);
                 }
                 base.confirm();
-                try (StatusLine _ = showProgress()) {
+                try (TransferProgress.Display _ = progress.show()) {
                     Report report = new Push(
-                            LocalTree.list(folder, exclusions(folder, open.namespace(), where, state), base, this),
+                            LocalTree.list(folder, exclusions(folder, open.namespace(), where, state), base, progress),
                             dataset, base, options, transfers).run();
                     record(folder, dataset, Objects.toString(label, ""), report, base);
                     return report;
@@ -122,11 +154,9 @@ public final class PushCommand extends FolderCommand {
     }
 
     private void confirm(Path folder) {
-        String fact = ControlCharacters.escape(folder + " has not been pushed to " + mount() + ":" + path + " ("
-                + new RecordedDatabase(folder, where, terminal).describe() + ") before");
-        if (!terminal.interactiveInput() || !terminal.confirms("nokv: " + fact + ". Publish its files there?")) {
-            throw new CommandFailure(ExitCode.USAGE, fact + "; if that is the right dataset, pass --accept");
-        }
+        progress.confirm(folder + " has not been pushed to " + mount() + ":" + path + " ("
+                + new RecordedDatabase(folder, where, terminal).describe() + ") before", "Publish its files there?",
+                "if that is the right dataset, pass --accept");
     }
 
     private EntryPath target() {
@@ -141,7 +171,7 @@ public final class PushCommand extends FolderCommand {
     /** Opens the database. A dry run before the first push compares with an empty one in memory. */
     private OpenNamespace open() {
         if (dryRun && !isRedirected && where.wouldCreate()) {
-            notice("there is no database in " + where.dataDirectory() + " yet; a push would create one");
+            progress.notice("there is no database in " + where.dataDirectory() + " yet; a push would create one");
             SharedDatabases.Lease empty = SharedDatabases.inMemory(UUID.randomUUID().toString(),
                     DatabaseOptions.of(where.config()));
             return new OpenNamespace(empty.database().namespace(), empty::close);
@@ -155,7 +185,7 @@ public final class PushCommand extends FolderCommand {
                 throw new IOException("mount " + mount()
                         + " has no blob store; an administrator can set one with nokv mount set-storage");
             }
-            notice("mount " + mount() + " now stores the bytes of its files in "
+            progress.notice("mount " + mount() + " now stores the bytes of its files in "
                     + DefaultBlobStore.create(namespace, mount(), where.dataDirectory()));
         }
         // The options of a source at another service must not redirect the blobs.
@@ -174,19 +204,7 @@ public final class PushCommand extends FolderCommand {
                         FileTree.fingerprint(s3.settings().withDefaultEndpoint().endpoint() + " " + bucket));
     }
 
-    @Override
-    String path() {
-        return Objects.requireNonNull(path);
-    }
-
-    @Override
-    @Nullable
-    String label() {
-        return label;
-    }
-
-    @Override
-    String explainConflicts(String paths) {
+    private String explainConflicts(String paths) {
         return path + " has changes that " + Objects.toString(source, "this folder") + " has not pulled: " + paths
                 + "; run nokv pull" + (source == null ? " --latest" : "") + " first, or undo them with --force";
     }

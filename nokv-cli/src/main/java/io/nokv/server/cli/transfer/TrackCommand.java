@@ -1,0 +1,179 @@
+package io.nokv.server.cli.transfer;
+
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.server.cli.support.CommandFailure;
+import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cli.support.NamespaceArguments;
+import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.folders.Dataset;
+import io.nokv.server.folders.FolderTarget;
+import io.nokv.server.folders.GitSetup;
+import io.nokv.server.folders.Pointer;
+import io.nokv.server.folders.Push;
+import io.nokv.server.folders.Report;
+import io.nokv.server.folders.TrackedPath;
+import io.nokv.server.folders.Transfers;
+import io.nokv.server.folders.WorkingCopy;
+import io.nokv.server.project.Environment;
+import io.nokv.server.project.Project;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nokv track}: puts a pointer beside a folder or a file. Each step can be repeated, so the next run completes an interrupted one. */
+@Command(name = "track", description = {"Starts versioning a folder or a file beside Git.",
+        "It publishes the first version, writes the pointer PATH.nokv, and makes Git ignore PATH. It also converts a folder that was pushed or pulled before."}, footer = {
+                "", "Example: nokv track images /datasets/images --label v1"})
+public final class TrackCommand implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "PATH", description = "The local folder or file. It may be missing if the dataset exists.")
+    private String local = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "DATASET", description = "The directory in the mount. Default: that of a converted folder, or /datasets/ and the name of PATH.")
+    private @Nullable String named;
+
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
+    private @Nullable String mount;
+
+    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the first version, or of the existing version to start from. Default: one that is made from the time, or "
+            + "the existing one.")
+    private @Nullable String label;
+
+    @Option(names = {"-m", "--message"}, paramLabel = "TEXT", description = "A description of the first version.")
+    private String message = "";
+
+    @Option(names = "--accept", description = "Tracks an existing dataset without a prompt. Its live directory then has the last push of any branch.")
+    private boolean accept;
+
+    @Mixin
+    private NamespaceArguments where = new NamespaceArguments();
+
+    @Mixin
+    private S3Arguments s3 = new S3Arguments();
+
+    private final Terminal terminal;
+    private final TransferProgress progress;
+    private final Transfers transfers;
+
+    public TrackCommand(Terminal terminal) {
+        this.terminal = terminal;
+        this.progress = new TransferProgress(terminal, "tracking");
+        this.transfers = new Transfers(TrackedSession.DEFAULT_THREADS, progress);
+    }
+
+    @Override
+    public Integer call() {
+        CommitLabel first = TrackedSession.label(label, message);
+        try (S3Arguments _ = s3; TrackedSession session = new TrackedSession(where, terminal, s3.settings())) {
+            TrackedPath path = trackable();
+            session.selectDatabase(path.directory());
+            FolderTarget target = Files.isDirectory(path.data()) ? FolderTarget.read(path.data()) : null;
+            Pointer pointer = path.hasPointer() ? Pointer.read(path.pointerFile()) : null;
+            if (pointer == null) {
+                pointer = start(path, target, first, session);
+            } else if ((named != null && !FolderCommand.parse(named).equals(FolderCommand.parse(pointer.dataset())))
+                    || (label != null && !label.equals(pointer.label()))) {
+                throw new IOException(path.relative() + " is already tracked as " + pointer.dataset() + "@" + pointer.label()
+                        + "; publish its changes with nokv push, or delete its pointer to choose another dataset");
+            }
+            if (target != null) {
+                Dataset dataset = session.open(path, pointer);
+                try (WorkingCopy copy = session.workingCopy(path, false, dataset, transfers, false)) {
+                    copy.convert(pointer.resolve(dataset));
+                }
+            }
+            GitSetup.track(path, terminal.environment(), progress);
+            terminal.out().println(path.relative() + Pointer.SUFFIX + " names " + pointer.dataset() + "@" + pointer.label()
+                    + "; commit it with .gitignore and .gitattributes");
+            return ExitCode.OK;
+        } catch (IOException | InvalidPathException e) {
+            throw FolderCommand.failure("track", e);
+        }
+    }
+
+    private TrackedPath trackable() throws IOException {
+        Environment environment = terminal.environment();
+        Path data = environment.directory().resolve(local).normalize();
+        Path parent = data.getParent();
+        if (parent == null || Project.find(parent, environment) == null) {
+            throw new IOException(data + " is not inside a project, which names its server; run nokv init or nokv init --url"
+                    + " in the root of the repository");
+        }
+        TrackedPath path = TrackedPath.of(data, environment);
+        TrackedPath above = TrackedPath.around(parent, environment);
+        if (!TrackedPath.isPointerName(path.name() + Pointer.SUFFIX) || path.name().chars().anyMatch(Character::isISOControl)) {
+            throw new IOException("the name " + path.name() + " is hidden, is NoKV's own or has a control character; rename it");
+        } else if (above != null) {
+            throw new IOException(above.relative() + " is tracked, which includes " + path.relative());
+        } else if (Files.isDirectory(data) && !path.hasPointer()
+                && (Project.isMarked(data) || !TrackedPath.findAll(data, environment).isEmpty())) {
+            throw new IOException(path.relative() + " contains a project or a pointer; track the paths in it one by one");
+        } else if (Files.exists(path.data(), LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(path.data())
+                && !Files.isRegularFile(path.data(), LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(path.relative() + " is neither a folder nor a regular file");
+        }
+        return path;
+    }
+
+    /** Writes the first pointer. */
+    private Pointer start(TrackedPath path, @Nullable FolderTarget target, CommitLabel first, TrackedSession session)
+            throws IOException {
+        EntryPath directory = FolderCommand
+                .parse(named != null ? named : target != null ? target.dataset() : "/datasets/" + path.name());
+        if (directory.name() == null) {
+            throw new CommandFailure(ExitCode.USAGE, "cannot track the root of a mount; name a directory, such as /datasets/images");
+        }
+        Pointer unversioned = new Pointer(mount != null ? mount : target != null ? target.mount() : where.config().mount(),
+                directory.toString(), Files.isRegularFile(path.data()), first.name(), 0);
+        Dataset dataset = session.open(path, unversioned);
+        boolean isConverted = target != null && named == null;
+        if (isConverted || !dataset.isEmpty() || !dataset.versions().isEmpty()) {
+            Pointer pointer = unversioned.to(existingVersion(dataset, isConverted ? target : null, first));
+            Files.createDirectories(path.directory());
+            pointer.write(path.pointerFile());
+            if (!isConverted) {
+                progress.notice("the dataset exists, so nothing was published; nokv status compares it with " + path.relative());
+            }
+            return pointer;
+        } else if (Files.notExists(path.data())) {
+            throw new IOException("neither " + path.relative() + " nor the dataset " + directory + " exists");
+        }
+        try (WorkingCopy copy = session.workingCopy(path, unversioned.isFile(), dataset, transfers, false);
+                TransferProgress.Display _ = progress.show()) {
+            copy.confirmSymlink(_ -> {});
+            Report report = copy.push(null, new Push.Options(first, false, false, false), true, _ -> {},
+                    version -> unversioned.to(version).write(path.pointerFile())).report();
+            if (!report.conflicts().isEmpty()) {
+                throw new IOException("another user has just created " + directory + "; run the command again");
+            }
+            terminal.out().println(FolderCommand.summary("pushed", directory.toString(), first.name(), report, false));
+        }
+        return Pointer.read(path.pointerFile());
+    }
+
+    private SnapshotInfo existingVersion(Dataset dataset, @Nullable FolderTarget target, CommitLabel first) throws IOException {
+        // This also proves that the project has the folder's database.
+        TreeRef recorded = target == null ? null : target.resolve(dataset);
+        if (!accept) {
+            progress.confirm(dataset.path() + " exists. Once it is tracked, its live directory has the last push of any"
+                    + " branch, so programs that read it must read a label instead", "Track it?", "if they do, pass --accept");
+        }
+        SnapshotInfo found = dataset.versions().stream().filter(one -> label != null
+                ? one.label().equals(label)
+                : recorded != null && one.readVersion() == recorded.version()).findFirst().orElse(null);
+        if (found == null && label != null) {
+            return dataset.label(first);
+        }
+        return found != null ? found : dataset.labelLive(first);
+    }
+}
