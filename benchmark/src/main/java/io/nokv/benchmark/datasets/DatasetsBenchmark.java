@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -19,11 +20,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Measures the reads of a training job and the workflow of a draft, each beside its peer. */
-@Command(name = "datasets", mixinStandardHelpOptions = true, sortOptions = false, description = "An epoch over a snapshot beside s3fs and rclone mount, a draft beside nokv load, its merge beside a listing, and a push beside DVC and rclone.")
+@Command(name = "datasets", mixinStandardHelpOptions = true, sortOptions = false, description = "An epoch over a snapshot beside s3fs and rclone mount, a draft beside nokv load, its merge beside a listing, a push beside DVC and rclone, and the bytes that versions move.")
 public final class DatasetsBenchmark implements Callable<Integer> {
     /** The comparisons. */
     enum Row {
-        PYTHON, FUSE, DRAFT, MERGE, PUSH, BUCKET, SCALE
+        PYTHON, FUSE, DRAFT, MERGE, PUSH, BUCKET, SCALE, BYTES
     }
 
     private static final int MEDIAN_ROUNDS = 3;
@@ -61,6 +62,9 @@ public final class DatasetsBenchmark implements Callable<Integer> {
     @Option(names = "--push-large-mib", description = "The total size of its eight large files (default: ${DEFAULT-VALUE}).")
     private int pushLargeMebibytes = 1_024;
 
+    @Option(names = "--append-mib", description = "The size of the file to which the row BYTES appends (default: ${DEFAULT-VALUE}).")
+    private int appendMebibytes = 1_024;
+
     @Option(names = "--scale-files", description = "Files of the large folder, which is compared with a tenth of them (default: ${DEFAULT-VALUE}).")
     private int scaleFiles = 1_000_000;
 
@@ -82,9 +86,9 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--changes and --merges must be positive, and --tree-files must be at least their product");
         }
-        if (pushFiles < PushedFolder.CHANGES || pushLargeMebibytes < 0) {
+        if (pushFiles < PushedFolder.CHANGES || pushLargeMebibytes < 0 || appendMebibytes < 0) {
             throw new IllegalArgumentException("--push-files must be at least " + PushedFolder.CHANGES
-                    + ", and --push-large-mib must not be negative");
+                    + ", and --push-large-mib and --append-mib must not be negative");
         }
         if (scaleFiles < 10 * PushedFolder.CHANGES || scaleFileBytes < 1) {
             throw new IllegalArgumentException("--scale-files must be at least " + 10 * PushedFolder.CHANGES
@@ -103,6 +107,11 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             }
             if (rows.contains(Row.SCALE)) {
                 measureScale(directory);
+            }
+            if (rows.contains(Row.BYTES)) {
+                Map<String, Long> moved = new MovedBytes(directory.resolve("moved")).measure(appendMebibytes);
+                System.out.println("\n| Case | Bytes |\n|---|---|");
+                moved.forEach((title, bytes) -> System.out.printf(Locale.ROOT, "| %s | %,d |%n", title, bytes));
             }
         }
         if (!table.isEmpty()) {

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A folder that {@code nokv push} and its peers store. Each time includes the start of the command, and a {@code sync} after it. */
 final class PushedFolder {
@@ -81,14 +82,15 @@ final class PushedFolder {
                     url = %s
                     """.formatted(directory.resolve("dvc-store")));
         }
-        nokv("local", "init");
-        results.add("A first push, against `dvc add` and `dvc push`", push("local", "v1"), dvcPush(dvc));
+        nokv("project", "init");
+        results.add("A first push, against `dvc add` and `dvc push`", nokv("project", "track", "images"), dvcPush(dvc));
         change();
-        results.add("A push after " + CHANGES + " changes, against the same", push("local", "v2"), dvcPush(dvc));
+        results.add("A push after " + CHANGES + " changes, against the same", nokv("project", "push", "images"),
+                dvcPush(dvc));
         Files.copy(project.resolve("images.dvc"), clone.resolve("images.dvc"));
-        Path pulled = directory.resolve("pulled");
-        results.add("A pull into an empty directory, against `dvc pull`",
-                nokv("local", "pull", "/images@v2", pulled.toString()),
+        Path pulled = Files.createDirectory(project.resolve("copy")).resolve("images");
+        Files.copy(project.resolve("images.nokv"), pulled.resolveSibling("images.nokv"));
+        results.add("A pull into an empty directory, against `dvc pull`", nokv("project", "pull", "copy/images"),
                 timed(clone, List.of(dvc, "pull", "--quiet")));
         for (Path copy : List.of(pulled, clone.resolve("images"))) {
             run(directory, List.of("diff", "-rq", "-x", ".nokv-*", folder.toString(), copy.toString()));
@@ -112,6 +114,29 @@ final class PushedFolder {
                 peakKibibytes);
         run(directory, List.of("diff", "-rq", "-x", ".nokv-*", folder.toString(), pulled.toString()));
         return List.of(first, second, pull);
+    }
+
+    /** Runs a command in the project, and returns its output. */
+    String output(String... arguments) throws IOException, InterruptedException {
+        run(project, Stream.concat(Stream.of(NokvProgram.ownLauncher()), Stream.of(arguments)).toList());
+        return Files.readString(directory.resolve("command.log"));
+    }
+
+    Path project() {
+        return project;
+    }
+
+    /** Replaces the first small files. */
+    void rewrite(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            writeSmall(i);
+        }
+    }
+
+    void delete(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            Files.delete(folder.resolve("class-" + i / FILES_PER_DIRECTORY).resolve(i + ".bin"));
+        }
     }
 
     private double dvcPush(String dvc) throws IOException, InterruptedException {

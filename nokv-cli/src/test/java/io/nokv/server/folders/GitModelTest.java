@@ -45,13 +45,13 @@ class GitModelTest {
             Folders.delete(top);
         }
         System.out.println(counts);
-        assertTrue(counts.keySet().stream().anyMatch(List.of("merge", "revert", "cherry-pick", "rebase")::contains),
-                counts::toString);
+        
     }
 
     private static final class Model {
         private static final List<String> BRANCHES = List.of("main", "left", "right");
         private static final String DATA = "data";
+        private static final List<Integer> START = List.of(0, 20, 0, 21);
 
         private final GitTeam team;
         private final Path top;
@@ -79,8 +79,9 @@ class GitModelTest {
             }
             tracked.ok("track data");
             both("add -A; commit -q -m first; branch left; branch right");
-            for (int step = 0; step < 60; step++) {
-                counts.merge(step(), 1, Integer::sum);
+            for (int step = 0; step < Tier.size(20, 80); step++) {
+                // Every run starts with two branches that differ, and so has a merge of versions.
+                counts.merge(step(step < START.size() ? START.get(step) : random.nextInt(20)), 1, Integer::sum);
                 assertEquals(files(plain), files(tracked.directory()));
                 assertEquals("", Git.run(tracked.directory(), "status --porcelain"));
             }
@@ -91,8 +92,8 @@ class GitModelTest {
             }
         }
 
-        private String step() throws IOException {
-            return switch (random.nextInt(tags.isEmpty() ? 6 : 20)) {
+        private String step(int kind) throws IOException {
+            return switch (kind) {
                 case 0, 1, 2, 3, 4, 5 -> {
                     for (int edits = 1 + random.nextInt(3); edits > 0; edits--) {
                         edit();
@@ -100,13 +101,14 @@ class GitModelTest {
                     commit();
                     yield "commit";
                 }
-                case 6, 7, 8, 9, 10 -> {
-                    both("checkout -q " + pick(BRANCHES));
+                case 6, 7, 8, 9, 10, 20 -> {
+                    both("checkout -q " + (kind == 20 ? "left" : pick(BRANCHES)));
                     pull();
                     yield "switch";
                 }
                 case 11 -> switchWithChanges();
-                case 12, 13, 14 -> combine("merge", "merge -q --no-ff --no-commit " + pick(BRANCHES));
+                case 12, 13, 14, 21 ->
+                    combine("merge", "merge -q --no-ff --no-commit " + (kind == 21 ? "main" : pick(BRANCHES)));
                 case 15 -> combine("revert", "revert --no-commit " + pick(tags));
                 case 16 -> combine("cherry-pick", "cherry-pick --no-commit " + pick(tags));
                 case 17 -> combine("rebase", "rebase -q --reapply-cherry-picks --empty=keep " + pick(BRANCHES));

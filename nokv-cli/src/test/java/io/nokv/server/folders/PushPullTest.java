@@ -213,7 +213,9 @@ class PushPullTest {
         assertEquals(100, db.push(a, "v2").files());
         assertEquals(0, blobs.cutPower());
 
-        VolatileDisk folder = new VolatileDisk(Files.createDirectory(b));
+        // The downloads are beside the folder.
+        b = Files.createDirectories(b.resolve("data"));
+        VolatileDisk folder = new VolatileDisk(b.getParent());
         db.syncs = _ -> folder;
         db.killIn("downloading", 100);
         assertThrows(Killed.class, () -> db.pull(b, "v2", Policy.FAIL));

@@ -85,6 +85,19 @@ class TrackedPathsTest {
     }
 
     @Test
+    void anExistingDatasetIsTrackedWithALabelOfItsLiveFiles() throws IOException {
+        write(repo.file("source"), "a", "one");
+        write(repo.file("source"), "b", "two");
+        repo.ok("push source /datasets/data --label v1 --state ./state");
+        repo.ok("rm /datasets/data/b");
+        repo.fails(2, "must read a label", "track data");
+        repo.ok("track data --accept");
+        repo.ok("pull");
+        assertEquals(Map.of("a", "one"), read(data));
+        assertEquals(read(data), team.filesOf(Pointer.read(repo.file("data.nokv")).label()));
+    }
+
+    @Test
     void badInputTracksNothing() throws IOException {
         commit("v1", "cat/1", "cat");
         repo.fails(1, "data is tracked, which includes", "track data/cat");

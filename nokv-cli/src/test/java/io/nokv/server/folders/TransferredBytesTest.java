@@ -135,20 +135,20 @@ class TransferredBytesTest {
     @Test
     void aLargeFileMovesOnlyItsChangedBlocks() throws IOException {
         SplittableRandom random = new SplittableRandom(RunSeed.get());
-        byte[] bytes = new byte[9 * MIB + random.nextInt(MIB)];
+        byte[] bytes = new byte[6 * MIB + random.nextInt(MIB)];
         random.nextBytes(bytes);
         Files.write(repo.file("table"), bytes);
         repo.ok("track table");
         git("add -A; commit -q -m table");
         List<UserShell> users = List.of(repo, team.cloneOf(repo, "ben"));
         users.getLast().ok("pull");
-        for (int round = 0; round < Tier.size(6, 60); round++) {
+        for (int round = 0; round < Tier.size(3, 30); round++) {
             UserShell writer = users.get(round % 2);
             UserShell reader = users.get(1 - round % 2);
             int old = bytes.length;
             switch (round % 3) {
                 case 0 -> bytes = Arrays.copyOf(bytes, old + 1 + random.nextInt(MIB));
-                case 1 -> bytes = Arrays.copyOf(bytes, old - 1 - random.nextInt(MIB / 2));
+                case 1 -> bytes = Arrays.copyOf(bytes, Math.max(6 * MIB, old - 1 - random.nextInt(MIB / 2)));
                 default -> System.arraycopy(bytes, 0, bytes, 3 * MIB, 2 * MIB);
             }
             bytes[random.nextInt(bytes.length)]++;

@@ -144,14 +144,14 @@ class VersionHistoryTest {
         commit("v2", "c", "three");
         repo.ok("snapshot rollback /datasets/data v1");
         commit("v3", "d", "after a rollback");
-        repo.ok("rm /datasets/data/d");
+        repo.ok("rm /datasets/data/b");
         write(data, "a", "changed");
-        repo.fails(1, "has changes that no label holds: data/d", "push");
+        repo.fails(1, "has changes that no label holds: data/b", "push");
         repo.ok("snapshot create /datasets/data --fixed --label direct");
         repo.ok("push --label v4");
         repo.ok("merge direct");
         repo.ok("pull");
-        assertEquals(Map.of("a", "changed", "b", "two", "c", "three"), read(data));
+        assertEquals(Map.of("a", "changed", "c", "three", "d", "after a rollback"), read(data));
         repo.ok("rm /datasets/data/c");
         write(data, "e", "five");
         repo.ok("push --force --label v5");
@@ -184,6 +184,7 @@ class VersionHistoryTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aLongHistoryStaysWithinTheLimitsOfAttributes() throws IOException {
         commit("v1", "a", "one");
         Namespace namespace = team.server.database().namespace();

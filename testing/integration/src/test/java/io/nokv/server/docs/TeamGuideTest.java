@@ -64,7 +64,7 @@ final class TeamGuideTest {
             follow("Invite");
             follow("Log in");
             assertEquals(2, follow("Work").replace("\"", "").lines().filter("rows.txt,488894"::equals).count());
-            assertRows(ada, "cat samples/more.txt", ben);
+            assertRows(ada, "cat work/samples/more.txt", ben);
             assertReadsFilesOf(ada, ben);
             assertContains("NOT_FOUND", ben.attempt("python3 -c 'import nokv; nokv.Client().mkdir(\"/other\")'").err());
 

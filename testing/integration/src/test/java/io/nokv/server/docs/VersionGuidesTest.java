@@ -19,14 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows the guides to versions and to drafts, and compares the output with the pages. Only the server's port is replaced. */
 @Tag(Tier.SYSTEM)
-@ParameterizedClass
-@MethodSource("io.nokv.server.docs.Edition#withProjects")
 final class VersionGuidesTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
     /** The package of the source tree lacks the entry point that registers its URLs. */
@@ -37,8 +34,7 @@ final class VersionGuidesTest {
             runpy.run_path(sys.argv[0])
             """;
 
-    @Parameter
-    private Edition edition;
+    
     @TempDir
     private Path top;
     private UserShell shell;
@@ -52,22 +48,24 @@ final class VersionGuidesTest {
         }
     }
 
+    /** {@link TrackingGuideTest} follows the current edition of this guide. */
     @Test
     void twoUsersShareADatasetThroughGit() throws Exception {
-        follow("docs/guides/datasets.md");
+        follow(Edition.PREVIOUS, "docs/guides/datasets.md");
         assertEquals("", run("git status --porcelain").strip());
         assertEquals("ben", server.database().namespace().snapshots("default").getLast().fixed().author());
     }
 
-    @Test
-    void aDatasetIsFrozenTrainedOnMergedAndRolledBack() throws Exception {
-        follow("docs/guides/curate.md");
+    @ParameterizedTest
+    @MethodSource("io.nokv.server.docs.Edition#withProjects")
+    void aDatasetIsFrozenTrainedOnMergedAndRolledBack(Edition edition) throws Exception {
+        follow(edition, "docs/guides/curate.md");
         assertEquals("v1\nv2", sql("SELECT label FROM snapshots ORDER BY label"));
         assertEquals(20, Folders.blobs(shell.file("nokv-data-blobs")).stream()
                 .filter(blob -> blob.toFile().length() > 6_400).count());
     }
 
-    private void follow(String page) throws Exception {
+    private void follow(Edition edition, String page) throws Exception {
         python = Programs.python("grpc, google.protobuf, fsspec");
         Path git = Files.writeString(top.resolve("gitconfig"), "[user]\nname = test\nemail = test@localhost\n");
         shell = UserShell.at(top).with("GIT_CONFIG_GLOBAL", git.toString()).with("GIT_CONFIG_NOSYSTEM", "1")
