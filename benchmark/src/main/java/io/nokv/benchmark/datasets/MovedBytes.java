@@ -47,7 +47,8 @@ final class MovedBytes {
         for (String label : List.of("v1", "v2", "v1", "v2")) {
             switches += fetched("copy/images@" + label);
         }
-        rows.put("Fetched by four switches between two pulled versions that differ in " + megabytes(CHANGED_FILES), switches);
+        rows.put("Fetched by four switches between two pulled versions that differ in " + megabytes(CHANGED_FILES),
+                switches);
 
         // Restoring the pointer is all that git revert does.
         byte[] pointer = Files.readAllBytes(project.resolve("images.nokv"));
@@ -78,7 +79,8 @@ final class MovedBytes {
     }
 
     private void copyPointer(String name) throws IOException {
-        Files.copy(project.resolve(name + ".nokv"), Files.createDirectories(project.resolve("copy")).resolve(name + ".nokv"),
+        Files.copy(project.resolve(name + ".nokv"),
+                Files.createDirectories(project.resolve("copy")).resolve(name + ".nokv"),
                 StandardCopyOption.REPLACE_EXISTING);
     }
 
@@ -94,7 +96,8 @@ final class MovedBytes {
     }
 
     private long fetched(String path) throws IOException, InterruptedException {
-        return Long.parseLong(TRANSFERRED.matcher(folder.output("pull", path)).results().findFirst().orElseThrow().group(1));
+        return Long.parseLong(
+                TRANSFERRED.matcher(folder.output("pull", path)).results().findFirst().orElseThrow().group(1));
     }
 
     /** Returns the growth of the blob store by a push. */

@@ -99,16 +99,16 @@ final class BlockDigests {
 
     /** Returns the offset of each block of a file by the block's digest, or an empty map if there is no intact list. */
     Map<Digest, Long> offsets(Item file) throws IOException {
+        Map<Digest, Long> offsets = new HashMap<>();
         Digest digest = file.digest();
         if (directory == null || digest == null || Files.notExists(directory.resolve(digest.hex()))) {
-            return Map.of();
+            return offsets;
         }
         byte[] list = Files.readAllBytes(directory.resolve(digest.hex()));
         int length = list.length - DIGEST_BYTES;
         if (length < 0 || !Arrays.equals(seal(digest, list, length), Arrays.copyOfRange(list, length, list.length))) {
-            return Map.of();
+            return offsets;
         }
-        Map<Digest, Long> offsets = new HashMap<>();
         for (int at = 0; at < length; at += DIGEST_BYTES) {
             offsets.putIfAbsent(Digest.of(Arrays.copyOfRange(list, at, at + DIGEST_BYTES)),
                     (long) (at / DIGEST_BYTES) * BLOCK_BYTES);

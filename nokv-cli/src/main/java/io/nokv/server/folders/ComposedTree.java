@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.fsmeta.api.Stat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -44,8 +45,12 @@ final class ComposedTree extends FileTree {
         BiPredicate<String, Item> isNeeded = (path, item) -> source(path) instanceof StoredTree
                 && !Item.areSame(item, live.items.get(path));
         hash(isNeeded, transfers);
-        transfers.forEach(paths(isNeeded), path -> items.put(path, ((StoredTree) source(path))
-                .withStoredAttributes(path, item(path), transfers.listener).withStorage(Item.Storage.PUSHED)));
+        transfers.forEach(paths(isNeeded), path -> {
+            StoredTree from = (StoredTree) source(path);
+            items.put(path,
+                    from.withStoredAttributes(path, item(path), from.stat(path, Stat.Part.XATTRS), transfers.listener)
+                            .withStorage(Item.Storage.PUSHED));
+        });
     }
 
     /** Passes the digests that a push has computed to the folder. */

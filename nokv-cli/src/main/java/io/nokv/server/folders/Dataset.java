@@ -64,7 +64,8 @@ public record Dataset(MountContents contents, EntryPath path) {
         long directory = find(0);
         SnapshotInfo equal = snapshotOf(directory, namespace().readVersion());
         return equal != null && equal.rootInode() == directory
-                ? equal : label(label);
+                ? equal
+                : label(label);
     }
 
     /** Labels the live directory. */

@@ -69,9 +69,10 @@ public final class FolderState implements AutoCloseable {
             Transfers.Listener listener) throws IOException {
         TrackedPath path = folder.getParent() == null ? null : TrackedPath.of(folder, environment);
         String name = PREFIX + "-" + FileTree.fingerprint(dataset.identity());
-        return path != null && Files.exists(path.stateDirectory().resolve(name)) && Files.notExists(folder.resolve(name))
-                ? inDirectory(path.stateDirectory(), dataset, isDryRun, listener)
-                : inFolder(folder, dataset, isDryRun, listener);
+        return path != null && Files.exists(path.stateDirectory().resolve(name))
+                && Files.notExists(folder.resolve(name))
+                        ? inDirectory(path.stateDirectory(), dataset, isDryRun, listener)
+                        : inFolder(folder, dataset, isDryRun, listener);
     }
 
     /** Works like {@link #inFolder} for a directory outside the folder, which it creates if necessary. */

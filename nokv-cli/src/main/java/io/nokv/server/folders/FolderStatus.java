@@ -28,7 +28,8 @@ public record FolderStatus(SortedMap<String, Report.Kind> local, SortedMap<Strin
     /** Returns the changes that a pull of the recorded version would bring, after a checkout has selected another than the base. */
     public static SortedMap<String, Report.Kind> unpulled(LocalTree folder, TreeRef recorded, FolderState state,
             Transfers transfers) throws IOException {
-        return of(folder, state.list(recorded.directory(), recorded.version(), folder), List.of(), state, transfers).remote;
+        return of(folder, state.list(recorded.directory(), recorded.version(), folder), List.of(), state,
+                transfers).remote;
     }
 
     static FolderStatus of(LocalTree folder, StoredTree stored, List<SnapshotInfo> versions, FolderState state,
@@ -40,7 +41,8 @@ public record FolderStatus(SortedMap<String, Report.Kind> local, SortedMap<Strin
                 transfers);
         stored.hash((path, item) -> item.hasSizeOf(folder.items.get(path)) || item.hasSizeOf(base.get(path)),
                 transfers);
-        FolderStatus status = new FolderStatus(Report.between(base, folder.items), Report.between(base, stored.items), versions);
+        FolderStatus status = new FolderStatus(Report.between(base, folder.items), Report.between(base, stored.items),
+                versions);
         Set<String> differing = RelativePaths.differing(folder.items, stored.items);
         status.local.keySet().retainAll(differing);
         status.remote.keySet().retainAll(differing);

@@ -79,13 +79,9 @@ final class FolderWriter {
     /** Reads a stored entry, and gives its item the mode and the mtime for a copy. */
     private Stat load(String path, Stat.Part... parts) {
         Stat stat = stored.stat(path, parts);
-        int mode = stat.entry().attributes().mode();
-        stored.items.put(path, stored.item(path).withAttributes(
-                (mode & 0077) != 0 && StoredTree.hasAcl(stat.xattrs())
-                        ? stored.restrictToOwner(path, mode, transfers.listener)
-                        : mode,
-                // As after a Git checkout, make must see that a tracked file is new.
-                state.isTracked() ? startNs : stat.entry().attributes().mtimeNs()));
+        Item item = stored.withStoredAttributes(path, stored.item(path), stat, transfers.listener);
+        // As after a Git checkout, make must see that a tracked file is new.
+        stored.items.put(path, state.isTracked() ? item.withAttributes(item.mode(), startNs) : item);
         return stat;
     }
 

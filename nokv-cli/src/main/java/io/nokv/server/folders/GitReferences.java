@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /** The versions that a Git repository names, by either kind of pointer: in its reachable commits, stashes, indexes and work trees. */
 public final class GitReferences {
     private static final List<String> PATHS = List.of("--", "*" + Pointer.SUFFIX, "*" + FolderTarget.FILE);
-    private static final List<String> UNFINISHED = List.of("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD", "REBASE_HEAD");
+    private static final List<String> UNFINISHED = List.of("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
+            "REBASE_HEAD");
     private static final Pattern VERSION = Pattern.compile("^version: ?(\\d{1,19})\\s*$", Pattern.MULTILINE);
     private static final Pattern CHANGE = Pattern.compile(":\\d+ 100\\d+ \\w+ (\\w+) \\w+");
 
@@ -38,9 +39,11 @@ public final class GitReferences {
     public GitReferences(Environment environment) throws IOException {
         GitCommand git = new GitCommand(
                 Path.of(new GitCommand(environment.directory(), environment).run("rev-parse", "--show-toplevel")
-                        .stripTrailing()), environment);
+                        .stripTrailing()),
+                environment);
         if (!git.run("rev-parse", "--is-shallow-repository").strip().equals("false")) {
-            throw new IOException("this is a shallow clone, which lacks the pointers of older commits; run git fetch --unshallow");
+            throw new IOException(
+                    "this is a shallow clone, which lacks the pointers of older commits; run git fetch --unshallow");
         }
         // Only the newest stash is a reference.
         StringBuilder tips = new StringBuilder(git.run("stash", "list", "--format=%H"));
@@ -48,14 +51,17 @@ public final class GitReferences {
             if (line.startsWith("worktree ") && line.lines().noneMatch("bare"::equals)) {
                 Path tree = Path.of(line.lines().findFirst().orElseThrow().substring("worktree ".length()));
                 if (!Files.isDirectory(tree)) {
-                    throw new IOException("cannot read the work tree " + tree + "; mount it, or run git worktree prune");
+                    throw new IOException(
+                            "cannot read the work tree " + tree + "; mount it, or run git worktree prune");
                 }
                 tips.append(readWorkTree(new GitCommand(tree, environment)));
             }
         }
         String commits = new String(git.run(tips.toString(), List.of("rev-list", "--all", "--stdin")), UTF_8);
-        String changes = new String(git.run(commits, withPaths("diff-tree", "--stdin", "-r", "-m", "--root", "--raw", "-z",
-                "--no-abbrev", "--no-renames", "--no-commit-id")), UTF_8);
+        String changes = new String(
+                git.run(commits, withPaths("diff-tree", "--stdin", "-r", "-m", "--root", "--raw", "-z",
+                        "--no-abbrev", "--no-renames", "--no-commit-id")),
+                UTF_8);
         Stream.of(changes.split("\0", -1)).map(CHANGE::matcher).filter(Matcher::matches)
                 .forEach(change -> blobs.add(change.group(1)));
         readBlobs(git);
@@ -85,7 +91,8 @@ public final class GitReferences {
 
     private void readBlobs(GitCommand git) throws IOException {
         StringBuilder small = new StringBuilder();
-        for (String line : new String(git.run(String.join("\n", blobs), List.of("cat-file", "--batch-check")), UTF_8).lines()
+        for (String line : new String(git.run(String.join("\n", blobs), List.of("cat-file", "--batch-check")), UTF_8)
+                .lines()
                 .toList()) {
             String[] fields = line.split(" ", -1);
             if (fields.length != 3) {

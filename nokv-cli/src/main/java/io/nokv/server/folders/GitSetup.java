@@ -20,7 +20,8 @@ public final class GitSetup {
     private GitSetup() {}
 
     /** Writes the ignore rule and the attribute, and warns of whatever still keeps Git from recording only the pointer. */
-    public static void track(TrackedPath path, Environment environment, Transfers.Listener listener) throws IOException {
+    public static void track(TrackedPath path, Environment environment, Transfers.Listener listener)
+            throws IOException {
         // Without a trailing slash, the rule also matches a symlink.
         addLine(path.directory().resolve(".gitignore"), "/" + path.name().replaceAll("[\\\\*?\\[ ]", "\\\\$0"));
         addLine(path.root().resolve(ATTRIBUTES), ATTRIBUTE);
@@ -36,7 +37,8 @@ public final class GitSetup {
             }
             if (!git.records("ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--",
                     ":(literal)" + path.name() + Pointer.SUFFIX).isEmpty()) {
-                listener.notice("warning: Git ignores " + path.relative() + Pointer.SUFFIX + "; add it with git add -f");
+                listener.notice(
+                        "warning: Git ignores " + path.relative() + Pointer.SUFFIX + "; add it with git add -f");
             }
         } catch (IOException e) {
             listener.notice("warning: cannot check what Git tracks: " + e.getMessage());
@@ -80,7 +82,8 @@ public final class GitSetup {
         return launcher == null || Stream.of(Objects.toString(environment.get("PATH"), "").split(":", -1))
                 .anyMatch(directory -> directory.startsWith("/") && Files.isExecutable(Path.of(directory, "nokv")))
                         ? "nokv"
-                        : "'" + Path.of(launcher).toAbsolutePath().toString().replace("'", "'\\''").replace("%", "%%") + "'";
+                        : "'" + Path.of(launcher).toAbsolutePath().toString().replace("'", "'\\''").replace("%", "%%")
+                                + "'";
     }
 
     /** Returns whether the executable bits of a path's files mean anything. Git has tested that for its repository. */

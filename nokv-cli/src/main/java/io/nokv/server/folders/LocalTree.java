@@ -180,7 +180,8 @@ public final class LocalTree extends FileTree {
 
     @Override
     boolean ignores(String path, boolean isDirectory) {
-        return (onlyName != null && !path.equals(onlyName)) || secrets.contains(path) || (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
+        return (onlyName != null && !path.equals(onlyName)) || secrets.contains(path)
+                || (skipsGit && RelativePaths.hasName(path, IgnoreRules.GIT))
                 || (rules.matches(path, isDirectory)
                         && pulledRules.stream().allMatch(later -> later.matches(path, isDirectory)))
                 || (selectsDatabase(path) && Project.isMarked(top.resolve(RelativePaths.parent(path))));

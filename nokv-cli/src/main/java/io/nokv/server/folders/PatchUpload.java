@@ -114,7 +114,8 @@ final class PatchUpload implements AutoCloseable {
     /** Hashes the large local files that may equal another upload, because they have its size and its first bytes. */
     private void hashSimilar(List<String> uploads) throws IOException {
         Map<Long, List<String>> bySize = uploads.stream()
-                .filter(path -> plan.folder.item(path).size() > MAX_BUFFERED_BYTES && !(plan.folder instanceof BucketTree))
+                .filter(path -> plan.folder.item(path).size() > MAX_BUFFERED_BYTES
+                        && !(plan.folder instanceof BucketTree))
                 .collect(Collectors.groupingBy(path -> plan.folder.item(path).size()));
         Map<Digest, String> samples = new ConcurrentHashMap<>();
         Set<String> similar = ConcurrentHashMap.newKeySet();

@@ -66,7 +66,8 @@ final class Publication {
     static boolean needsNewAttempt(NamespaceException e) {
         if (e.reason() == Reason.UNSUPPORTED) {
             throw new NamespaceException(e.reason(),
-                    e.getMessage() + "; until all servers run release 0.7.0, push with the command of their release", e);
+                    e.getMessage() + "; until all servers run release 0.7.0, push with the command of their release",
+                    e);
         }
         return Set.of(Reason.CONDITION_FAILED, Reason.VERSION_TOO_OLD, Reason.BLOB_NOT_FOUND).contains(e.reason());
     }
@@ -88,10 +89,13 @@ final class Publication {
     }
 
     /** Hashes the files whose size a stored or staged one has. The others are hashed while they are uploaded. */
-    static void hashCandidates(FileTree folder, List<StoredTree> trees, Map<Digest, Content> staged, Transfers transfers)
+    static void hashCandidates(FileTree folder, List<StoredTree> trees, Map<Digest, Content> staged,
+            Transfers transfers)
             throws IOException {
-        long[] sizes = LongStream.concat(trees.stream().flatMap(tree -> tree.items.values().stream()).mapToLong(Item::size),
-                staged.values().stream().mapToLong(Content::size)).sorted().toArray();
+        long[] sizes = LongStream
+                .concat(trees.stream().flatMap(tree -> tree.items.values().stream()).mapToLong(Item::size),
+                        staged.values().stream().mapToLong(Content::size))
+                .sorted().toArray();
         // The times of a file that was just written may not show the next write. Reading it twice does.
         folder.hash((_, item) -> Arrays.binarySearch(sizes, item.size()) >= 0 || !item.isSettled(), transfers);
     }
@@ -158,7 +162,8 @@ final class Publication {
         namespace.drafts().markHistory(dataset.mount());
         MutationResult created = namespace
                 .apply(Change
-                        .create(dataset.mount(), dataset.path(), NewInode.directory(plan.folder.topMode).omittingOwner())
+                        .create(dataset.mount(), dataset.path(),
+                                NewInode.directory(plan.folder.topMode).omittingOwner())
                         .creatingParents(NewInode.directory(0755).omittingAll()).when(Condition.absent()), null);
         return new Patch(created.entry().inode(), id, attempt, created.version(), label);
     }

@@ -143,7 +143,8 @@ public final class Push {
         }
         isIntact(stored);
         PushPlan plan = new PushPlan(folder, stored, state.record.base, transfers.listener);
-        Publication publication = new Publication(dataset, plan, new KnownContents(plan, staged, List.of()), differences,
+        Publication publication = new Publication(dataset, plan, new KnownContents(plan, staged, List.of()),
+                differences,
                 transfers);
         if (options.dryRun) {
             return publication.report();

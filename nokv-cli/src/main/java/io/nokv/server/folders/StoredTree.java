@@ -300,8 +300,7 @@ final class StoredTree extends FileTree {
     }
 
     /** Returns an item with the mode and the mtime of its stored entry. With an ACL, only the owner has rights. */
-    Item withStoredAttributes(String path, Item item, Transfers.Listener listener) {
-        Stat stat = stat(path, Stat.Part.XATTRS);
+    Item withStoredAttributes(String path, Item item, Stat stat, Transfers.Listener listener) {
         Attributes found = stat.entry().attributes();
         return item.withAttributes((found.mode() & 0077) != 0 && hasAcl(stat.xattrs())
                 ? restrictToOwner(path, found.mode(), listener)

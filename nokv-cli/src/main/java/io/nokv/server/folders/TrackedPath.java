@@ -58,8 +58,8 @@ public record TrackedPath(Path root, Path data) {
 
     /** Returns the tracked path at or above a path, or null. */
     public static @Nullable TrackedPath around(Path path, Environment environment) {
-        for (Path at = path; at != null && at.getParent() != null && !Project.isCeiling(at, environment);
-                at = at.getParent()) {
+        for (Path at = path; at != null && at.getParent() != null
+                && !Project.isCeiling(at, environment); at = at.getParent()) {
             TrackedPath found = of(at, environment);
             if (found.hasPointer()) {
                 return found;

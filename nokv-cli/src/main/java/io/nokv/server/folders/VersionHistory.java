@@ -84,7 +84,8 @@ public final class VersionHistory {
         }
         found.values().stream().flatMap(String::lines).map(RECORD::matcher).filter(Matcher::matches).forEach(line -> {
             long number = Long.parseUnsignedLong(line.group(1));
-            nodes.putIfAbsent(number, new Node(number, URLDecoder.decode(line.group(3), UTF_8), numbers(line.group(2), number), null));
+            nodes.putIfAbsent(number,
+                    new Node(number, URLDecoder.decode(line.group(3), UTF_8), numbers(line.group(2), number), null));
         });
         return found;
     }
@@ -223,7 +224,8 @@ public final class VersionHistory {
             }
         }
         for (int old : segments.headMap(number - MAX_SEGMENTS, true).keySet()) {
-            dataset.namespace().apply(new Mutation.RemoveXattr(dataset.mount(), directory, XattrName.of(SEGMENT + old)), null);
+            dataset.namespace().apply(new Mutation.RemoveXattr(dataset.mount(), directory, XattrName.of(SEGMENT + old)),
+                    null);
         }
         changed.tailMap(number - MAX_SEGMENTS, false).forEach((at, lines) -> dataset.namespace()
                 .apply(new Mutation.SetXattr(dataset.mount(), directory, XattrName.of(SEGMENT + at),

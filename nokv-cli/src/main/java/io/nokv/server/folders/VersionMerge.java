@@ -53,8 +53,9 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
                 options.winner == null ? Winner.NONE : options.winner == Side.ours ? Winner.ORIGIN : Winner.DRAFT,
                 RelativePaths.differing(source.items, target.items), transfers.listener);
         if (!merge.conflicts.isEmpty()) {
-            throw new IOException(ours.label() + " and " + theirs.label() + " conflict at " + Report.sample(merge.conflicts)
-                    + "; choose a side for these paths with nokv merge --winner ours or --winner theirs");
+            throw new IOException(
+                    ours.label() + " and " + theirs.label() + " conflict at " + Report.sample(merge.conflicts)
+                            + "; choose a side for these paths with nokv merge --winner ours or --winner theirs");
         }
         ComposedTree tree = new ComposedTree(target);
         merge.taken.forEach(path -> tree.take(path, source.items.get(path), source));
@@ -63,7 +64,8 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
                 new Push.Options(options.label, options.force, false, false), transfers)
                 .run(Report.between(target.items, tree.items), _ -> {});
         if (!report.conflicts().isEmpty()) {
-            throw new IOException(WorkingCopy.explainUnlabelled(dataset.path().toString(), Report.sample(report.conflicts())));
+            throw new IOException(
+                    WorkingCopy.explainUnlabelled(dataset.path().toString(), Report.sample(report.conflicts())));
         }
         return dataset.version(options.label.name());
     }

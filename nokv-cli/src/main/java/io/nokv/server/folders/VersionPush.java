@@ -136,8 +136,9 @@ final class VersionPush {
                 .filter(parent -> parent.version == last.readVersion()).findFirst()
                 .orElse(null);
         Set<String> changes = live.compareWith(held == null ? dataset.list(last, record) : held, transfers);
-        return changes.isEmpty() || new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty) != null
-                ? Set.of()
-                : changes;
+        return changes.isEmpty()
+                || new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty) != null
+                        ? Set.of()
+                        : changes;
     }
 }

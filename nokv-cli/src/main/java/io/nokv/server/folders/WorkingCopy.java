@@ -36,7 +36,8 @@ public final class WorkingCopy implements AutoCloseable {
      *
      * @param dryRun whether to change nothing, and to take no lock
      */
-    public record Setting(Environment environment, LocalTree.Exclusions exclusions, Transfers transfers, boolean dryRun) {}
+    public record Setting(Environment environment, LocalTree.Exclusions exclusions, Transfers transfers,
+            boolean dryRun) {}
 
     /** The user's consent to an unusual step. */
     public interface Confirmation {
@@ -90,8 +91,10 @@ public final class WorkingCopy implements AutoCloseable {
 
     private LocalTree list() throws IOException {
         LocalTree folder = isFile
-                ? LocalTree.list(path.directory(), path.name(), new IgnoreRules(), setting.exclusions, state, transfers.listener)
-                : LocalTree.list(path.data(), null, IgnoreRules.above(path.data(), path.root()), setting.exclusions, state,
+                ? LocalTree.list(path.directory(), path.name(), new IgnoreRules(), setting.exclusions, state,
+                        transfers.listener)
+                : LocalTree.list(path.data(), null, IgnoreRules.above(path.data(), path.root()), setting.exclusions,
+                        state,
                         transfers.listener);
         folder.hasExecutableBits = GitSetup.hasExecutableBits(path);
         folder.takeExecutableBits(record.base::get);
@@ -129,7 +132,8 @@ public final class WorkingCopy implements AutoCloseable {
     public FolderStatus status(SnapshotInfo recorded) throws IOException {
         LocalTree folder = list();
         recognize(folder, recorded);
-        return FolderStatus.of(folder, state.list(recorded.rootInode(), recorded.readVersion(), folder), List.of(), state,
+        return FolderStatus.of(folder, state.list(recorded.rootInode(), recorded.readVersion(), folder), List.of(),
+                state,
                 transfers);
     }
 
@@ -169,7 +173,8 @@ public final class WorkingCopy implements AutoCloseable {
      * @param isLabelled whether the user has chosen the label
      * @param replacement confirms a push whose differences are not known to be the user's changes
      */
-    public Pushed push(@Nullable SnapshotInfo parent, Push.Options options, boolean isLabelled, Confirmation replacement,
+    public Pushed push(@Nullable SnapshotInfo parent, Push.Options options, boolean isLabelled,
+            Confirmation replacement,
             PointerUpdate pointer) throws IOException {
         LocalTree folder = list();
         if (!options.force()) {
@@ -185,7 +190,8 @@ public final class WorkingCopy implements AutoCloseable {
         visible.skippedItems.forEach((file, item) -> tree.take(file, item, whole));
         CommitLabel label = Objects.requireNonNull(options.label());
         SnapshotInfo equal = isLabelled ? existing(label.name(), tree, options) : differences.isEmpty() ? parent : null;
-        if (equal != null && (isLabelled || !options.verify() || Publication.verify(tree, whole, new ConcurrentHashMap<>(), transfers))) {
+        if (equal != null && (isLabelled || !options.verify()
+                || Publication.verify(tree, whole, new ConcurrentHashMap<>(), transfers))) {
             if (!setting.dryRun) {
                 finish(folder, tree, equal, dataset.list(equal, record), pointer);
             }
@@ -226,7 +232,8 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Returns the version that already has a label and exactly this tree, or null if the label is free. */
     private @Nullable SnapshotInfo existing(String label, ComposedTree tree, Push.Options options) throws IOException {
-        SnapshotInfo found = dataset.versions().stream().filter(one -> one.label().equals(label)).findFirst().orElse(null);
+        SnapshotInfo found = dataset.versions().stream().filter(one -> one.label().equals(label)).findFirst()
+                .orElse(null);
         StoredTree stored = found == null ? null : dataset.list(found, record);
         if (stored != null && (!stored.compareWith(tree, transfers).isEmpty()
                 || (options.verify() && !Publication.verify(tree, stored, new ConcurrentHashMap<>(), transfers)))) {
@@ -237,7 +244,8 @@ public final class WorkingCopy implements AutoCloseable {
     }
 
     /** Requires a confirmation unless the base proves that the user has made each difference from the parent. */
-    private void requireOwnChanges(LocalTree folder, StoredTree parent, Set<String> differing, Confirmation replacement) {
+    private void requireOwnChanges(LocalTree folder, StoredTree parent, Set<String> differing,
+            Confirmation replacement) {
         if (differing.isEmpty() || parent.items.isEmpty()) {
             return;
         }
@@ -246,8 +254,9 @@ public final class WorkingCopy implements AutoCloseable {
         if (Files.notExists(path.data())) {
             replacement.require(path.relative() + " is missing");
         } else if (state.isForeign || state.isSuperseded()) {
-            replacement.require(path.relative() + " is not the copy that was last pushed or pulled here, and differs from"
-                    + " its version at " + Report.sample(differing));
+            replacement
+                    .require(path.relative() + " is not the copy that was last pushed or pulled here, and differs from"
+                            + " its version at " + Report.sample(differing));
         } else if (!unpulled.isEmpty()) {
             replacement.require(path.relative() + " has not pulled the version that its pointer names, which changes "
                     + Report.sample(unpulled));
@@ -259,15 +268,18 @@ public final class WorkingCopy implements AutoCloseable {
     /** Returns whether the base has files, and the folder has none of them at its path or under a new name. */
     private boolean isEmptied(LocalTree folder) {
         Supplier<Stream<Map.Entry<String, Item>>> files = () -> record.base.entrySet().stream()
-                .filter(entry -> !Item.isDirectory(entry.getValue()) && !RelativePaths.name(entry.getKey()).startsWith("."));
-        if (files.get().findAny().isEmpty() || files.get().anyMatch(entry -> folder.items.containsKey(entry.getKey()))) {
+                .filter(entry -> !Item.isDirectory(entry.getValue())
+                        && !RelativePaths.name(entry.getKey()).startsWith("."));
+        if (files.get().findAny().isEmpty()
+                || files.get().anyMatch(entry -> folder.items.containsKey(entry.getKey()))) {
             return false;
         }
         Set<Long> identities = folder.items.values().stream().map(Item::identity).collect(Collectors.toSet());
         return files.get().noneMatch(entry -> identities.contains(entry.getValue().identity()));
     }
 
-    private void finish(LocalTree folder, ComposedTree tree, SnapshotInfo version, StoredTree listing, PointerUpdate pointer)
+    private void finish(LocalTree folder, ComposedTree tree, SnapshotInfo version, StoredTree listing,
+            PointerUpdate pointer)
             throws IOException {
         pointer.write(version);
         tree.returnDigests();
@@ -279,7 +291,8 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Returns the message for the changes of a live directory that no label holds. */
     public static String explainUnlabelled(String dataset, String paths) {
-        return dataset + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create " + dataset
+        return dataset + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create "
+                + dataset
                 + " --fixed --label LABEL, which nokv merge LABEL can add to your version, or discard them with --force";
     }
 

@@ -116,7 +116,8 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
     Report pull(Path folder, String label, Pull.Policy policy, String... only) throws IOException {
         long version = label == null ? namespace.readVersion() : namespace.resolveVersion(MOUNT, label, PATH).version();
         return run(Files.createDirectories(folder), (tree, dataset, state, transfers) -> new Pull(tree, state,
-                new Pull.Options(policy, List.of(only), true, false, false, FileCache.NONE), transfers).run(dataset.find(version), version));
+                new Pull.Options(policy, List.of(only), true, false, false, FileCache.NONE), transfers)
+                .run(dataset.find(version), version));
     }
 
     private Report run(Path folder, Body body) throws IOException {

@@ -25,7 +25,8 @@ public final class Git {
 
     /** Returns false if a command stops at a conflict, or fails otherwise. */
     static boolean succeeds(Path directory, String line) throws IOException {
-        return command(directory, line).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start()
+        return command(directory, line).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
                 .onExit().join().exitValue() == 0;
     }
 

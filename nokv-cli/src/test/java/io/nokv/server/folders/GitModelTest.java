@@ -45,7 +45,7 @@ class GitModelTest {
             Folders.delete(top);
         }
         System.out.println(counts);
-        
+
     }
 
     private static final class Model {
@@ -143,7 +143,8 @@ class GitModelTest {
 
         /** Returns a random path, after deleting what was in its way. The name x can be a file or a directory. */
         private String freePath() throws IOException {
-            String path = pick(List.of("", "", "a/", "a/", "a/b/", "c d/", "x/")) + (random.nextInt(12) == 0 ? "x" : "f" + random.nextInt(12));
+            String path = pick(List.of("", "", "a/", "a/", "a/b/", "c d/", "x/"))
+                    + (random.nextInt(12) == 0 ? "x" : "f" + random.nextInt(12));
             for (Path folder : folders()) {
                 if (path.startsWith("x/") && !Files.isDirectory(folder.resolve("x"))) {
                     Files.deleteIfExists(folder.resolve("x"));

@@ -27,7 +27,8 @@ final class GitTeam implements AutoCloseable {
 
     GitTeam(Path top) throws IOException, InterruptedException {
         this.top = top;
-        home = UserShell.at(top.resolve("home")).with("GIT_CONFIG_GLOBAL", "/dev/null").with("GIT_CONFIG_NOSYSTEM", "1");
+        home = UserShell.at(top.resolve("home")).with("GIT_CONFIG_GLOBAL", "/dev/null").with("GIT_CONFIG_NOSYSTEM",
+                "1");
         admin = home.cd("server");
         admin.ok("init");
         server = LocalServer.start(admin.file("nokv-data"));

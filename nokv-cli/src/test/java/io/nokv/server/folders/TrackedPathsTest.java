@@ -6,9 +6,15 @@ import static io.nokv.server.folders.Folders.read;
 import static io.nokv.server.folders.Folders.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.server.cli.UserShell;
+import io.nokv.server.project.Environment;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pointer beside a folder or a file names its tree, whatever happens to the data between two commands. */
 @Tag(Tier.SYSTEM)
@@ -63,8 +71,10 @@ class TrackedPathsTest {
         write(repo.directory(), "models/best [1].pt", large("one"));
         write(repo.directory(), "models/notes", "in Git");
         repo.run("track", "models/best [1].pt").expect(0);
-        assertEquals(List.of(".gitattributes", ".gitignore", "data.nokv", "models/.gitignore", "models/best [1].pt.nokv",
-                "models/notes", "nokv.project"), git("add -A; commit -q -m both; ls-files").lines().toList());
+        assertEquals(
+                List.of(".gitattributes", ".gitignore", "data.nokv", "models/.gitignore", "models/best [1].pt.nokv",
+                        "models/notes", "nokv.project"),
+                git("add -A; commit -q -m both; ls-files").lines().toList());
         assertEquals(List.of("cat"), List.of(data.toFile().list()));
 
         write(data, "cat/2", "new");
@@ -95,6 +105,33 @@ class TrackedPathsTest {
         repo.ok("pull");
         assertEquals(Map.of("a", "one"), read(data));
         assertEquals(read(data), team.filesOf(Pointer.read(repo.file("data.nokv")).label()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPushThatIsKilledAroundItsPointerCanBeRepeated(boolean writesPointer) throws IOException {
+        commit("v1", "a", "one");
+        write(data, "b", large("two"));
+        Environment environment = new Environment(repo.directory(), repo.variables());
+        TrackedPath path = TrackedPath.of(data, environment);
+        Pointer first = Pointer.read(path.pointerFile());
+        try (MountContents contents = MountContents.open(team.server.database().namespace(), "default",
+                ContentOptions.DEFAULT)) {
+            Dataset dataset = new Dataset(contents, EntryPath.of(first.dataset()));
+            try (WorkingCopy copy = new WorkingCopy(path, false, dataset, new WorkingCopy.Setting(environment,
+                    new LocalTree.Exclusions(List.of(), true), new Transfers(1, _ -> {}), false))) {
+                assertThrows(FolderDatabase.Killed.class, () -> copy.push(first.resolve(dataset),
+                        new Push.Options(new CommitLabel("v2", "", ""), false, false, false), true, _ -> {},
+                        version -> {
+                            (writesPointer ? first.to(version) : first).write(path.pointerFile());
+                            throw new FolderDatabase.Killed();
+                        }));
+            }
+        }
+        assertContains("; 0 bytes", repo.ok("push --label v2").out());
+        assertEquals("v2", Pointer.read(path.pointerFile()).label());
+        repo.ok("pull @v1");
+        assertEquals(Map.of("a", "one"), read(data));
     }
 
     @Test

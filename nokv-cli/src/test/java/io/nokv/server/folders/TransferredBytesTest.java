@@ -56,8 +56,6 @@ class TransferredBytesTest {
         git("add -A; commit -q -m " + label + "; tag " + label);
     }
 
-    
-
     private static final int MIB = 1 << 20;
     private static final Pattern BYTES = Pattern.compile("(\\d+) bytes transferred");
 
@@ -66,7 +64,13 @@ class TransferredBytesTest {
     }
 
     private long storedBytes() throws IOException {
-        return Folders.blobs(team.admin.file("nokv-data-blobs")).stream().mapToLong(blob -> blob.toFile().length()).sum();
+        return Folders.blobs(team.admin.file("nokv-data-blobs")).stream().mapToLong(blob -> blob.toFile().length())
+                .sum();
+    }
+
+    /** Allows for the checksums in the blobs. */
+    private static void assertStored(long expected, long stored) {
+        assertTrue(stored >= expected && stored < expected + 1_000, stored + " bytes instead of " + expected);
     }
 
     private static List<Path> entries(Path cache) throws IOException {
@@ -119,7 +123,7 @@ class TransferredBytesTest {
         write(data, "almost", big.substring(1) + "c");
         commit("v1", "kept", "kept");
         long stored = storedBytes();
-        assertEquals(2 * MIB + 5_000, stored, 1_000);
+        assertStored(2L * MIB + 5_000, stored);
         for (String file : List.of("almost", "big0", "big1", "big2")) {
             Files.delete(data.resolve(file));
         }
@@ -156,7 +160,7 @@ class TransferredBytesTest {
             long stored = storedBytes();
             long sent = moved(writer, "push --label r" + round);
             assertTrue(sent <= 3 * MIB, "sent " + sent);
-            assertEquals(sent, storedBytes() - stored, 1_000);
+            assertStored(sent, storedBytes() - stored);
             assertEquals(sent, moved(reader, "pull @r" + round));
             assertArrayEquals(bytes, Files.readAllBytes(reader.file("table")));
         }

@@ -72,7 +72,8 @@ class VersionHistoryTest {
     private static Map<String, String> log(UserShell shell) throws IOException {
         Map<String, String> versions = new TreeMap<>();
         JsonMapper.builder().build().readTree(shell.ok("log --json").out()).forEach(row -> versions.put(
-                row.get("label").asText(), row.get("parents").toString().replace("\"", "") + " " + row.get("state").asText()));
+                row.get("label").asText(),
+                row.get("parents").toString().replace("\"", "") + " " + row.get("state").asText()));
         return versions;
     }
 
@@ -208,7 +209,8 @@ class VersionHistoryTest {
     @Test
     void pruneKeepsWhatGitOrAMergeNeeds() throws IOException {
         commit("v1", "a", "one");
-        for (String label : List.of("tried", "fork", "stashed", "stashed-later", "staged", "elsewhere", "dropped", "last")) {
+        for (String label : List.of("tried", "fork", "stashed", "stashed-later", "staged", "elsewhere", "dropped",
+                "last")) {
             write(data, label, label);
             repo.ok("push --label " + label);
             if (label.startsWith("stashed")) {
@@ -218,7 +220,8 @@ class VersionHistoryTest {
                 git("add data.nokv");
             } else if (label.equals("elsewhere")) {
                 git("worktree add -q --detach ../second");
-                Files.copy(repo.file("data.nokv"), repo.file("../second/data.nokv"), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(repo.file("data.nokv"), repo.file("../second/data.nokv"),
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         }
         repo.ok("pull @v1");

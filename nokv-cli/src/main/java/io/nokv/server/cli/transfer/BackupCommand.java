@@ -166,7 +166,8 @@ public final class BackupCommand implements Callable<Integer> {
                                 + blobs);
             } else if (!includesBlobs() && !withoutBlobs && open.namespace().mounts().stream()
                     .anyMatch(mount -> mount.has(MountOption.SERVE_BLOBS) && !mount.storage().blobStore().isEmpty())) {
-                terminal.err().println("note: this backup contains no blobs; to keep the bytes of the files, add --blobs");
+                terminal.err()
+                        .println("note: this backup contains no blobs; to keep the bytes of the files, add --blobs");
             }
             List<String> losses = result.added().backup().losses();
             if (!losses.isEmpty()) {

@@ -153,8 +153,9 @@ abstract class FolderCommand implements Callable<Integer> {
                     Pointer pointer = Pointer.read(path.pointerFile());
                     if ((named != null && !parse(named).equals(parse(pointer.dataset())))
                             || (mount != null && !mount.equals(pointer.mount()))) {
-                        throw new IOException(path.relative() + " is tracked in " + pointer.mount() + ":" + pointer.dataset()
-                                + "; to use another dataset once, pass --state DIR");
+                        throw new IOException(
+                                path.relative() + " is tracked in " + pointer.mount() + ":" + pointer.dataset()
+                                        + "; to use another dataset once, pass --state DIR");
                     }
                     Dataset dataset = session.open(path, pointer);
                     try (WorkingCopy copy = session.workingCopy(path, pointer.isFile(), dataset, transfers, dryRun);
@@ -163,7 +164,8 @@ abstract class FolderCommand implements Callable<Integer> {
                         outcomes.add(transfer.run(path, pointer, dataset, copy));
                     }
                 } catch (IOException | NamespaceException | CommandFailure e) {
-                    if (paths.size() == 1 || (e instanceof CommandFailure failure && failure.exitCode() == ExitCode.UNAVAILABLE)) {
+                    if (paths.size() == 1
+                            || (e instanceof CommandFailure failure && failure.exitCode() == ExitCode.UNAVAILABLE)) {
                         throw e;
                     }
                     errors.add(path.relative() + ": " + describe(e));
@@ -210,15 +212,18 @@ abstract class FolderCommand implements Callable<Integer> {
     }
 
     private void printSummaries(List<Outcome> outcomes) {
-        Table table = new Table("mount", "path", "label", "version", "created", "changed", "removed", "transferred_files",
+        Table table = new Table("mount", "path", "label", "version", "created", "changed", "removed",
+                "transferred_files",
                 "transferred_bytes", "kept_changes");
         for (Outcome one : outcomes) {
             Report report = one.report;
             table.row(one.mount, one.path, one.label, report.version(), report.count(Report.Kind.CREATED),
-                    report.count(Report.Kind.CHANGED), report.count(Report.Kind.REMOVED), report.files(), report.bytes(),
+                    report.count(Report.Kind.CHANGED), report.count(Report.Kind.REMOVED), report.files(),
+                    report.bytes(),
                     report.keptChanges());
             if (!json) {
-                terminal.out().println(summary(dryRun ? "would " + verb : verb + "ed", one.path, one.label, report, dryRun));
+                terminal.out()
+                        .println(summary(dryRun ? "would " + verb : verb + "ed", one.path, one.label, report, dryRun));
             }
         }
         if (json) {
@@ -249,7 +254,8 @@ abstract class FolderCommand implements Callable<Integer> {
         if (folder == null) {
             throw new CommandFailure(ExitCode.USAGE,
                     "neither the working directory nor one above it has been pushed or pulled;"
-                            + " start with nokv track, or name the folder and the dataset, as nokv " + verb + " --help shows");
+                            + " start with nokv track, or name the folder and the dataset, as nokv " + verb
+                            + " --help shows");
         }
         // The parent of a symlink's target is not the directory of the symlink.
         return Files.exists(folder) && folder.toString().contains("..") ? folder.toRealPath() : folder.normalize();

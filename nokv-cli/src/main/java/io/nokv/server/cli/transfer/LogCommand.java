@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv log}: lists the versions of tracked paths. */
 @Command(name = "log", description = {"Lists the versions of tracked folders and files, with their parents.",
-        "It includes all branches, and the retired versions from which others descend."}, footer = {"", "Example: nokv log images"})
+        "It includes all branches, and the retired versions from which others descend."}, footer = {"",
+                "Example: nokv log images"})
 public final class LogCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "The tracked path. Default: the folder around the working directory, or all of them.")
     private @Nullable String argument;

@@ -128,23 +128,29 @@ public final class MergeCommand implements Callable<Integer> {
             }
         }
         if (!isResolved) {
-            throw new CommandFailure(ExitCode.USAGE, "Git has no conflict between two versions of a pointer; name the label to merge");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "Git has no conflict between two versions of a pointer; name the label to merge");
         }
     }
 
     /** Merges from Git's ancestor, which differs from the common one in a rebase or a revert. It is empty if both sides have added the pointer. */
-    private Pointer mergeTexts(TrackedSession session, TrackedPath path, String ancestorText, String ourText, String theirText)
+    private Pointer mergeTexts(TrackedSession session, TrackedPath path, String ancestorText, String ourText,
+            String theirText)
             throws IOException {
         String name = path.relative() + Pointer.SUFFIX;
         Pointer ours = Pointer.parse(ourText, "our " + name);
         Pointer theirs = Pointer.parse(theirText, "their " + name);
         if (base == null && ancestorText.contains("<<<<<<<")) {
-            throw new IOException("the common ancestors of " + name + " conflict; name one with nokv merge --base LABEL");
+            throw new IOException(
+                    "the common ancestors of " + name + " conflict; name one with nokv merge --base LABEL");
         }
-        Pointer ancestor = base != null || ancestorText.isBlank() ? null : Pointer.parse(ancestorText, "the ancestor of " + name);
+        Pointer ancestor = base != null || ancestorText.isBlank()
+                ? null
+                : Pointer.parse(ancestorText, "the ancestor of " + name);
         if (!ours.hasDatasetOf(theirs) || (ancestor != null && !ours.hasDatasetOf(ancestor))) {
-            throw new IOException("the sides of " + name + " name different datasets; choose one with git checkout --ours or"
-                    + " --theirs");
+            throw new IOException(
+                    "the sides of " + name + " name different datasets; choose one with git checkout --ours or"
+                            + " --theirs");
         }
         Dataset dataset = session.open(path, ours);
         return ours.to(merge(path, dataset, ancestor, ours, theirs.resolve(dataset)));

@@ -28,7 +28,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code nokv prune}: lists and retires the labels that a Git repository does not need. */
-@Command(name = "prune", description = {"Lists the labels that a Git repository no longer needs, and retires those that you confirm.",
+@Command(name = "prune", description = {
+        "Lists the labels that a Git repository no longer needs, and retires those that you confirm.",
         "No reachable commit, stash or work tree names them, and no merge needs them. Other repositories, unfetched branches and jobs may still use them."}, footer = {
                 "", "Example: nokv prune", "         nokv prune --retire try-1 --retire /datasets/images@try-2"})
 public final class PruneCommand implements Callable<Integer> {
@@ -96,7 +97,8 @@ public final class PruneCommand implements Callable<Integer> {
             GitReferences.Place place = named.getKey();
             Dataset dataset = mounts.contains(place.mount()) ? session.open(place.mount(), place.dataset()) : null;
             // A pointer to another database says nothing about the same path in this one.
-            if (dataset != null && dataset.versions().stream().anyMatch(one -> named.getValue().contains(one.readVersion()))) {
+            if (dataset != null
+                    && dataset.versions().stream().anyMatch(one -> named.getValue().contains(one.readVersion()))) {
                 List<SnapshotInfo> labels = new VersionHistory(dataset).unneeded(references.versions);
                 List<Long> sizes = dataset.sizes(labels);
                 HeldSpace held = HeldSpace.ofBlobs(session.namespace(), place.mount());

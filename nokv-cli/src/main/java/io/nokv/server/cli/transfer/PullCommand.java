@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv pull}: updates a folder to a version of a directory. */
 @Command(name = "pull", description = {"Updates tracked folders and files to the versions that their pointers name.",
-        "It downloads only what differs, verifies it, and keeps local changes. With PATH and DIR, it pulls any directory into any folder."}, footer = {"",
+        "It downloads only what differs, verifies it, and keeps local changes. With PATH and DIR, it pulls any directory into any folder."}, footer = {
+                "",
                 "Example: nokv pull", "         nokv pull images@v1"})
 public final class PullCommand extends FolderCommand {
     /** The values of {@code --winner}. */
@@ -83,19 +84,22 @@ public final class PullCommand extends FolderCommand {
             return forEachTracked(label == null && only.isEmpty() ? tracked : List.of(TrackedSession.single(tracked)),
                     destination == null ? null : path, transfers, this::pullTracked);
         } else if (destination == null && !path.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escape(path) + " is not tracked, and the name of the"
-                    + " folder is empty; use . for the working directory");
+            throw new CommandFailure(ExitCode.USAGE,
+                    ControlCharacters.escape(path) + " is not tracked, and the name of the"
+                            + " folder is empty; use . for the working directory");
         }
         Report report = pullFolder(transfers);
         return List.of(new Outcome(mount(), path, label, "", report, PullCommand::explainConflicts));
     }
 
-    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy) throws IOException {
+    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy)
+            throws IOException {
         SnapshotInfo version = label != null
                 ? dataset.version(label)
                 : latest || destination != null
                         ? dataset.versions().stream().findFirst()
-                                .orElseThrow(() -> new IOException(pointer.dataset() + " has no version that you may read"))
+                                .orElseThrow(
+                                        () -> new IOException(pointer.dataset() + " has no version that you may read"))
                         : pointer.resolve(dataset);
         Report report = copy.pull(version, options(pointer.to(version).equals(pointer), tracked.localDirectory()));
         if (!dryRun && only.isEmpty() && report.conflicts().isEmpty()) {

@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv push}: publishes a folder as a labelled version of a directory. */
-@Command(name = "push", description = {"Publishes the changes of tracked folders and files as new versions, and updates their pointers.",
+@Command(name = "push", description = {
+        "Publishes the changes of tracked folders and files as new versions, and updates their pointers.",
         "It uploads only what differs. With SRC and PATH, it publishes any folder, and fails if that would undo a change that the folder has not pulled."}, footer = {
                 "", "Example: nokv push images --label v2 -m \"Relabel the night scenes\""})
 public final class PushCommand extends FolderCommand {
@@ -92,7 +93,8 @@ public final class PushCommand extends FolderCommand {
                 "a push needs a label that has no / or @ and is no version number, such as --label v1");
     }
 
-    private Outcome pushTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy) throws IOException {
+    private Outcome pushTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy)
+            throws IOException {
         WorkingCopy.Pushed pushed = copy.push(pointer.resolve(dataset),
                 new Push.Options(TrackedSession.label(label, message), force, verify, dryRun), label != null, fact -> {
                     if (!replace && !dryRun) {
@@ -104,7 +106,8 @@ public final class PushCommand extends FolderCommand {
                 }, TrackedSession.update(tracked, pointer));
         SnapshotInfo version = pushed.version();
         return new Outcome(pointer.mount(), pointer.dataset(), version == null ? label : version.label(),
-                prefix(tracked, pointer), pushed.report(), paths -> WorkingCopy.explainUnlabelled(pointer.dataset(), paths));
+                prefix(tracked, pointer), pushed.report(),
+                paths -> WorkingCopy.explainUnlabelled(pointer.dataset(), paths));
     }
 
     private Report pushUntracked(Push.Options options, Transfers transfers) throws IOException {

@@ -83,7 +83,8 @@ public final class TrackCommand implements Callable<Integer> {
                 pointer = start(path, target, first, session);
             } else if ((named != null && !FolderCommand.parse(named).equals(FolderCommand.parse(pointer.dataset())))
                     || (label != null && !label.equals(pointer.label()))) {
-                throw new IOException(path.relative() + " is already tracked as " + pointer.dataset() + "@" + pointer.label()
+                throw new IOException(path.relative() + " is already tracked as " + pointer.dataset() + "@"
+                        + pointer.label()
                         + "; publish its changes with nokv push, or delete its pointer to choose another dataset");
             }
             if (target != null) {
@@ -93,8 +94,9 @@ public final class TrackCommand implements Callable<Integer> {
                 }
             }
             GitSetup.track(path, terminal.environment(), progress);
-            terminal.out().println(path.relative() + Pointer.SUFFIX + " names " + pointer.dataset() + "@" + pointer.label()
-                    + "; commit it with .gitignore and .gitattributes");
+            terminal.out()
+                    .println(path.relative() + Pointer.SUFFIX + " names " + pointer.dataset() + "@" + pointer.label()
+                            + "; commit it with .gitignore and .gitattributes");
             return ExitCode.OK;
         } catch (IOException | InvalidPathException e) {
             throw FolderCommand.failure("track", e);
@@ -106,18 +108,22 @@ public final class TrackCommand implements Callable<Integer> {
         Path data = environment.directory().resolve(local).normalize();
         Path parent = data.getParent();
         if (parent == null || Project.find(parent, environment) == null) {
-            throw new IOException(data + " is not inside a project, which names its server; run nokv init or nokv init --url"
-                    + " in the root of the repository");
+            throw new IOException(
+                    data + " is not inside a project, which names its server; run nokv init or nokv init --url"
+                            + " in the root of the repository");
         }
         TrackedPath path = TrackedPath.of(data, environment);
         TrackedPath above = TrackedPath.around(parent, environment);
-        if (!TrackedPath.isPointerName(path.name() + Pointer.SUFFIX) || path.name().chars().anyMatch(Character::isISOControl)) {
-            throw new IOException("the name " + path.name() + " is hidden, is NoKV's own or has a control character; rename it");
+        if (!TrackedPath.isPointerName(path.name() + Pointer.SUFFIX)
+                || path.name().chars().anyMatch(Character::isISOControl)) {
+            throw new IOException(
+                    "the name " + path.name() + " is hidden, is NoKV's own or has a control character; rename it");
         } else if (above != null) {
             throw new IOException(above.relative() + " is tracked, which includes " + path.relative());
         } else if (Files.isDirectory(data) && !path.hasPointer()
                 && (Project.isMarked(data) || !TrackedPath.findAll(data, environment).isEmpty())) {
-            throw new IOException(path.relative() + " contains a project or a pointer; track the paths in it one by one");
+            throw new IOException(
+                    path.relative() + " contains a project or a pointer; track the paths in it one by one");
         } else if (Files.exists(path.data(), LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(path.data())
                 && !Files.isRegularFile(path.data(), LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(path.relative() + " is neither a folder nor a regular file");
@@ -131,18 +137,22 @@ public final class TrackCommand implements Callable<Integer> {
         EntryPath directory = FolderCommand
                 .parse(named != null ? named : target != null ? target.dataset() : "/datasets/" + path.name());
         if (directory.name() == null) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot track the root of a mount; name a directory, such as /datasets/images");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "cannot track the root of a mount; name a directory, such as /datasets/images");
         }
-        Pointer unversioned = new Pointer(mount != null ? mount : target != null ? target.mount() : where.config().mount(),
+        Pointer unversioned = new Pointer(
+                mount != null ? mount : target != null ? target.mount() : where.config().mount(),
                 directory.toString(), Files.isRegularFile(path.data()), first.name(), 0);
         Dataset dataset = session.open(path, unversioned);
-        boolean isConverted = target != null && named == null;
+        boolean isConverted = target != null && target.mount().equals(unversioned.mount())
+                && FolderCommand.parse(target.dataset()).equals(directory);
         if (isConverted || !dataset.isEmpty() || !dataset.versions().isEmpty()) {
             Pointer pointer = unversioned.to(existingVersion(dataset, isConverted ? target : null, first));
             Files.createDirectories(path.directory());
             pointer.write(path.pointerFile());
             if (!isConverted) {
-                progress.notice("the dataset exists, so nothing was published; nokv status compares it with " + path.relative());
+                progress.notice("the dataset exists, so nothing was published; nokv status compares it with "
+                        + path.relative());
             }
             return pointer;
         } else if (Files.notExists(path.data())) {
@@ -161,12 +171,14 @@ public final class TrackCommand implements Callable<Integer> {
         return Pointer.read(path.pointerFile());
     }
 
-    private SnapshotInfo existingVersion(Dataset dataset, @Nullable FolderTarget target, CommitLabel first) throws IOException {
+    private SnapshotInfo existingVersion(Dataset dataset, @Nullable FolderTarget target, CommitLabel first)
+            throws IOException {
         // This also proves that the project has the folder's database.
         TreeRef recorded = target == null ? null : target.resolve(dataset);
         if (!accept) {
             progress.confirm(dataset.path() + " exists. Once it is tracked, its live directory has the last push of any"
-                    + " branch, so programs that read it must read a label instead", "Track it?", "if they do, pass --accept");
+                    + " branch, so programs that read it must read a label instead", "Track it?",
+                    "if they do, pass --accept");
         }
         SnapshotInfo found = dataset.versions().stream().filter(one -> label != null
                 ? one.label().equals(label)

@@ -79,8 +79,9 @@ final class TrackedSession implements AutoCloseable {
     static List<TrackedPath> require(@Nullable String argument, Environment environment) throws IOException {
         List<TrackedPath> paths = select(argument, environment);
         if (paths.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escape(argument == null ? "nothing here" : argument)
-                    + (argument == null ? " is" : " is not") + " tracked; start with nokv track");
+            throw new CommandFailure(ExitCode.USAGE,
+                    ControlCharacters.escape(argument == null ? "nothing here" : argument)
+                            + (argument == null ? " is" : " is not") + " tracked; start with nokv track");
         }
         return paths;
     }
@@ -149,8 +150,9 @@ final class TrackedSession implements AutoCloseable {
     static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read) {
         return version -> {
             if (!Pointer.read(path.pointerFile()).equals(read)) {
-                throw new IOException(path.pointerFile() + " changed while the command was running; select the version with"
-                        + " nokv pull " + path.relative() + "@" + version.label());
+                throw new IOException(
+                        path.pointerFile() + " changed while the command was running; select the version with"
+                                + " nokv pull " + path.relative() + "@" + version.label());
             } else if (!read.to(version).equals(read)) {
                 read.to(version).write(path.pointerFile());
             }
@@ -160,7 +162,8 @@ final class TrackedSession implements AutoCloseable {
     static WorkingCopy.Confirmation symlinkConfirmation(TransferProgress progress, boolean isAccepted) {
         return fact -> {
             if (!isAccepted) {
-                progress.confirm(fact, "Read and write the files there?", "if you have created it, push or pull with --accept");
+                progress.confirm(fact, "Read and write the files there?",
+                        "if you have created it, push or pull with --accept");
             }
         };
     }

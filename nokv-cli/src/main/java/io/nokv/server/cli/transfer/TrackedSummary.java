@@ -32,7 +32,8 @@ public record TrackedSummary(List<TrackedPath> paths, NamespaceArguments where, 
             Path root = TrackedPath.findRoot(environment.directory(), environment);
             return new TrackedSummary(root != null && TrackedPath.isUsedIn(root)
                     ? TrackedSession.select(null, environment)
-                    : Stream.ofNullable(TrackedPath.around(environment.directory(), environment)).toList(), where, terminal);
+                    : Stream.ofNullable(TrackedPath.around(environment.directory(), environment)).toList(), where,
+                    terminal);
         } catch (IOException | InvalidPathException e) {
             throw FolderCommand.failure("find the tracked paths", e);
         }

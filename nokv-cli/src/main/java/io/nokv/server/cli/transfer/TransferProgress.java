@@ -52,7 +52,8 @@ final class TransferProgress implements Transfers.Listener {
      */
     synchronized void confirm(String fact, String question, String remedy) {
         boolean wasShown = hide();
-        if (!terminal.interactiveInput() || !terminal.confirms("nokv: " + ControlCharacters.escape(fact) + ". " + question)) {
+        if (!terminal.interactiveInput()
+                || !terminal.confirms("nokv: " + ControlCharacters.escape(fact) + ". " + question)) {
             throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escape(fact) + "; " + remedy);
         }
         line = wasShown ? new StatusLine(terminal, this::status) : null;

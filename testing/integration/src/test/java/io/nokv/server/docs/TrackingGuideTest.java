@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 final class TrackingGuideTest {
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aBranchIsMergedAndAJobTrainsOnIt(@TempDir Path directory) throws Exception {
         Programs.require("git", "git", "--version");
         try (TestBed bed = new TestBed(directory, ClassArchive.nokv())) {

@@ -34,7 +34,6 @@ final class VersionGuidesTest {
             runpy.run_path(sys.argv[0])
             """;
 
-    
     @TempDir
     private Path top;
     private UserShell shell;
