@@ -97,7 +97,8 @@ final class NokvTargets {
             gateway.environment().putAll(minio.environment());
             DelayedNetwork network = daemons.own(new DelayedNetwork());
             network.setRoundTrip(latency);
-            gateway.command().addAll(List.of("--endpoint", "http://127.0.0.1:" + network.proxy(minio.endpoint().getPort())));
+            gateway.command()
+                    .addAll(List.of("--endpoint", "http://127.0.0.1:" + network.proxy(minio.endpoint().getPort())));
             storage = MountStorage.NONE.withBlobStore("s3://" + MinioServer.BUCKET);
         } else {
             storage = MountStorage.NONE.withBlobStore(daemons.directory(kind + "/blobs").toString());

@@ -107,13 +107,15 @@ final class TeamSqlBenchmark implements Callable<Integer> {
 
     private static void load(PostgresServer primary) throws SQLException {
         try (Connection admin = primary.connect(Map.of())) {
-            execute(admin, """
-                    CREATE USER ada
-                    CREATE TABLE files (inode bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, path text COLLATE "C" UNIQUE, type text DEFAULT 'FILE', size bigint, uid bigint)
-                    ALTER TABLE files ENABLE ROW LEVEL SECURITY
-                    CREATE POLICY granted ON files TO ada USING (path LIKE '/data/%' OR path LIKE '/out/%')
-                    GRANT SELECT, INSERT ON files TO ada
-                    """ + FILES + "\n" + TABLES + "VACUUM ANALYZE");
+            execute(admin,
+                    """
+                            CREATE USER ada
+                            CREATE TABLE files (inode bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, path text COLLATE "C" UNIQUE, type text DEFAULT 'FILE', size bigint, uid bigint)
+                            ALTER TABLE files ENABLE ROW LEVEL SECURITY
+                            CREATE POLICY granted ON files TO ada USING (path LIKE '/data/%' OR path LIKE '/out/%')
+                            GRANT SELECT, INSERT ON files TO ada
+                            """
+                            + FILES + "\n" + TABLES + "VACUUM ANALYZE");
         }
     }
 
@@ -174,7 +176,8 @@ final class TeamSqlBenchmark implements Callable<Integer> {
 
     /** Prints PostgreSQL's median time, and that time divided by the median of each client of NoKV. */
     private void print(Connection peer, List<Connection> clients) throws SQLException {
-        System.out.println("| Work | PostgreSQL, ms | pgJDBC: the root's leader; the other nodes | NoKV's driver |\n|---|---|---|---|");
+        System.out.println(
+                "| Work | PostgreSQL, ms | pgJDBC: the root's leader; the other nodes | NoKV's driver |\n|---|---|---|---|");
         List<double[]> statements = new ArrayList<>();
         for (TeamWork work : TeamWork.values()) {
             double theirs = medianMillis(work, peer);
@@ -187,10 +190,11 @@ final class TeamSqlBenchmark implements Callable<Integer> {
                 statements.add(ratios);
             }
         }
-        System.out.println("| The median, without the reports | | " + cells(IntStream.range(0, clients.size()).mapToDouble(i -> {
-            double[] sorted = statements.stream().mapToDouble(ratios -> ratios[i]).sorted().toArray();
-            return (sorted[sorted.length / 2] + sorted[(sorted.length - 1) / 2]) / 2;
-        }).toArray()) + " |");
+        System.out.println(
+                "| The median, without the reports | | " + cells(IntStream.range(0, clients.size()).mapToDouble(i -> {
+                    double[] sorted = statements.stream().mapToDouble(ratios -> ratios[i]).sorted().toArray();
+                    return (sorted[sorted.length / 2] + sorted[(sorted.length - 1) / 2]) / 2;
+                }).toArray()) + " |");
     }
 
     private static String cells(double[] ratios) {

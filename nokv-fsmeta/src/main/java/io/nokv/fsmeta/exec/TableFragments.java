@@ -52,7 +52,8 @@ public final class TableFragments implements RegionScans {
     private final byte[] writes;
     private final boolean listsTrash;
 
-    private TableFragments(NamespaceReads reads, RemoteReads.Fragments remote, Table table, List<Span> spans, byte[] writes,
+    private TableFragments(NamespaceReads reads, RemoteReads.Fragments remote, Table table, List<Span> spans,
+            byte[] writes,
             boolean listsTrash) {
         this.reads = reads;
         this.remote = remote;
@@ -66,7 +67,9 @@ public final class TableFragments implements RegionScans {
     static @Nullable RegionScans of(NamespaceReads reads, Table table, List<Range> ranges) {
         RemoteReads.Fragments remote = reads.view.regions();
         List<Span> spans = spans(reads.mount, ranges);
-        byte[] writes = remote != null && reads.view.remote().isRemote(spans) ? reads.view.uncommitted(MAX_WRITE_BYTES) : null;
+        byte[] writes = remote != null && reads.view.remote().isRemote(spans)
+                ? reads.view.uncommitted(MAX_WRITE_BYTES)
+                : null;
         return remote == null || writes == null
                 ? null
                 : new TableFragments(reads, remote, table, spans, writes,

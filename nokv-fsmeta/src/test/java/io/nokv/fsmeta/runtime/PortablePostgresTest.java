@@ -84,7 +84,8 @@ final class PortablePostgresTest {
 
     @Test
     void aNewStoreCommitsSamplesAndCollectsWithPortableStatements() {
-        PostgresKv kv = PostgresKv.open(relay.address(database), null, 0, "a test", KvOptions.defaults(), ports, _ -> {});
+        PostgresKv kv = PostgresKv.open(relay.address(database), null, 0, "a test", KvOptions.defaults(), ports,
+                _ -> {});
         Runnable collect = () -> {
             clock.passMillis(KvOptions.defaults().retentionMillis() + 10_000);
             kv.collectGarbage();
@@ -98,7 +99,8 @@ final class PortablePostgresTest {
             Timestamp read = kv.readVersion();
             StagedCommit large = kv.staging().begin().apply(read);
             assertNull(large.stage(0, List.of(new Mutation.Put(key("b"), new byte[1], 0))));
-            assertInstanceOf(CommitAnswer.Committed.class, large.commit(new WriteSet(read, List.of(), null, Topics.NONE)));
+            assertInstanceOf(CommitAnswer.Committed.class,
+                    large.commit(new WriteSet(read, List.of(), null, Topics.NONE)));
             large.close();
             Await.until("the staged rows to be resolved", () -> count("segments") == 0);
 

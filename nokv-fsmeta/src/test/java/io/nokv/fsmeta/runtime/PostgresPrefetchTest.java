@@ -34,7 +34,8 @@ final class PostgresPrefetchTest {
         try (Txn txn = store.runner.begin()) {
             for (int i = 0; i < KEYS; i++) {
                 if (i < 6 || random.nextBoolean()) {
-                    txn.put(numbered(i), new byte[i < 6 && store.acknowledged.isEmpty() ? 900_000 : random.nextInt(40)]);
+                    txn.put(numbered(i),
+                            new byte[i < 6 && store.acknowledged.isEmpty() ? 900_000 : random.nextInt(40)]);
                 } else if (random.nextInt(4) == 0) {
                     txn.delete(numbered(i));
                 }

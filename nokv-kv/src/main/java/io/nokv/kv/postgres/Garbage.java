@@ -54,7 +54,8 @@ final class Garbage {
             + " WHERE l.at = needed.at AND l.key = needed.key) IS NULL)";
 
     /** Keeps the entry of a key that {@link #RELIST} must list first. CockroachDB lets a statement change each table only once. */
-    private static final String LEFTOVERS = DUE + ", gone AS (DELETE FROM nokv.rows WHERE key = ANY (ARRAY(SELECT key FROM needed WHERE at IS NULL))"
+    private static final String LEFTOVERS = DUE
+            + ", gone AS (DELETE FROM nokv.rows WHERE key = ANY (ARRAY(SELECT key FROM needed WHERE at IS NULL))"
             + IS_DEAD + " RETURNING 1),"
             + " done AS (DELETE FROM nokv.leftovers WHERE (at, key) IN (SELECT at, key FROM due"
             + " WHERE key NOT IN (SELECT key FROM unlisted) EXCEPT SELECT at, key FROM needed) RETURNING 1)"

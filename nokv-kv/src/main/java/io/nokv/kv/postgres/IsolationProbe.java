@@ -36,9 +36,10 @@ final class IsolationProbe {
             return !seen.isEmpty() && seen.getFirst() >= written;
         });
         if (!seesLaterCommits) {
-            throw new NokvException(FailureCode.IO_ERROR, "servers that share a PostgreSQL store (store.active) need the"
-                    + " isolation level READ COMMITTED, but a transaction at that level did not see a later commit; on"
-                    + " YugabyteDB, set yb_enable_read_committed_isolation");
+            throw new NokvException(FailureCode.IO_ERROR,
+                    "servers that share a PostgreSQL store (store.active) need the"
+                            + " isolation level READ COMMITTED, but a transaction at that level did not see a later commit; on"
+                            + " YugabyteDB, set yb_enable_read_committed_isolation");
         }
     }
 }

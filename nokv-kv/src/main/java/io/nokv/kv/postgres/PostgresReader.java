@@ -177,7 +177,8 @@ final class PostgresReader implements RangeReader {
             return prefixes;
         }
         boolean isCut = values.size() < distinct.size()
-                || rows.stream().mapToLong(row -> row.key.length + row.bytes + ROW_BYTES).sum() >= Math.max(1, maxBytes);
+                || rows.stream().mapToLong(row -> row.key.length + row.bytes + ROW_BYTES).sum() >= Math.max(1,
+                        maxBytes);
         int reached = isCut ? rows.getLast().place : others.size() + 1;
         Map<Integer, List<Row>> byRange = rows.stream().filter(row -> values.containsKey(row.key))
                 .collect(Collectors.groupingBy(Row::place));

@@ -80,7 +80,8 @@ final class Schema {
                     CREATE TABLE IF NOT EXISTS nokv.writers (slot bigint NOT NULL, owner text NOT NULL, batch bigint NOT NULL,
                     version bigint NOT NULL, logged bigint NOT NULL, PRIMARY KEY (slot ASC, version ASC))""",
             MARKS_INDEX, CLAIMS, SEGMENTS, DECISIONS, READABLE,
-            "WITH won AS (" + ALL_READABLE + " RETURNING 1), slots AS (INSERT INTO nokv.writers SELECT slot, '', 0, 0, 0"
+            "WITH won AS (" + ALL_READABLE
+                    + " RETURNING 1), slots AS (INSERT INTO nokv.writers SELECT slot, '', 0, 0, 0"
                     + " FROM won, generate_series(0, " + (VersionStripes.SLOTS - 1) + ") AS s (slot) RETURNING 1)"
                     + " INSERT INTO nokv.store SELECT 1, " + StorageFormat.NEWEST
                     + ", '', '', 0, now(), 0, 0, 0, 0, 0, 0 FROM won");

@@ -68,7 +68,8 @@ final class TableSamples {
         String sample = hasPages()
                 ? "SELECT key FROM nokv.rows TABLESAMPLE SYSTEM ("
                         + Math.min(100,
-                                100.0 * count * PAGE_BYTES / Math.max(1, number("SELECT pg_relation_size('nokv.rows')")))
+                                100.0 * count * PAGE_BYTES
+                                        / Math.max(1, number("SELECT pg_relation_size('nokv.rows')")))
                         + ") WHERE key >= ? AND key < ? AND random() < 0.03"
                 : "SELECT key FROM (SELECT key FROM nokv.rows WHERE key >= ? AND key < ? ORDER BY random() LIMIT "
                         + count + ") AS sampled";

@@ -524,7 +524,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
         }
         s.cursor = new RowCursor(c.rowsForClient(result, s.prepared.columns()),
-                s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), s.prepared.isRepeatable(), c.keptFrames);
+                s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), s.prepared.isRepeatable(),
+                c.keptFrames);
         Frame first = read(c, s, 0, firstFrameRows);
         if (first.done) {
             s.closeCursor();

@@ -56,14 +56,16 @@ final class PostgresStoreTripsTest {
             PostgresAddress address = relay.address(postgres.database());
             relay.inject(request -> {
                 if (OF_ROWS.contains(request.point())) {
- requests.incrementAndGet();
-}
+                    requests.incrementAndGet();
+                }
                 return null;
             });
             try (SqlUnderTest sql = new SqlUnderTest(NamespaceUnderTest.open(ports -> isActive
                     ? new SharedPostgresTxnRunner(SharedPostgresKv.open(address, null,
-                            new SharedOptions("a test", "127.0.0.1:1", 600_000, null), KvOptions.defaults(), ports, _ -> {}))
-                    : new KvTxnRunner(PostgresKv.open(address, null, 16 << 20, "a test", KvOptions.defaults(), ports, _ -> {}))))) {
+                            new SharedOptions("a test", "127.0.0.1:1", 600_000, null), KvOptions.defaults(), ports,
+                            _ -> {}))
+                    : new KvTxnRunner(PostgresKv.open(address, null, 16 << 20, "a test", KvOptions.defaults(), ports,
+                            _ -> {}))))) {
                 // From its first use, a new leader of the row locks waits for those of its predecessor.
                 sql.update("INSERT INTO files (path) VALUES ('/first')");
                 sql.update("UPDATE files SET size = 1 WHERE path = '/first'");
@@ -81,19 +83,28 @@ final class PostgresStoreTripsTest {
                 CREATE TABLE samples (id bigint PRIMARY KEY, batch int, inode bigint, score bigint)
                 CREATE INDEX ON samples (batch)
                 INSERT INTO samples SELECT size, size / 100, inode, 0 FROM files WHERE type = 'FILE' AND path LIKE '/data/%'
-                """.lines().forEach(sql::update);
+                """
+                .lines().forEach(sql::update);
         // An active server has no cache of rows.
         assertAll(
-                budget("a row by key", isActive ? 7 : 3, run -> assertEquals(1, sql.rows("SELECT * FROM samples WHERE id = ?", run).size())),
-                budget("a file by path", isActive ? 7 : 3, _ -> assertEquals(7L, sql.value("SELECT size FROM files WHERE path = '/data/d7/f7'"))),
-                budget("an update of a row", isActive ? 7 : 3, run -> sql.update("UPDATE samples SET score = 1 WHERE id = ?", run)),
-                budget("a new file", isActive ? 7 : 3, run -> sql.update("INSERT INTO files (path) VALUES (?)", "/other/d0/f" + run)),
-                budget("an update of a file", isActive ? 7 : 3, run -> sql.update("UPDATE files SET size = 1 WHERE path = ?", "/other/d0/f" + run)),
-                budget("a deleted file", isActive ? 7 : 3, run -> sql.update("DELETE FROM files WHERE path = ?", "/other/d0/f" + run)),
+                budget("a row by key", isActive ? 7 : 3,
+                        run -> assertEquals(1, sql.rows("SELECT * FROM samples WHERE id = ?", run).size())),
+                budget("a file by path", isActive ? 7 : 3,
+                        _ -> assertEquals(7L, sql.value("SELECT size FROM files WHERE path = '/data/d7/f7'"))),
+                budget("an update of a row", isActive ? 7 : 3,
+                        run -> sql.update("UPDATE samples SET score = 1 WHERE id = ?", run)),
+                budget("a new file", isActive ? 7 : 3,
+                        run -> sql.update("INSERT INTO files (path) VALUES (?)", "/other/d0/f" + run)),
+                budget("an update of a file", isActive ? 7 : 3,
+                        run -> sql.update("UPDATE files SET size = 1 WHERE path = ?", "/other/d0/f" + run)),
+                budget("a deleted file", isActive ? 7 : 3,
+                        run -> sql.update("DELETE FROM files WHERE path = ?", "/other/d0/f" + run)),
                 budget("100 rows with their files", isActive ? 16 : 8, run -> assertEquals(100, sql.rows(
-                        "SELECT s.id, f.path, f.size FROM samples s JOIN files f ON f.inode = s.inode WHERE s.batch = ?", run).size())),
+                        "SELECT s.id, f.path, f.size FROM samples s JOIN files f ON f.inode = s.inode WHERE s.batch = ?",
+                        run).size())),
                 budget("the largest files of 200 directories", 20, _ -> assertEquals("/data/d199/f1999", sql.rows(
-                        "SELECT path FROM files WHERE path LIKE '/data/%' ORDER BY size DESC LIMIT 10").getFirst().getFirst())),
+                        "SELECT path FROM files WHERE path LIKE '/data/%' ORDER BY size DESC LIMIT 10").getFirst()
+                        .getFirst())),
                 budget("space by owner of 200 directories", 20, _ -> assertEquals(1, sql.rows(
                         "SELECT uid, sum(size) FROM files WHERE path LIKE '/data/%' GROUP BY uid").size())),
                 budget("the paths of 200 directories", 20,

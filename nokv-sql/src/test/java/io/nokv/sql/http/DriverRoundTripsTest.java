@@ -245,7 +245,8 @@ final class DriverRoundTripsTest {
             assertEquals(3, trips(() -> read(s, narrow, rows)));
             assertEquals(20_000, rows[0]);
             assertEquals(1_000, s.getFetchSize());
-            assertEquals(6, trips(() -> read(s, "SELECT n, repeat('x', 1000) FROM generate_series(1, 5500) n", new int[1])));
+            assertEquals(6,
+                    trips(() -> read(s, "SELECT n, repeat('x', 1000) FROM generate_series(1, 5500) n", new int[1])));
             s.setFetchSize(1_000);
             assertEquals(20, trips(() -> read(s, narrow, new int[1])));
         }
