@@ -62,7 +62,7 @@ public final class LockBatches {
         List<byte[]> keys = all.stream().map(HeldLocks::keyOf).toList();
         AtomicReference<LockBatch.@Nullable Result> response = new AtomicReference<>();
         HeldLocks.Pending pending = held.begin(owner, keys);
-        boolean isValid = false;
+        boolean isValid;
         try {
             held.touch(owner, keys.getFirst());
             calls.rowLocks().forEach(List.of(keys.getFirst()), key -> key,
