@@ -171,7 +171,7 @@ final class SubtreeView {
     /** Whether the entries of a directory are there. */
     boolean lists(long directory) {
         // A granted directory is visible even if it has been removed.
-        return has(directory) && (isRoot(directory) || !Inodes.mayBeDirectory(directory)
+        return has(directory) && ((isRoot(directory) || !Inodes.mayBeDirectory(directory))
                 ? isListable(directory)
                 : isExistingListable(directory));
     }
@@ -208,7 +208,7 @@ final class SubtreeView {
 
     /** Works like {@link #isListable} for a directory that is known to exist, whose permissions may come from the server's cache. */
     private boolean isExistingListable(long directory) {
-        return modes == null || isOnPath(directory)
+        return (modes == null || isOnPath(directory))
                 ? isListable(directory)
                 : listable.get(directory, _ -> retainListable(new long[]{directory}).length > 0);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.vfs.Vfs;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -54,10 +55,12 @@ final class ReportRightsModelTest {
         TestSeed.check(ReportRightsModelTest.class, random -> {
             long visible = 0;
             for (int tree = 0; tree < Tier.size(3, 12) || System.nanoTime() < end; tree++) {
-                // The second kind of cache has room for a few pages, and keeps the others in files.
-                ExecutorOptions options = tree % 3 == 2
-                        ? OPTIONS.withColumnCache(tree % 2 == 0 ? 12_000 : 0, 8).withColumnFileBytes(1 << 20)
-                        : OPTIONS;
+                // The caches are in memory; also in files; and mostly in files, or absent.
+                ExecutorOptions options = switch (tree % 3) {
+                    case 0 -> OPTIONS;
+                    case 1 -> OPTIONS.withColumnFileBytes(1 << 20);
+                    default -> OPTIONS.withColumnCache(tree % 2 == 0 ? 12_000 : 0, 8).withColumnFileBytes(1 << 20);
+                };
                 try (Model model = new Model(random, options)) {
                     for (int round = 0; round < Tier.size(25, 60); round++) {
                         visible += model.round();
@@ -223,6 +226,12 @@ final class ReportRightsModelTest {
 
         private void change(int count) {
             IntStream.range(0, count).forEach(_ -> rights.change(sql.fs.namespace()));
+            Vfs disk = sql.fs.ports.vfs();
+            if (disk != null && random.nextInt(3) == 0 && disk.exists("columns")) {
+                // A scan then takes the names of a cached page from the store.
+                disk.list("columns").stream().filter(name -> name.endsWith(".col") && random.nextBoolean())
+                        .forEach(name -> disk.delete("columns/" + name));
+            }
             if (random.nextInt(16) == 0) {
                 sql.update(hasIndex ? "DROP INDEX by_size" : "CREATE INDEX by_size ON files (size)");
                 hasIndex = !hasIndex;
