@@ -353,6 +353,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public void leavePreparation() {
+            executor.leavePreparation();
+        }
+
+        @Override
         public boolean hasVersion() {
             return executor.hasVersion();
         }

@@ -137,4 +137,7 @@ public interface SqlExecutor extends AutoCloseable {
      * share one request for the latest version. Call it right before {@link #execute}.
      */
     default void joinPreparation() {}
+
+    /** Cancels {@link #joinPreparation} for an execution that has failed before it began. */
+    default void leavePreparation() {}
 }

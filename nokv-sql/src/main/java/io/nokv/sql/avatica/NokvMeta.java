@@ -441,7 +441,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 if (!c.needsNoWait(s)) {
                     WaitFree.requireWaitingThread();
                 }
-                return execute(c, s, List.of(), maxRowsInFirstFrame);
+                return execute(c, s, List.of(), maxRowsInFirstFrame, true);
             } finally {
                 dropWhenFinished(c, s);
             }
@@ -457,7 +457,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public ExecuteResult execute(StatementHandle h, List<TypedValue> values, int maxRowsInFirstFrame) {
         return onStatement(h.connectionId, c -> {
-            if (textOf(h) != null && c.find(h.id) == null) {
+            boolean isNew = textOf(h) != null && c.find(h.id) == null;
+            if (isNew) {
                 c.serves(h.id);
                 prepare(c, h.id, textOf(h), 0);
             }
@@ -472,7 +473,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 WaitFree.refuse();
                 adopt(c, s, plan, s.maxRows);
             }
-            ExecuteResult result = execute(c, s, parameters.values(), maxRowsInFirstFrame);
+            ExecuteResult result = execute(c, s, parameters.values(), maxRowsInFirstFrame, isNew);
             if (plan.kind() == PreparedSql.Kind.CHANGE) {
                 c.notePreparedChange();
             }
@@ -499,7 +500,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         return s;
     }
 
-    private static ExecuteResult execute(ClientConnection c, OpenStatement s, List<Object> values, int firstFrameRows) {
+    /** @param isNew whether this request has prepared the statement */
+    private static ExecuteResult execute(ClientConnection c, OpenStatement s, List<Object> values, int firstFrameRows,
+            boolean isNew) {
         c.serves(s.id);
         s.closeCursor();
         RequestContext context = RequestContext.current();
@@ -515,6 +518,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             c.checkCursors();
         }
         c.noteExecution(s.prepared);
+        if (isNew && s.prepared.isDataStatement()) {
+            c.session.joinPreparation();
+        }
         SqlResult result = c.session.execute(s.prepared, values, s.id,
                 context.maxRows() > 0 ? context.maxRows() : s.maxRows,
                 context.timeoutMillis());

@@ -144,6 +144,11 @@ final class SessionExecutor implements SqlExecutor {
         joinsPreparation = true;
     }
 
+    @Override
+    public void leavePreparation() {
+        joinsPreparation = false;
+    }
+
     /** Runs a query or a change with its scope. The rows of a batch in a transaction count as one statement. */
     @SuppressWarnings("ReferenceEquality") // An equal statement may have been prepared earlier.
     private <T> T inScope(PreparedSql statement, Supplier<T> work) {

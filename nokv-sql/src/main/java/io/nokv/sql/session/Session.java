@@ -139,6 +139,16 @@ public final class Session implements SqlSession {
     @Override
     public SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
+        try {
+            return executeStatement(statement, parameters, statementId, maxRows, timeoutMillis);
+        } finally {
+            // A later execution of the same statement must request its own version.
+            executor.leavePreparation();
+        }
+    }
+
+    private SqlResult executeStatement(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
+            long timeoutMillis) {
         TransactionSettings.Snapshot before = beginStatement();
         int lockMark = transaction.locks().mark();
         try {

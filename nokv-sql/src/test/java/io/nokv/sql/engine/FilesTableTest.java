@@ -18,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -111,12 +112,13 @@ final class FilesTableTest {
 
     /** Counts the calls of the namespace, of its views and of their cursors, and the entries in blocks. */
     private static <T> T counting(Class<T> type, Object target, LongAdder calls) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(Rows.class.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
             calls.increment();
             Object result = method.invoke(target, arguments);
             calls.add(result instanceof EntryBlock block ? block.count() : 0);
-            Class<?> returned = method.getReturnType();
-            return result != null && (returned == NamespaceView.class || returned == Rows.class)
+            Class<?> returned = result instanceof Rows<?> ? Rows.class : method.getReturnType();
+            return result != null
+                    && (returned == NamespaceView.class || returned == Rows.class || returned == LongFunction.class)
                     ? counting(returned, result, calls)
                     : result;
         }));

@@ -52,8 +52,8 @@ public final class ScanSize {
     }
 
     /**
-    * Estimates the entries of a walk of some mounts, as {@link #upTo} does. Returns -1 if the user sees only a part of a mount, because the estimate
-    * could reveal hidden entries.
+    * Estimates the entries of a walk of some mounts, as {@link #upTo} does. Returns -1 if file modes apply to the user, because the estimate
+    * could reveal hidden entries. Everything below a grant is visible to other users.
     */
     public static long ofMounts(KeyBounds mounts, WalkBounds bounds, @Nullable Expr asOf, long enough, Execution x) {
         NamespaceView view = x.views().tables(asOf, x);
@@ -61,7 +61,7 @@ public final class ScanSize {
         try {
             for (String mount : KeyRanges.mounts(mounts, x, view)) {
                 IndexSelector.Source source = new IndexSelector.Source(x, view, mount, ScanSize.class);
-                if (source.isRestricted()) {
+                if (view.checksModes(mount)) {
                     return -1;
                 }
                 entries += new ScanSize(source, bounds).upTo(Math.ceilDiv(enough, OVERSHOOT));
