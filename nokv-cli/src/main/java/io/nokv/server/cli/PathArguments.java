@@ -18,13 +18,17 @@ final class PathArguments {
     private static final Set<String> S3_READERS = Set.of("nokv import", "nokv load", "nokv export", "nokv backup",
             "nokv restore", "nokv push");
 
+    /** The commands in which PATH is a local path, and not one of the namespace. */
+    private static final Set<String> LOCAL_PATHS = Set.of("nokv track", "nokv merge");
+
     private PathArguments() {}
 
     /** Throws {@link ParameterException} for the first URL that the command does not support. */
     static void check(ParseResult parsed) {
         for (ParseResult command = parsed; command != null; command = command.subcommand()) {
             for (ArgSpec argument : command.matchedArgs()) {
-                if (LABELS.contains(argument.paramLabel()) || argument.auxiliaryTypes()[0] == Path.class) {
+                if (LABELS.contains(argument.paramLabel()) || argument.auxiliaryTypes()[0] == Path.class
+                        || (argument.paramLabel().equals("PATH") && LOCAL_PATHS.contains(command.commandSpec().qualifiedName()))) {
                     check(command, argument);
                 }
             }

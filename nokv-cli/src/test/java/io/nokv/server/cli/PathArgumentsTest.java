@@ -39,7 +39,7 @@ class PathArgumentsTest {
             "NAMES", "OPERATOR", "ORDER", "OWNER", "P", "PATH", "PREFIX", "READ_VERSION", "REGION", "ROLE",
             "ROOT_INODE", "SIZE", "ORIGIN", "TO_PATH", "SNAPSHOT", "BUCKET=PATH@SNAPSHOT", "SQL",
             "GLOB", "CONSUMER", "LABEL", "PATH[@VERSION]", "TEXT", "TIME", "TO", "TOPIC", "UNIT", "URL", "VERSION",
-            "ZONE");
+            "ZONE", "DATASET", "[DATASET@]LABEL", "HOST", "SHA256", "local|recorded|none");
     private static final Set<String> OTHER_FIELDS = Set.of("avatica.authentication", "mount",
             "listen", "store.url", "store.peerAddress",
             "jdbc.dialect", "http.dataPages", "log.level", "log.format", "cluster.role", "backup.destination",
@@ -60,7 +60,7 @@ class PathArgumentsTest {
         tryArguments(root, root.getCommandSpec(), rejecting, accepting);
         assertEquals(
                 List.of("sql --backup " + URL, "import " + URL, "load " + URL, "export " + URL, "push " + URL,
-                        "backup " + URL, "restore " + URL),
+                        "blobs move " + URL, "blobs delete-source " + URL, "backup " + URL, "restore " + URL),
                 accepting);
         assertTrue(rejecting.containsAll(List.of("sql --output " + URL,
                 "cluster up --dir " + URL)), rejecting.toString());
@@ -75,7 +75,7 @@ class PathArgumentsTest {
             if (type == Path.class || (type == String.class && !OTHER_LABELS.contains(argument.paramLabel()))) {
                 String line = command.qualifiedName().substring("nokv ".length()) + " "
                         + (argument instanceof OptionSpec option
-                                ? option.longestName() + " "
+                                ? option.longestName() + " " + "1 ".repeat(Math.max(0, option.arity().min() - 1))
                                 : "1 ".repeat(((PositionalParamSpec) argument).index().min()))
                         + URL;
                 ParseResult parsed = root.parseArgs(line.split(" ", -1));
@@ -95,7 +95,7 @@ class PathArgumentsTest {
     void aCommandWithAUrlIsAUsageError() {
         for (String line : List.of("backup gs://bucket/x", "export hdfs://host/x.parquet", "restore file:/backups",
                 "sql --backup gs://bucket/x", "import gs://bucket/x", "load a.csv https://host/b.csv",
-                "sql -e VALUES(1) --data=" + URL)) {
+                "sql -e VALUES(1) --data=" + URL, "track " + URL, "merge --into " + URL)) {
             String err = CapturedRun.of(line.split(" ", -1)).expect(2).err();
             assertTrue(err.contains(REJECTED), err);
         }

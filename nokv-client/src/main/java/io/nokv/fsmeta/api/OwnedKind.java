@@ -23,7 +23,7 @@ public enum OwnedKind {
     /** The limit on the bytes of tables, or the list of the users who may create tables. */
     TABLE_SETTING("table setting", "table settings", false),
     JOURNAL("journal", "journals", false),
-    /** The {@link MountStorage}. */
+    /** The {@link MountStorage}, and the options of a mount. */
     STORAGE("storage configuration", "storage configurations", false),
     TRASH("trash entry", "trash entries", false);
 

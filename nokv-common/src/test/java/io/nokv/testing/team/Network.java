@@ -1,6 +1,7 @@
 package io.nokv.testing.team;
 
 import io.nokv.testing.Await;
+import io.nokv.testing.Delays;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 
 /** The router between the hosts of a {@link TestBed}. It has no way out. It forwards in this JVM, so it needs no netem and sees every packet. */
 public final class Network {
@@ -85,8 +85,11 @@ public final class Network {
         try {
             while (true) {
                 Packet packet = inFlight.take();
-                while (packet.dueNanos() - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
-                    LockSupport.parkNanos(packet.dueNanos() - System.nanoTime());
+                try {
+                    Delays.hold(Duration.ofNanos(packet.dueNanos() - System.nanoTime()));
+                } catch (AssertionError _) {
+                    // The thread was interrupted, because the network is closed.
+                    return;
                 }
                 TunDevice device = devices.get(packet.to());
                 if (device != null) {

@@ -51,7 +51,7 @@ class AccessControlTest {
             "release",
             "restartAt",
             "journals", "versionLeases", "rowLocks", "frozenView", "lockAs", "holdsRowLocks", "hasChangedPath",
-            "requireReadAccess");
+            "requireReadAccess", "hasExternalStore", "deferLocks", "acquireDeferredLocks");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);

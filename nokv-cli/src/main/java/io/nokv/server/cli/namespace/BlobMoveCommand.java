@@ -16,6 +16,7 @@ import io.nokv.sqlline.ControlCharacters;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +59,7 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
             terminal.err().println("the blobs are copied; mount " + mount() + " rejects uploads until it has switched");
         } else if (phase == BlobMove.Phase.SWITCHED) {
             try {
-                Thread.sleep(BlobMover.CACHE_WAIT);
+                TimeUnit.MILLISECONDS.sleep(BlobMover.CACHE_WAIT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CommandFailure(ExitCode.FAILED, "the move was interrupted; repeat the command");

@@ -156,7 +156,7 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
         mount.authorities().forEach(authority -> add(OwnedKind.AUTHORITY, authority.owner(), authority.directory()));
         mount.indexes().stream().filter(index -> index.state() != MountRecord.IndexState.DROPPED)
                 .forEach(index -> add(OwnedKind.INDEX, index.name()));
-        if (!mount.storage().equals(MountStorage.NONE)) {
+        if (!mount.storage().equals(MountStorage.NONE) || !mount.options().isEmpty()) {
             add(OwnedKind.STORAGE, "the blob store and the allowed locations");
         }
     }

@@ -76,6 +76,11 @@ class ReasonsTest {
             Set.of(Reason.TOO_MANY_LINKS),
             "Rename", Set.of(Reason.TOO_MANY_LINKS), "RenameSubtree", Set.of(Reason.TOO_MANY_LINKS), "Link",
             Set.of(Reason.TOO_MANY_LINKS));
+    /** The errors of the streams that the server's blob service implements, and not the namespace. ServedBlobsTest calls them. */
+    private static final Map<String, Set<Reason>> OF_BLOB_SERVICE = Map.of("ReadBlobs",
+            Set.of(Reason.NOT_PERMITTED, Reason.BLOB_NOT_FOUND, Reason.OVERLOADED, Reason.CORRUPTION, Reason.UNSUPPORTED),
+            "WriteBlobs", Set.of(Reason.ALREADY_EXISTS, Reason.NOT_PERMITTED, Reason.BLOB_NOT_FOUND, Reason.TOO_LARGE,
+                    Reason.OVERLOADED, Reason.NO_SPACE, Reason.UNSUPPORTED));
 
     private static final List<String> MOUNTS = List.of("m", "retired", "none");
     private static final List<XattrName> XATTRS = List.of(XattrName.of("user.there"), XattrName.of("user.missing"));
@@ -427,6 +432,7 @@ class ReasonsTest {
                 Set<Reason> own = copy(seen.getOrDefault(rpc, Set.of()));
                 own.removeAll(anyCall.get(rpc));
                 own.addAll(BEYOND_A_TEST.getOrDefault(rpc, Set.of()));
+                own.addAll(OF_BLOB_SERVICE.getOrDefault(rpc, Set.of()));
                 given.put(rpc, own);
                 expected.put(rpc, listed.get(rpc));
             }
