@@ -3,7 +3,6 @@ package io.nokv.benchmark.scale;
 import io.nokv.base.error.Closer;
 import io.nokv.benchmark.group.Pause;
 import io.nokv.benchmark.process.DelayedNetwork;
-import io.nokv.benchmark.sql.PostgresFiles;
 import io.nokv.testing.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +19,8 @@ import java.util.stream.Stream;
 /** A PostgreSQL primary whose commits wait for one of two standbys. */
 final class ReplicatedPostgres {
     private static final List<String> STANDBYS = List.of("first", "second");
+    private static final Map<String, String> SETTINGS = Map.of("fsync", "on", "synchronous_commit", "on",
+            "shared_buffers", "512MB", "work_mem", "256MB", "random_page_cost", "1.1", "max_wal_size", "4GB", "jit", "off");
     private static final int MAX_POLLS = 600;
 
     private ReplicatedPostgres() {}
@@ -37,14 +38,14 @@ final class ReplicatedPostgres {
                 }
             }
         }
-        PostgresServer primary = PostgresServer.open(data, PostgresFiles.DURABLE);
+        PostgresServer primary = PostgresServer.open(data, SETTINGS);
         owner.register(primary);
         for (String name : STANDBYS) {
             Path standby = directory.resolve(name);
             Files.createFile(standby.resolve("standby.signal"));
             Files.writeString(standby.resolve("postgresql.auto.conf"),
                     "primary_conninfo = 'host=127.0.0.1 user=postgres port=" + network.proxy(primary.port()) + "'\n");
-            PostgresServer started = PostgresServer.open(standby, PostgresFiles.DURABLE);
+            PostgresServer started = PostgresServer.open(standby, SETTINGS);
             owner.register(started);
         }
         try (Connection connection = primary.connect(Map.of()); Statement statement = connection.createStatement()) {

@@ -29,7 +29,7 @@ final class PostgresView extends PrefetchingView {
 
     /** Caches the first rows of each scan, because the planner counts and samples the ranges that the statement then reads. */
     @Override
-    public Rows scan(byte[] from, byte @Nullable [] to, boolean reverse) {
+    public Rows scan(byte[] from, byte[] to, boolean reverse) {
         if (!reverse && to != null && Bytes.ORDER.compare(from, to) < 0 && Arrays.equals(cachedUpTo(from), from)) {
             cache().prefetch(new Span(from.clone(), to.clone()), CACHED_ROWS);
         }

@@ -63,7 +63,11 @@ public interface RegionCalls {
 
     /** The leader's end of a {@link Relay}. */
     interface RelayHandler {
-        /** @param commit forwards the commit, and returns its version, or 0 if it has failed; the handler calls it at most once */
+        /**
+         * Serves a request that comes with a commit.
+         *
+         * @param commit forwards the commit, and returns its version, or 0 if it has failed; the handler calls it at most once
+         */
         void around(Region region, byte[] request, LongSupplier commit);
     }
 

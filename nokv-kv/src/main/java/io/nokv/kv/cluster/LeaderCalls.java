@@ -43,7 +43,11 @@ public final class LeaderCalls {
 
     /** The leader's end of a {@link CommitRelay}. */
     public interface RelayHandler {
-        /** @param commit forwards the commit, and returns its version, or 0 if it has failed; the handler calls it at most once */
+        /**
+         * Serves a request that comes with a commit.
+         *
+         * @param commit forwards the commit, and returns its version, or 0 if it has failed; the handler calls it at most once
+         */
         void around(LedRegion region, byte[] request, LongSupplier commit);
     }
 

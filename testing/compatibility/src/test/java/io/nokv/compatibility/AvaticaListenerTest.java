@@ -148,7 +148,7 @@ class AvaticaListenerTest {
             // DELETE does not use the trash.
             case "./nokv snapshot restore /demo v1" ->
                 "SELECT * FROM RESTORE_SUBTREE('/demo', 'v1', missing_files => 'recreate')";
-            case "./nokv push demo/images /datasets/pets --label first -m \"Cats and dogs\"" -> """
+            case "./nokv track demo/images /datasets/pets --label first -m \"Cats and dogs\"" -> """
                     INSERT INTO files (path, type) VALUES ('/datasets/pets', 'DIRECTORY');
                     SELECT * FROM SNAPSHOT_SUBTREE('/datasets/pets', label => 'first', fixed => true)""";
             default -> throw new AssertionError("the tutorial has a new command: " + command);

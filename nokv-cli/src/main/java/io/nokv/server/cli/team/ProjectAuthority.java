@@ -2,18 +2,17 @@ package io.nokv.server.cli.team;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.net.InternetDomainName;
-import io.grpc.util.CertificateUtils;
 import io.nokv.server.project.PrivateFiles;
 import io.nokv.server.project.ProjectSecrets;
 import io.nokv.server.tls.CertificateFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -21,6 +20,7 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -45,6 +45,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 
 /** The certificate authority (CA) of a project. It never replaces a key, so a renewal changes one file and keeps the fingerprint. */
@@ -117,8 +118,12 @@ final class ProjectAuthority {
     }
 
     private PrivateKey readAuthorityKey() throws IOException, GeneralSecurityException {
-        try (InputStream in = Files.newInputStream(files.authorityKey())) {
-            return CertificateUtils.getPrivateKey(in);
+        try (PemReader in = new PemReader(Files.newBufferedReader(files.authorityKey()))) {
+            PemObject key = in.readPemObject();
+            if (key == null) {
+                throw new IOException(files.authorityKey() + " has no key in PEM format; restore it from a copy");
+            }
+            return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key.getContent()));
         } catch (NoSuchFileException e) {
             throw new IOException(files.authorityKey() + " is missing; run the command on the machine that has it", e);
         }
