@@ -11,6 +11,7 @@ import io.nokv.load.posix.PosixException;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.database.DataDirectory;
+import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ProjectSecrets;
 import java.io.IOException;
@@ -121,10 +122,16 @@ public final class LocalTree extends FileTree {
         this.skipsGit = skipsGit;
     }
 
-    /** Lists a folder, with the digests that its state has for unchanged files. A folder that does not exist is empty. */
-    public static LocalTree list(Path folder, Exclusions exclusions, FolderState state, Transfers.Listener listener)
-            throws IOException {
-        return list(folder, null, new IgnoreRules(), exclusions, state, listener);
+    /**
+     * Lists a folder, with the digests that its state has for unchanged files. A folder that does not exist is empty.
+     * A folder in a tracked path keeps the ignore rules of its repository, whichever dataset the command names.
+     */
+    public static LocalTree list(Path folder, Environment environment, Exclusions exclusions, FolderState state,
+            Transfers.Listener listener) throws IOException {
+        Path absolute = folder.toAbsolutePath().normalize();
+        TrackedPath tracked = TrackedPath.around(absolute, environment);
+        return list(folder, null, tracked == null ? new IgnoreRules() : IgnoreRules.above(absolute, tracked.root()),
+                exclusions, state, listener);
     }
 
     /**

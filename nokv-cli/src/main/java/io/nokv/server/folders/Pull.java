@@ -235,6 +235,22 @@ public final class Pull {
         }
     }
 
+    /** Returns the former paths of the files that the user has moved, with their directories. Restoring them would turn a move into a copy. */
+    private static Set<String> movedAway(NavigableMap<String, Item> recorded, NavigableMap<String, Item> local) {
+        Map<String, Item> gone = new TreeMap<>();
+        Map<String, Item> arrived = new TreeMap<>();
+        RelativePaths.join(recorded, local, (path, was, is) -> {
+            if (is == null && was != null && was.isFile()) {
+                gone.put(path, was);
+            } else if (was == null && is != null && is.isFile()) {
+                arrived.put(path, is);
+            }
+        });
+        Set<String> paths = new HashSet<>();
+        new Moves(gone, arrived).byEvidence().found.keySet().forEach(path -> paths.addAll(RelativePaths.withAncestors(path)));
+        return paths;
+    }
+
     /** Finds the conflicts, and removes the paths that keep their local state from {@code differing}. */
     private void merge(NavigableMap<String, Item> recorded, StoredTree stored, NavigableSet<String> differing) {
         NavigableMap<String, Item> known = recorded;
@@ -243,7 +259,8 @@ public final class Pull {
         if (!options.only.isEmpty() || state.isTracked()) {
             // The user wants the missing files back.
             known = new TreeMap<>(recorded);
-            known.keySet().retainAll(local.keySet());
+            Set<String> moved = options.only.isEmpty() ? movedAway(recorded, local) : Set.of();
+            known.keySet().removeIf(path -> !local.containsKey(path) && !moved.contains(path));
         }
         if (RelativePaths.differing(known, local).isEmpty()) {
             return;

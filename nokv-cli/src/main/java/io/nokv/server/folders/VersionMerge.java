@@ -65,7 +65,7 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
                 .run(Report.between(target.items, tree.items), _ -> {});
         if (!report.conflicts().isEmpty()) {
             throw new IOException(
-                    WorkingCopy.explainUnlabelled(dataset.path().toString(), Report.sample(report.conflicts())));
+                    WorkingCopy.explainUnlabelled(dataset).apply(Report.sample(report.conflicts())));
         }
         return dataset.version(options.label.name());
     }

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,7 @@ final class VersionPush {
             return new Report(0, differences, lost, 0, 0, 0);
         }
         tree.load(live, transfers);
+        keepPrivate(live);
         if (options.verify()) {
             Publication.verify(tree, live, verified, transfers);
         }
@@ -110,6 +112,18 @@ final class VersionPush {
         long committed = publication.publish(patch);
         published = live;
         return publication.report().withVersion(committed);
+    }
+
+    /** Gives an entry that another branch has removed from the live directory no wider permissions than it has in the parents. */
+    private void keepPrivate(StoredTree live) throws IOException {
+        for (StoredTree parent : parents) {
+            transfers.forEach(tree.paths((path, _) -> parent.items.containsKey(path) && !live.items.containsKey(path)), path -> {
+                int earlier = parent.withStoredAttributes(path, parent.item(path), parent.stat(path, Stat.Part.XATTRS),
+                        transfers.listener).mode();
+                Item item = tree.item(path);
+                tree.items.put(path, item.withAttributes(item.mode() & (earlier | 0700), item.mtimeNs()));
+            });
+        }
     }
 
     private void archive(List<Long> versions) {

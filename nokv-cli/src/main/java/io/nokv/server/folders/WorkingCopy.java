@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -289,11 +290,14 @@ public final class WorkingCopy implements AutoCloseable {
         state.save(folder, listing, version.rootInode(), version.readVersion());
     }
 
-    /** Returns the message for the changes of a live directory that no label holds. */
-    public static String explainUnlabelled(String dataset, String paths) {
-        return dataset + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create "
-                + dataset
-                + " --fixed --label LABEL, which nokv merge LABEL can add to your version, or discard them with --force";
+    /** Returns the message for the paths at which a live directory has changes that no label holds. It can be used after the dataset is closed. */
+    public static UnaryOperator<String> explainUnlabelled(Dataset dataset) {
+        // The last push may be of another branch, whose changes the merge must not bring along.
+        String base = dataset.versions().stream().findFirst().map(last -> " --base " + last.label()).orElse("");
+        String path = dataset.path().toString();
+        return paths -> path + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create "
+                + path + " --fixed --label LABEL, which nokv merge LABEL" + base
+                + " can add to your version, or discard them with --force";
     }
 
     @Override

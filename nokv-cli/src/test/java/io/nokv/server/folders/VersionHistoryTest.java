@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -157,6 +158,58 @@ class VersionHistoryTest {
         write(data, "e", "five");
         repo.ok("push --force --label v5");
         assertEquals(read(data), team.filesOf("v5"));
+    }
+
+    @Test
+    void theAdviceForUnlabelledChangesBringsNoOtherBranchAlong() throws IOException {
+        commit("v1", "a", "one");
+        commit("experiment", "exp", "unmerged");
+        repo.ok("pull @v1");
+        repo.run("sql", "-e", "INSERT INTO files (path, type) VALUES ('/datasets/data/note', 'DIRECTORY')").expect(0);
+        write(data, "fix", "two");
+        repo.fails(1, "nokv merge LABEL --base experiment can add", "push");
+        repo.ok("snapshot create /datasets/data --fixed --label direct");
+        repo.ok("push --label v2");
+        repo.ok("merge direct --base experiment");
+        repo.ok("pull");
+        assertEquals(List.of(true, true, false),
+                Stream.of("fix", "note", "exp").map(name -> Files.exists(data.resolve(name))).toList());
+    }
+
+    @Test
+    void aPrivateDirectoryStaysPrivateWhenItsBranchPushesAgain() throws IOException {
+        commit("old", "a", "one");
+        commit("v1", "pii/b", "two");
+        repo.ok("chmod 700 /datasets/data/pii");
+        commit("v2", "pii/c", "three");
+        UserShell other = team.cloneOf(repo, "ben");
+        other.ok("pull @old");
+        write(other.file("data"), "d", "four");
+        other.ok("push --label branch");
+        commit("v3", "e", "five");
+        assertEquals(0700, team.server.database().namespace().stat("default", EntryPath.of("/datasets/data/pii"), 0)
+                .entry().attributes().mode());
+    }
+
+    @Test
+    void aPullKeepsAMoveAndRestoresADeletedFile() throws IOException {
+        write(data, "train/y", "two");
+        write(data, "z", "three");
+        commit("v1", "train/x", "one");
+        Files.move(data.resolve("train/x"), Files.createDirectory(data.resolve("test")).resolve("x"));
+        Files.delete(data.resolve("z"));
+        repo.ok("pull");
+        assertEquals(Map.of("test/x", "one", "train/y", "two", "z", "three"), read(data));
+    }
+
+    @Test
+    void theRepositorysIgnoreRulesAlsoApplyToAnotherDataset() throws IOException {
+        write(repo.directory(), ".nokvignore", "*.env\n");
+        write(data, "secret.env", "private");
+        commit("v1", "a", "one");
+        repo.ok("push data /shared/x --label a --state ../state");
+        team.admin.ok("pull /shared/x@a check");
+        assertEquals(Map.of("a", "one"), read(team.admin.file("check")));
     }
 
     @Test

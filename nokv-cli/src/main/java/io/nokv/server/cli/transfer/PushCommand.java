@@ -99,7 +99,7 @@ public final class PushCommand extends FolderCommand {
                 new Push.Options(TrackedSession.label(label, message), force, verify, dryRun), label != null, fact -> {
                     if (!replace && !dryRun) {
                         progress.confirm(fact, "Publish it as it is?",
-                                "run nokv pull, which keeps your changes, or publish it as it is with --replace");
+                                "run nokv pull, which keeps your changes and restores missing files, or publish it as it is with --replace");
                     } else if (!replace) {
                         progress.notice("warning: " + fact + ", so the push needs --replace");
                     }
@@ -107,7 +107,7 @@ public final class PushCommand extends FolderCommand {
         SnapshotInfo version = pushed.version();
         return new Outcome(pointer.mount(), pointer.dataset(), version == null ? label : version.label(),
                 prefix(tracked, pointer), pushed.report(),
-                paths -> WorkingCopy.explainUnlabelled(pointer.dataset(), paths));
+                pushed.report().conflicts().isEmpty() ? paths -> paths : WorkingCopy.explainUnlabelled(dataset));
     }
 
     private Report pushUntracked(Push.Options options, Transfers transfers) throws IOException {
@@ -147,7 +147,7 @@ public final class PushCommand extends FolderCommand {
                 base.confirm();
                 try (TransferProgress.Display _ = progress.show()) {
                     Report report = new Push(
-                            LocalTree.list(folder, exclusions(folder, open.namespace(), where, state), base, progress),
+                            LocalTree.list(folder, terminal.environment(), exclusions(folder, open.namespace(), where, state), base, progress),
                             dataset, base, options, transfers).run();
                     record(folder, dataset, Objects.toString(label, ""), report, base);
                     return report;
