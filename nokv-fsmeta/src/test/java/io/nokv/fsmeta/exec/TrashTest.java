@@ -259,7 +259,7 @@ class TrashTest {
                     ExecutorOptions.DEFAULT.withTrashMillis(0));
             long top = tree("tree");
             // More than the reclaimer takes in so few commits.
-            for (int i = 0; i < 600; i++) {
+            for (int i = 0; i < 1_200; i++) {
                 fs.file(top, "more" + i);
             }
             dying[0].left.set(commits);
