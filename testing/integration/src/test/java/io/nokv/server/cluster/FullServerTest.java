@@ -147,8 +147,12 @@ class FullServerTest {
             client.transact(links("before"), null);
             Database first = databaseOf(server);
             Path ballast = disk.resolve("ballast");
-            Files.write(disk.resolve("data").resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE), new byte[0]);
-            fill(ballast);
+            Path reserve = disk.resolve("data").resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE);
+            // The engine may allocate the reserve again before the disk is full.
+            do {
+                Files.write(reserve, new byte[0]);
+                fill(ballast);
+            } while (Files.size(reserve) > 0);
             assertThrows(NamespaceException.class, () -> {
                 for (int i = 0; i < 100_000; i++) {
                     first.namespace().createSession(MOUNT, "x".repeat(Session.MAX_CLIENT_BYTES), 60_000);
