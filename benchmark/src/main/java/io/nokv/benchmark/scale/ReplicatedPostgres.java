@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 final class ReplicatedPostgres {
     private static final List<String> STANDBYS = List.of("first", "second");
     private static final Map<String, String> SETTINGS = Map.of("fsync", "on", "synchronous_commit", "on",
-            "shared_buffers", "512MB", "work_mem", "256MB", "random_page_cost", "1.1", "max_wal_size", "4GB", "jit", "off");
+            "shared_buffers", "512MB", "work_mem", "256MB", "random_page_cost", "1.1", "max_wal_size", "4GB", "jit",
+            "off");
     private static final int MAX_POLLS = 600;
 
     private ReplicatedPostgres() {}

@@ -28,7 +28,8 @@ final class PathArguments {
         for (ParseResult command = parsed; command != null; command = command.subcommand()) {
             for (ArgSpec argument : command.matchedArgs()) {
                 if (LABELS.contains(argument.paramLabel()) || argument.auxiliaryTypes()[0] == Path.class
-                        || (argument.paramLabel().equals("PATH") && LOCAL_PATHS.contains(command.commandSpec().qualifiedName()))) {
+                        || (argument.paramLabel().equals("PATH")
+                                && LOCAL_PATHS.contains(command.commandSpec().qualifiedName()))) {
                     check(command, argument);
                 }
             }

@@ -247,7 +247,8 @@ public final class Pull {
             }
         });
         Set<String> paths = new HashSet<>();
-        new Moves(gone, arrived).byEvidence().found.keySet().forEach(path -> paths.addAll(RelativePaths.withAncestors(path)));
+        new Moves(gone, arrived).byEvidence().found.keySet()
+                .forEach(path -> paths.addAll(RelativePaths.withAncestors(path)));
         return paths;
     }
 

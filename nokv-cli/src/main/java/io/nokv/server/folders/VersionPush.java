@@ -117,12 +117,15 @@ final class VersionPush {
     /** Gives an entry that another branch has removed from the live directory no wider permissions than it has in the parents. */
     private void keepPrivate(StoredTree live) throws IOException {
         for (StoredTree parent : parents) {
-            transfers.forEach(tree.paths((path, _) -> parent.items.containsKey(path) && !live.items.containsKey(path)), path -> {
-                int earlier = parent.withStoredAttributes(path, parent.item(path), parent.stat(path, Stat.Part.XATTRS),
-                        transfers.listener).mode();
-                Item item = tree.item(path);
-                tree.items.put(path, item.withAttributes(item.mode() & (earlier | 0700), item.mtimeNs()));
-            });
+            transfers.forEach(tree.paths((path, _) -> parent.items.containsKey(path) && !live.items.containsKey(path)),
+                    path -> {
+                        int earlier = parent
+                                .withStoredAttributes(path, parent.item(path), parent.stat(path, Stat.Part.XATTRS),
+                                        transfers.listener)
+                                .mode();
+                        Item item = tree.item(path);
+                        tree.items.put(path, item.withAttributes(item.mode() & (earlier | 0700), item.mtimeNs()));
+                    });
         }
     }
 

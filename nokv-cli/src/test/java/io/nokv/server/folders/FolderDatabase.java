@@ -127,7 +127,9 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
                 ContentOptions.DEFAULT)) {
             Dataset dataset = new Dataset(own, PATH);
             try (FolderState state = FolderState.inFolder(folder, dataset, false, this)) {
-                return body.run(LocalTree.list(folder, null, new IgnoreRules(), new LocalTree.Exclusions(List.of(), false), state, this),
+                return body.run(
+                        LocalTree.list(folder, null, new IgnoreRules(), new LocalTree.Exclusions(List.of(), false),
+                                state, this),
                         dataset, state,
                         new Transfers(1, this, syncs));
             }

@@ -112,15 +112,17 @@ final class FilesTableTest {
 
     /** Counts the calls of the namespace, of its views and of their cursors, and the entries in blocks. */
     private static <T> T counting(Class<T> type, Object target, LongAdder calls) {
-        return type.cast(Proxy.newProxyInstance(Rows.class.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
-            calls.increment();
-            Object result = method.invoke(target, arguments);
-            calls.add(result instanceof EntryBlock block ? block.count() : 0);
-            Class<?> returned = result instanceof Rows<?> ? Rows.class : method.getReturnType();
-            return result != null
-                    && (returned == NamespaceView.class || returned == Rows.class || returned == LongFunction.class)
-                    ? counting(returned, result, calls)
-                    : result;
-        }));
+        return type.cast(
+                Proxy.newProxyInstance(Rows.class.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
+                    calls.increment();
+                    Object result = method.invoke(target, arguments);
+                    calls.add(result instanceof EntryBlock block ? block.count() : 0);
+                    Class<?> returned = result instanceof Rows<?> ? Rows.class : method.getReturnType();
+                    return result != null
+                            && (returned == NamespaceView.class || returned == Rows.class
+                                    || returned == LongFunction.class)
+                                            ? counting(returned, result, calls)
+                                            : result;
+                }));
     }
 }

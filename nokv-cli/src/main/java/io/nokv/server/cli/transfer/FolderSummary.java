@@ -62,7 +62,8 @@ public record FolderSummary(Path folder, FolderTarget target, NamespaceArguments
         try (MountContents contents = MountContents.open(namespace, target.mount(), ContentOptions.DEFAULT)) {
             Dataset dataset = new Dataset(contents, FolderCommand.parse(target.dataset()));
             try (FolderState state = FolderState.ofFolder(folder, terminal.environment(), dataset, true, listener)) {
-                LocalTree tree = LocalTree.list(folder, terminal.environment(), FolderCommand.exclusions(folder, namespace, where, null), state,
+                LocalTree tree = LocalTree.list(folder, terminal.environment(),
+                        FolderCommand.exclusions(folder, namespace, where, null), state,
                         listener);
                 Transfers transfers = new Transfers(THREADS, listener);
                 FolderStatus status = FolderStatus.of(tree, dataset, state, transfers);

@@ -132,7 +132,8 @@ public final class PullCommand extends FolderCommand {
                     base.confirm();
                 }
                 Report report = new Pull(
-                        LocalTree.list(folder, terminal.environment(), exclusions(folder, open.namespace(), where, state), base, progress),
+                        LocalTree.list(folder, terminal.environment(),
+                                exclusions(folder, open.namespace(), where, state), base, progress),
                         base, options, transfers).run(tree.directory(), version);
                 if (wanted != null) {
                     label = wanted.label().isEmpty() ? Long.toString(version) : wanted.label();

@@ -147,7 +147,8 @@ public final class PushCommand extends FolderCommand {
                 base.confirm();
                 try (TransferProgress.Display _ = progress.show()) {
                     Report report = new Push(
-                            LocalTree.list(folder, terminal.environment(), exclusions(folder, open.namespace(), where, state), base, progress),
+                            LocalTree.list(folder, terminal.environment(),
+                                    exclusions(folder, open.namespace(), where, state), base, progress),
                             dataset, base, options, transfers).run();
                     record(folder, dataset, Objects.toString(label, ""), report, base);
                     return report;

@@ -78,7 +78,8 @@ class ReasonsTest {
             Set.of(Reason.TOO_MANY_LINKS));
     /** The errors of the streams that the server's blob service implements, and not the namespace. ServedBlobsTest calls them. */
     private static final Map<String, Set<Reason>> OF_BLOB_SERVICE = Map.of("ReadBlobs",
-            Set.of(Reason.NOT_PERMITTED, Reason.BLOB_NOT_FOUND, Reason.OVERLOADED, Reason.CORRUPTION, Reason.UNSUPPORTED),
+            Set.of(Reason.NOT_PERMITTED, Reason.BLOB_NOT_FOUND, Reason.OVERLOADED, Reason.CORRUPTION,
+                    Reason.UNSUPPORTED),
             "WriteBlobs", Set.of(Reason.ALREADY_EXISTS, Reason.NOT_PERMITTED, Reason.BLOB_NOT_FOUND, Reason.TOO_LARGE,
                     Reason.OVERLOADED, Reason.NO_SPACE, Reason.UNSUPPORTED));
 
