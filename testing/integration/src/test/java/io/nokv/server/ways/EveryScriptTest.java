@@ -8,7 +8,10 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.ShuffledCluster;
+import io.nokv.server.config.ConfigFile;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.ServerConfigs;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -88,7 +91,11 @@ class EveryScriptTest {
         boolean isReusable = false;
         try (NamespaceClient together = cluster.connect(node)) {
             long relations = countRelations(cluster.address(node, "jdbc"));
-            String differences = differences(script, directory.resolve("alone-" + script), together,
+            Path data = directory.resolve("alone-" + script);
+            // The single server needs the settings of the nodes, which decide the owner of a new entry.
+            NokvConfig config = ConfigFile.find(ServerConfigs.write(directory.resolve("alone.json"), data, List.of()),
+                    directory);
+            String differences = differences(script, data, config, together,
                     cluster.address(node, "jdbc"));
             if (together.mounts().size() == 2) {
                 reset(together, cluster.address(node, "jdbc"));
@@ -103,9 +110,10 @@ class EveryScriptTest {
     }
 
     /** Runs a script in the empty mount of a cluster and at a new server in {@code data}, and returns the results that differ. */
-    static String differences(String script, Path data, Namespace together, String jdbcAddress) throws Exception {
+    static String differences(String script, Path data, NokvConfig config, Namespace together, String jdbcAddress)
+            throws Exception {
         Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
-        try (LocalServer server = LocalServer.start(data);
+        try (LocalServer server = LocalServer.start(data, config);
                 NamespaceClient alone = server.connect()) {
             alone.registerMount(MOUNT);
             plantTree(alone);

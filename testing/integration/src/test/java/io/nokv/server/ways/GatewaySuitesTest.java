@@ -11,6 +11,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.exec.BesideModel;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.server.cluster.TestCluster;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.nio.file.Path;
@@ -68,7 +69,8 @@ final class GatewaySuitesTest extends ClientCases {
     void aGatewayAnswersAsOneServer(@TempDir Path directory) throws Exception {
         registerSpread(EveryScriptTest.MOUNT);
         assertEquals("",
-                EveryScriptTest.differences("upserts.iq", directory, gateway, cluster.gateway().jdbcAddress()));
+                EveryScriptTest.differences("upserts.iq", directory, LocalServer.config(), gateway,
+                        cluster.gateway().jdbcAddress()));
     }
 
     @Test
