@@ -121,5 +121,13 @@ class SourceTest(MountCase):
         facts = pb.SourceFactsInfo(inode=7, mapped=True)
         client._call("SetAttr", pb.SetAttrRequest(mount=client.mount, inode=client.create("/index/f").inode, facts=facts), pb.MutationResponse)
         self.assertEqual((["f"], []), (client.find_source_inode("/index", 7), client.find_source_inode("/index", 8)))
+        scan = pb.RecordScanRequest(mount=client.mount, directory=directory)
+        labelled = client.create("/index/labelled").inode
+        client._call("SetXattr", pb.SetXattrRequest(mount=client.mount, inode=labelled, name=b"user.a", value=b"1"), pb.MutationResponse)
+        scan.keep.departures.add(inode=labelled, fate="FATE_DISCARDED")
+        client._call("RecordScan", scan, pb.RecordScanResponse)
+        self.assertEqual([("/index/labelled", {"user.a": b"1"})], [(one.path, one.xattrs) for one in client.kept_attributes()])
+        self.assertEqual([("s3://b", "FOLLOWER", None)], [(one.address, one.kind, one.entries) for one in client.imports()])
+        self.assertEqual([], client.settle_grants("/index"))
         client.drop_source("/index")
         self.assertReason("NOT_FOUND", client.wait_for_source, "/index")

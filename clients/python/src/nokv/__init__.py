@@ -16,7 +16,7 @@ from nokv.errors import (
     PermissionDenied,
     UnknownOutcome,
 )
-from nokv.journal import Change, Consumer, Journal, Source, SourceProblem
+from nokv.journal import Change, Consumer, Import, Journal, KeptAttributes, Source, SourceProblem
 from nokv.model import Content, Cursor, Entry, Event, Extent, Identity, Path, ResolvedVersion, Result, Snapshot, Usage
 from nokv.patches import HistoryMark, Patch, PatchEdit
 from nokv.sessions import Lock, Session, SessionInfo
@@ -29,7 +29,7 @@ __all__ = [
     "AlreadyExists", "Authority", "BlobOwnership", "BlobStore", "Change", "Client", "Condition", "ConditionFailed", "Consumer",
     "Content", "ContentReader", "Cursor", "Difference", "Entry", "Event", "Extent", "Finding", "FsspecBlobStore", "Hold",
     "Identity",
-    "Index", "IsADirectory", "Journal", "Lock", "LockHeld", "Mount", "MountBlobStore", "NokvError", "NotADirectory", "NotFound",
+    "Index", "IsADirectory", "Import", "Journal", "KeptAttributes", "Lock", "LockHeld", "Mount", "MountBlobStore", "NokvError", "NotADirectory", "NotFound",
     "Path", "PermissionDenied", "Quota", "Removed", "ResolvedVersion", "Restored", "Result", "Schedule", "Session", "SessionInfo",
     "Snapshot", "Source", "SourceProblem", "Step", "Storage", "UnknownOutcome", "Usage", "Watch", "absent", "exists", "steps", "unchanged",
 ]

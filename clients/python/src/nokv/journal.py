@@ -109,6 +109,45 @@ class Consumer:
 
 
 @dataclass(frozen=True)
+class Import:
+    """A scanned source, and the result of its last finished scan. `scanned_ms` is 0 before the first, and an unknown value is None."""
+
+    directory: int
+    address: str
+    kind: str
+    started_ms: int
+    scanned_ms: int
+    entries: int | None
+    stale_entries: int | None
+    unread_directories: int
+    unread_paths: tuple[str, ...]
+    capacity_bytes: int | None
+    free_bytes: int | None
+    maintains_atime: bool | None
+
+    @staticmethod
+    def parse(message: pb.ImportInfo) -> Import:
+        def known(value: int) -> int | None:
+            return None if value < 0 else value
+
+        scan = message.coverage
+        return Import(message.directory, message.address, pb.ImportInfo.Kind.Name(message.kind)[len("KIND_"):], message.started_at_ms,
+                      scan.started_at_ms, known(scan.entries), known(scan.stale_entries), scan.unread_directories,
+                      tuple(scan.unread_paths), known(scan.capacity_bytes), known(scan.free_bytes),
+                      scan.maintains_atime if scan.HasField("maintains_atime") else None)
+
+
+@dataclass(frozen=True)
+class KeptAttributes:
+    """The custom attributes of an entry that a scan has removed. Its path is escaped."""
+
+    path: str
+    inode: int
+    kept_ms: int
+    xattrs: Mapping[str, bytes]
+
+
+@dataclass(frozen=True)
 class SourceProblem:
     """A failure that a follower has not overcome. Its path is escaped, and relative to the followed directory."""
 
@@ -260,6 +299,31 @@ class JournalCalls(Calls):
                                            identities=[pb.FindIdentitiesRequest.Identity(inode=inode)])
         found = self._call("FindIdentities", request, pb.FindIdentitiesResponse)
         return [decode(match.path) for match in found.results[0].matches if not match.trashed]
+
+    def imports(self) -> list[Import]:
+        """Returns the sources that imports, loads and followers have scanned into the mount."""
+        found = self._call("ListImports", pb.ListSourcesRequest(mount=self.mount), pb.ListImportsResponse)
+        return list(map(Import.parse, found.imports))
+
+    def kept_attributes(self) -> Iterator[KeptAttributes]:
+        """Yields the custom attributes of the entries that scans have removed."""
+        request = pb.ListKeptAttributesRequest(mount=self.mount, selection="SELECTION_LOST")
+        while True:
+            page = self._call("ListKeptAttributes", request, pb.ListKeptAttributesResponse)
+            for row in page.rows:
+                yield KeptAttributes(row.path, row.entry.inode, row.kept_at_ms, {
+                    decode(one.name): one.value for one in row.attributes if not one.name.startswith(b"system.posix_acl_")})
+            if not page.next:
+                return
+            request.after = page.next
+
+    def settle_grants(self, path: PathLike) -> list[str]:
+        """Does what each scan of a directory does last: resumes the grants whose directories are back, and moves those that are bound to paths.
+
+        Returns the escaped paths of the directories whose grants are in force again.
+        """
+        request = pb.RecordScanRequest(mount=self.mount, directory=self._inode(path), settle_grants=pb.RecordScanRequest.SettleGrants())
+        return list(self._call("RecordScan", request, pb.RecordScanResponse).resumed)
 
     def drop_source(self, path: PathLike) -> None:
         """Stops the follower of a directory. The entries stay."""

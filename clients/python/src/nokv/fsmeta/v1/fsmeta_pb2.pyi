@@ -1214,6 +1214,47 @@ class IdentifyResponse(_message.Message):
     proof: bytes
     def __init__(self, proof: _Optional[bytes] = ...) -> None: ...
 
+class ImportInfo(_message.Message):
+    __slots__ = ["address", "coverage", "directory", "kind", "number", "started_at_ms"]
+    class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    class Coverage(_message.Message):
+        __slots__ = ["capacity_bytes", "entries", "free_bytes", "maintains_atime", "stale_entries", "started_at_ms", "unread_directories", "unread_paths"]
+        CAPACITY_BYTES_FIELD_NUMBER: _ClassVar[int]
+        ENTRIES_FIELD_NUMBER: _ClassVar[int]
+        FREE_BYTES_FIELD_NUMBER: _ClassVar[int]
+        MAINTAINS_ATIME_FIELD_NUMBER: _ClassVar[int]
+        STALE_ENTRIES_FIELD_NUMBER: _ClassVar[int]
+        STARTED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+        UNREAD_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+        UNREAD_PATHS_FIELD_NUMBER: _ClassVar[int]
+        capacity_bytes: int
+        entries: int
+        free_bytes: int
+        maintains_atime: bool
+        stale_entries: int
+        started_at_ms: int
+        unread_directories: int
+        unread_paths: _containers.RepeatedScalarFieldContainer[str]
+        def __init__(self, started_at_ms: _Optional[int] = ..., entries: _Optional[int] = ..., stale_entries: _Optional[int] = ..., unread_directories: _Optional[int] = ..., unread_paths: _Optional[_Iterable[str]] = ..., capacity_bytes: _Optional[int] = ..., free_bytes: _Optional[int] = ..., maintains_atime: bool = ...) -> None: ...
+    ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    COVERAGE_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    KIND_FOLLOWER: ImportInfo.Kind
+    KIND_IMPORT: ImportInfo.Kind
+    KIND_LOAD: ImportInfo.Kind
+    KIND_UNSPECIFIED: ImportInfo.Kind
+    NUMBER_FIELD_NUMBER: _ClassVar[int]
+    STARTED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    address: str
+    coverage: ImportInfo.Coverage
+    directory: int
+    kind: ImportInfo.Kind
+    number: int
+    started_at_ms: int
+    def __init__(self, number: _Optional[int] = ..., directory: _Optional[int] = ..., address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., started_at_ms: _Optional[int] = ..., coverage: _Optional[_Union[ImportInfo.Coverage, _Mapping]] = ...) -> None: ...
+
 class IndexInfo(_message.Message):
     __slots__ = ["mount", "name", "ready", "xattr"]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
@@ -1306,6 +1347,54 @@ class JournalResponse(_message.Message):
     journal: JournalInfo
     def __init__(self, journal: _Optional[_Union[JournalInfo, _Mapping]] = ...) -> None: ...
 
+class KeptAttributesInfo(_message.Message):
+    __slots__ = ["ancestors", "attributes", "entry", "fate", "heir", "id", "kept_at_ms", "not_before_ms", "path", "relative_path"]
+    class Fate(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    class Attribute(_message.Message):
+        __slots__ = ["name", "value"]
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        name: bytes
+        value: bytes
+        def __init__(self, name: _Optional[bytes] = ..., value: _Optional[bytes] = ...) -> None: ...
+    class Id(_message.Message):
+        __slots__ = ["birth_ns", "inode", "match"]
+        BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
+        INODE_FIELD_NUMBER: _ClassVar[int]
+        MATCH_FIELD_NUMBER: _ClassVar[int]
+        birth_ns: int
+        inode: int
+        match: int
+        def __init__(self, match: _Optional[int] = ..., birth_ns: _Optional[int] = ..., inode: _Optional[int] = ...) -> None: ...
+    ANCESTORS_FIELD_NUMBER: _ClassVar[int]
+    ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    ENTRY_FIELD_NUMBER: _ClassVar[int]
+    FATE_DISCARDED: KeptAttributesInfo.Fate
+    FATE_FIELD_NUMBER: _ClassVar[int]
+    FATE_INHERITED: KeptAttributesInfo.Fate
+    FATE_REMOVED: KeptAttributesInfo.Fate
+    FATE_REPLACED: KeptAttributesInfo.Fate
+    FATE_SEPARATED: KeptAttributesInfo.Fate
+    FATE_UNSPECIFIED: KeptAttributesInfo.Fate
+    HEIR_FIELD_NUMBER: _ClassVar[int]
+    ID_FIELD_NUMBER: _ClassVar[int]
+    KEPT_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    NOT_BEFORE_MS_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    RELATIVE_PATH_FIELD_NUMBER: _ClassVar[int]
+    ancestors: _containers.RepeatedScalarFieldContainer[int]
+    attributes: _containers.RepeatedCompositeFieldContainer[KeptAttributesInfo.Attribute]
+    entry: InodeInfo
+    fate: KeptAttributesInfo.Fate
+    heir: int
+    id: KeptAttributesInfo.Id
+    kept_at_ms: int
+    not_before_ms: int
+    path: str
+    relative_path: bytes
+    def __init__(self, id: _Optional[_Union[KeptAttributesInfo.Id, _Mapping]] = ..., fate: _Optional[_Union[KeptAttributesInfo.Fate, str]] = ..., path: _Optional[str] = ..., relative_path: _Optional[bytes] = ..., entry: _Optional[_Union[InodeInfo, _Mapping]] = ..., heir: _Optional[int] = ..., not_before_ms: _Optional[int] = ..., kept_at_ms: _Optional[int] = ..., attributes: _Optional[_Iterable[_Union[KeptAttributesInfo.Attribute, _Mapping]]] = ..., ancestors: _Optional[_Iterable[int]] = ...) -> None: ...
+
 class LeaderHint(_message.Message):
     __slots__ = ["address", "proof", "service"]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -1382,6 +1471,12 @@ class ListHoldsResponse(_message.Message):
     holds: _containers.RepeatedCompositeFieldContainer[HoldInfo]
     def __init__(self, holds: _Optional[_Iterable[_Union[HoldInfo, _Mapping]]] = ...) -> None: ...
 
+class ListImportsResponse(_message.Message):
+    __slots__ = ["imports"]
+    IMPORTS_FIELD_NUMBER: _ClassVar[int]
+    imports: _containers.RepeatedCompositeFieldContainer[ImportInfo]
+    def __init__(self, imports: _Optional[_Iterable[_Union[ImportInfo, _Mapping]]] = ...) -> None: ...
+
 class ListIndexesRequest(_message.Message):
     __slots__ = ["mount"]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
@@ -1393,6 +1488,37 @@ class ListIndexesResponse(_message.Message):
     INDEXES_FIELD_NUMBER: _ClassVar[int]
     indexes: _containers.RepeatedCompositeFieldContainer[IndexInfo]
     def __init__(self, indexes: _Optional[_Iterable[_Union[IndexInfo, _Mapping]]] = ...) -> None: ...
+
+class ListKeptAttributesRequest(_message.Message):
+    __slots__ = ["after", "directory", "matches", "mount", "selection", "version"]
+    class Selection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    MATCHES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SELECTION_FIELD_NUMBER: _ClassVar[int]
+    SELECTION_LOST: ListKeptAttributesRequest.Selection
+    SELECTION_MATCHES: ListKeptAttributesRequest.Selection
+    SELECTION_PENDING: ListKeptAttributesRequest.Selection
+    SELECTION_REMOVED_IDS: ListKeptAttributesRequest.Selection
+    SELECTION_UNSPECIFIED: ListKeptAttributesRequest.Selection
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    after: bytes
+    directory: int
+    matches: _containers.RepeatedScalarFieldContainer[int]
+    mount: str
+    selection: ListKeptAttributesRequest.Selection
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., selection: _Optional[_Union[ListKeptAttributesRequest.Selection, str]] = ..., matches: _Optional[_Iterable[int]] = ..., after: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class ListKeptAttributesResponse(_message.Message):
+    __slots__ = ["next", "rows"]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    ROWS_FIELD_NUMBER: _ClassVar[int]
+    next: bytes
+    rows: _containers.RepeatedCompositeFieldContainer[KeptAttributesInfo]
+    def __init__(self, rows: _Optional[_Iterable[_Union[KeptAttributesInfo, _Mapping]]] = ..., next: _Optional[bytes] = ...) -> None: ...
 
 class ListMountsRequest(_message.Message):
     __slots__ = []
@@ -1935,7 +2061,7 @@ class PathSpec(_message.Message):
     def __init__(self, path: _Optional[bytes] = ..., start: _Optional[int] = ..., symlinks: _Optional[_Union[PathSpec.Symlinks, str]] = ...) -> None: ...
 
 class PipelineCall(_message.Message):
-    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "attach_draft", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "check_history", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "finalize_upgrade", "find_by_xattr", "find_identities", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_capabilities", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_storage_format", "get_xattr", "id", "identity", "link", "list_authorities", "list_blobs", "list_consumers", "list_drafts", "list_holds", "list_indexes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "mark_history", "max_response_bytes", "max_staleness_ms", "measure_retained_blobs", "measure_snapshot_blobs", "move_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "read_patch", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_option", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stage_patch", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
+    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "attach_draft", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_hold", "begin_uploads", "change_authority", "change_source", "check_history", "claim_changes", "close", "configure_snapshots", "create", "create_consumer", "create_fixed_snapshot", "create_index", "create_session", "destroy_session", "drop_consumer", "drop_draft", "drop_hold", "drop_index", "drop_journal", "du", "era", "estimate_snapshot_space", "finalize_upgrade", "find_by_xattr", "find_identities", "finish_hold", "get_attr", "get_blob_ownership", "get_blob_states", "get_capabilities", "get_content", "get_journal", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_storage_format", "get_xattr", "id", "identity", "link", "list_authorities", "list_blobs", "list_consumers", "list_drafts", "list_holds", "list_imports", "list_indexes", "list_kept_attributes", "list_mounts", "list_owned_objects", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshot_schedules", "list_snapshots", "list_sources", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "mark_history", "max_response_bytes", "max_staleness_ms", "measure_retained_blobs", "measure_snapshot_blobs", "move_blobs", "narrow_snapshot", "on_behalf_of", "open", "principal", "purge_mount", "read_changes", "read_dir", "read_dir_plus", "read_patch", "record_scan", "register_mount", "release_changes", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "resolve_version", "restore_mount", "restore_tables", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_blob_ownership", "set_journal", "set_lock", "set_mount_option", "set_mount_storage", "set_quota", "set_snapshot_schedule", "set_xattr", "snapshot_subtree", "stage_patch", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
     ABORT_UPLOADS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGE_BLOBS_FIELD_NUMBER: _ClassVar[int]
     APPLY_FIELD_NUMBER: _ClassVar[int]
@@ -1991,7 +2117,9 @@ class PipelineCall(_message.Message):
     LIST_CONSUMERS_FIELD_NUMBER: _ClassVar[int]
     LIST_DRAFTS_FIELD_NUMBER: _ClassVar[int]
     LIST_HOLDS_FIELD_NUMBER: _ClassVar[int]
+    LIST_IMPORTS_FIELD_NUMBER: _ClassVar[int]
     LIST_INDEXES_FIELD_NUMBER: _ClassVar[int]
+    LIST_KEPT_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     LIST_MOUNTS_FIELD_NUMBER: _ClassVar[int]
     LIST_OWNED_OBJECTS_FIELD_NUMBER: _ClassVar[int]
     LIST_PATH_FIELD_NUMBER: _ClassVar[int]
@@ -2021,6 +2149,7 @@ class PipelineCall(_message.Message):
     READ_DIR_FIELD_NUMBER: _ClassVar[int]
     READ_DIR_PLUS_FIELD_NUMBER: _ClassVar[int]
     READ_PATCH_FIELD_NUMBER: _ClassVar[int]
+    RECORD_SCAN_FIELD_NUMBER: _ClassVar[int]
     REGISTER_MOUNT_FIELD_NUMBER: _ClassVar[int]
     RELEASE_CHANGES_FIELD_NUMBER: _ClassVar[int]
     REMOVE_DIR_FIELD_NUMBER: _ClassVar[int]
@@ -2108,7 +2237,9 @@ class PipelineCall(_message.Message):
     list_consumers: JournalRequest
     list_drafts: ListDraftsRequest
     list_holds: ListHoldsRequest
+    list_imports: ListSourcesRequest
     list_indexes: ListIndexesRequest
+    list_kept_attributes: ListKeptAttributesRequest
     list_mounts: ListMountsRequest
     list_owned_objects: ListOwnedObjectsRequest
     list_path: ListPathRequest
@@ -2138,6 +2269,7 @@ class PipelineCall(_message.Message):
     read_dir: ReadDirRequest
     read_dir_plus: ReadDirRequest
     read_patch: ReadPatchRequest
+    record_scan: RecordScanRequest
     register_mount: RegisterMountRequest
     release_changes: ReleaseChangesRequest
     remove_dir: RemoveDirRequest
@@ -2170,7 +2302,7 @@ class PipelineCall(_message.Message):
     transact: TransactRequest
     unlink: UnlinkRequest
     write_content: WriteContentRequest
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., attach_draft: _Optional[_Union[AttachDraftRequest, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchRequest, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchRequest, _Mapping]] = ..., mark_history: _Optional[_Union[MarkHistoryRequest, _Mapping]] = ..., check_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., get_capabilities: _Optional[_Union[GetCapabilitiesRequest, _Mapping]] = ..., get_storage_format: _Optional[_Union[GetStorageFormatRequest, _Mapping]] = ..., finalize_upgrade: _Optional[_Union[FinalizeUpgradeRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_blobs: _Optional[_Union[ListBlobsRequest, _Mapping]] = ..., move_blobs: _Optional[_Union[MoveBlobsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., measure_retained_blobs: _Optional[_Union[MeasureRetainedBlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., set_mount_option: _Optional[_Union[SetMountOptionRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., find_identities: _Optional[_Union[FindIdentitiesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., set_journal: _Optional[_Union[SetJournalRequest, _Mapping]] = ..., drop_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., get_journal: _Optional[_Union[JournalRequest, _Mapping]] = ..., read_changes: _Optional[_Union[ReadChangesRequest, _Mapping]] = ..., create_consumer: _Optional[_Union[CreateConsumerRequest, _Mapping]] = ..., drop_consumer: _Optional[_Union[DropConsumerRequest, _Mapping]] = ..., list_consumers: _Optional[_Union[JournalRequest, _Mapping]] = ..., claim_changes: _Optional[_Union[ClaimChangesRequest, _Mapping]] = ..., release_changes: _Optional[_Union[ReleaseChangesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., begin_hold: _Optional[_Union[BeginHoldRequest, _Mapping]] = ..., finish_hold: _Optional[_Union[FinishHoldRequest, _Mapping]] = ..., list_holds: _Optional[_Union[ListHoldsRequest, _Mapping]] = ..., drop_hold: _Optional[_Union[DropHoldRequest, _Mapping]] = ..., get_blob_ownership: _Optional[_Union[GetBlobOwnershipRequest, _Mapping]] = ..., set_blob_ownership: _Optional[_Union[SetBlobOwnershipRequest, _Mapping]] = ..., set_snapshot_schedule: _Optional[_Union[SetSnapshotScheduleRequest, _Mapping]] = ..., list_snapshot_schedules: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_drafts: _Optional[_Union[ListDraftsRequest, _Mapping]] = ..., drop_draft: _Optional[_Union[DropDraftRequest, _Mapping]] = ..., attach_draft: _Optional[_Union[AttachDraftRequest, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchRequest, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchRequest, _Mapping]] = ..., mark_history: _Optional[_Union[MarkHistoryRequest, _Mapping]] = ..., check_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., get_capabilities: _Optional[_Union[GetCapabilitiesRequest, _Mapping]] = ..., get_storage_format: _Optional[_Union[GetStorageFormatRequest, _Mapping]] = ..., finalize_upgrade: _Optional[_Union[FinalizeUpgradeRequest, _Mapping]] = ..., narrow_snapshot: _Optional[_Union[NarrowSnapshotRequest, _Mapping]] = ..., configure_snapshots: _Optional[_Union[ConfigureSnapshotsRequest, _Mapping]] = ..., estimate_snapshot_space: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., create_fixed_snapshot: _Optional[_Union[CreateFixedSnapshotRequest, _Mapping]] = ..., resolve_version: _Optional[_Union[ResolveVersionRequest, _Mapping]] = ..., measure_snapshot_blobs: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., list_blobs: _Optional[_Union[ListBlobsRequest, _Mapping]] = ..., move_blobs: _Optional[_Union[MoveBlobsRequest, _Mapping]] = ..., get_blob_states: _Optional[_Union[BlobsRequest, _Mapping]] = ..., measure_retained_blobs: _Optional[_Union[MeasureRetainedBlobsRequest, _Mapping]] = ..., set_mount_storage: _Optional[_Union[SetMountStorageRequest, _Mapping]] = ..., set_mount_option: _Optional[_Union[SetMountOptionRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., restore_tables: _Optional[_Union[RestoreTablesRequest, _Mapping]] = ..., restore_mount: _Optional[_Union[RestoreMountRequest, _Mapping]] = ..., list_owned_objects: _Optional[_Union[ListOwnedObjectsRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., change_source: _Optional[_Union[ChangeSourceRequest, _Mapping]] = ..., list_sources: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., find_identities: _Optional[_Union[FindIdentitiesRequest, _Mapping]] = ..., record_scan: _Optional[_Union[RecordScanRequest, _Mapping]] = ..., list_imports: _Optional[_Union[ListSourcesRequest, _Mapping]] = ..., list_kept_attributes: _Optional[_Union[ListKeptAttributesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ..., on_behalf_of: _Optional[str] = ...) -> None: ...
 
 class PipelineError(_message.Message):
     __slots__ = ["code", "message", "reason", "region_unavailable", "retryable", "step"]
@@ -2189,7 +2321,7 @@ class PipelineError(_message.Message):
     def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retryable: bool = ..., step: _Optional[int] = ..., region_unavailable: bool = ...) -> None: ...
 
 class PipelineReply(_message.Message):
-    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_move", "blob_ownership", "blob_page", "blob_states", "blobs", "capabilities", "changes", "check_history", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "identities", "index", "indexes", "journal", "list_path", "lookup", "mark_history", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_patch", "read_version", "released_blobs", "resolved_version", "restored_mount", "restored_tables", "retained_blobs", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stage_patch", "stat", "storage_format", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
+    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blob_move", "blob_ownership", "blob_page", "blob_states", "blobs", "capabilities", "changes", "check_history", "consumer", "consumers", "content", "contents", "draft", "drafts", "du", "error", "found", "get_attr", "get_lock", "hold", "holds", "id", "identities", "imports", "index", "indexes", "journal", "kept_attributes", "list_path", "lookup", "mark_history", "mount", "mounts", "mutation", "owned_objects", "quota", "quotas", "read_dir", "read_dir_plus", "read_patch", "read_version", "released_blobs", "resolved_version", "restored_mount", "restored_tables", "retained_blobs", "scan_status", "session", "sessions", "set_lock", "snapshot", "snapshot_schedule", "snapshot_schedules", "snapshot_settings", "snapshot_space", "snapshots", "source", "sources", "stage_patch", "stat", "storage_format", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
     AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
     AUTHORITY_FIELD_NUMBER: _ClassVar[int]
     BATCH_GET_ATTR_FIELD_NUMBER: _ClassVar[int]
@@ -2218,9 +2350,11 @@ class PipelineReply(_message.Message):
     HOLD_FIELD_NUMBER: _ClassVar[int]
     IDENTITIES_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
+    IMPORTS_FIELD_NUMBER: _ClassVar[int]
     INDEXES_FIELD_NUMBER: _ClassVar[int]
     INDEX_FIELD_NUMBER: _ClassVar[int]
     JOURNAL_FIELD_NUMBER: _ClassVar[int]
+    KEPT_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     LIST_PATH_FIELD_NUMBER: _ClassVar[int]
     LOOKUP_FIELD_NUMBER: _ClassVar[int]
     MARK_HISTORY_FIELD_NUMBER: _ClassVar[int]
@@ -2239,6 +2373,7 @@ class PipelineReply(_message.Message):
     RESTORED_MOUNT_FIELD_NUMBER: _ClassVar[int]
     RESTORED_TABLES_FIELD_NUMBER: _ClassVar[int]
     RETAINED_BLOBS_FIELD_NUMBER: _ClassVar[int]
+    SCAN_STATUS_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
     SESSION_FIELD_NUMBER: _ClassVar[int]
     SET_LOCK_FIELD_NUMBER: _ClassVar[int]
@@ -2287,9 +2422,11 @@ class PipelineReply(_message.Message):
     holds: ListHoldsResponse
     id: int
     identities: FindIdentitiesResponse
+    imports: ListImportsResponse
     index: IndexInfo
     indexes: ListIndexesResponse
     journal: JournalResponse
+    kept_attributes: ListKeptAttributesResponse
     list_path: ListPathResponse
     lookup: LookupResponse
     mark_history: MountHistoryMark
@@ -2308,6 +2445,7 @@ class PipelineReply(_message.Message):
     restored_mount: RestoreMountResponse
     restored_tables: RestoreTablesResponse
     retained_blobs: MeasureRetainedBlobsResponse
+    scan_status: RecordScanResponse
     session: SessionInfo
     sessions: ListSessionsResponse
     set_lock: SetLockResponse
@@ -2328,7 +2466,7 @@ class PipelineReply(_message.Message):
     uploads: UploadsResponse
     xattr: GetXattrResponse
     xattrs: ListXattrsResponse
-    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchResponse, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchResponse, _Mapping]] = ..., mark_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., check_history: _Optional[_Union[CheckHistoryResponse, _Mapping]] = ..., capabilities: _Optional[_Union[GetCapabilitiesResponse, _Mapping]] = ..., storage_format: _Optional[_Union[StorageFormatInfo, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_page: _Optional[_Union[ListBlobsResponse, _Mapping]] = ..., blob_move: _Optional[_Union[BlobMoveInfo, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., retained_blobs: _Optional[_Union[MeasureRetainedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., identities: _Optional[_Union[FindIdentitiesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., blob_ownership: _Optional[_Union[BlobOwnershipInfo, _Mapping]] = ..., snapshot_schedule: _Optional[_Union[SnapshotScheduleInfo, _Mapping]] = ..., snapshot_schedules: _Optional[_Union[ListSnapshotSchedulesResponse, _Mapping]] = ..., drafts: _Optional[_Union[ListDraftsResponse, _Mapping]] = ..., draft: _Optional[_Union[DraftDetails, _Mapping]] = ..., stage_patch: _Optional[_Union[StagePatchResponse, _Mapping]] = ..., read_patch: _Optional[_Union[ReadPatchResponse, _Mapping]] = ..., mark_history: _Optional[_Union[MountHistoryMark, _Mapping]] = ..., check_history: _Optional[_Union[CheckHistoryResponse, _Mapping]] = ..., capabilities: _Optional[_Union[GetCapabilitiesResponse, _Mapping]] = ..., storage_format: _Optional[_Union[StorageFormatInfo, _Mapping]] = ..., restored_tables: _Optional[_Union[RestoreTablesResponse, _Mapping]] = ..., restored_mount: _Optional[_Union[RestoreMountResponse, _Mapping]] = ..., owned_objects: _Optional[_Union[ListOwnedObjectsResponse, _Mapping]] = ..., snapshot_settings: _Optional[_Union[SnapshotSettings, _Mapping]] = ..., snapshot_space: _Optional[_Union[EstimateSnapshotSpaceResponse, _Mapping]] = ..., resolved_version: _Optional[_Union[ResolveVersionResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., journal: _Optional[_Union[JournalResponse, _Mapping]] = ..., changes: _Optional[_Union[ChangesResponse, _Mapping]] = ..., consumer: _Optional[_Union[ConsumerInfo, _Mapping]] = ..., consumers: _Optional[_Union[ConsumersResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., hold: _Optional[_Union[HoldInfo, _Mapping]] = ..., holds: _Optional[_Union[ListHoldsResponse, _Mapping]] = ..., blob_page: _Optional[_Union[ListBlobsResponse, _Mapping]] = ..., blob_move: _Optional[_Union[BlobMoveInfo, _Mapping]] = ..., blob_states: _Optional[_Union[GetBlobStatesResponse, _Mapping]] = ..., retained_blobs: _Optional[_Union[MeasureRetainedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., source: _Optional[_Union[SourceInfo, _Mapping]] = ..., sources: _Optional[_Union[ListSourcesResponse, _Mapping]] = ..., identities: _Optional[_Union[FindIdentitiesResponse, _Mapping]] = ..., scan_status: _Optional[_Union[RecordScanResponse, _Mapping]] = ..., imports: _Optional[_Union[ListImportsResponse, _Mapping]] = ..., kept_attributes: _Optional[_Union[ListKeptAttributesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
 
 class PipelineRequest(_message.Message):
     __slots__ = ["calls", "horizon"]
@@ -2460,9 +2598,10 @@ class ReadDirPlusResponse(_message.Message):
     def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ..., packed_facts: _Optional[bytes] = ...) -> None: ...
 
 class ReadDirRequest(_message.Message):
-    __slots__ = ["accepts_all_facts", "accepts_packed", "after", "directory", "limit", "mount", "version", "with_content"]
+    __slots__ = ["accepts_all_facts", "accepts_packed", "accepts_sources", "after", "directory", "limit", "mount", "version", "with_content"]
     ACCEPTS_ALL_FACTS_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_PACKED_FIELD_NUMBER: _ClassVar[int]
+    ACCEPTS_SOURCES_FIELD_NUMBER: _ClassVar[int]
     AFTER_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
@@ -2471,13 +2610,14 @@ class ReadDirRequest(_message.Message):
     WITH_CONTENT_FIELD_NUMBER: _ClassVar[int]
     accepts_all_facts: bool
     accepts_packed: bool
+    accepts_sources: bool
     after: bytes
     directory: int
     limit: int
     mount: str
     version: int
     with_content: bool
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ..., accepts_all_facts: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ..., accepts_all_facts: bool = ..., accepts_sources: bool = ...) -> None: ...
 
 class ReadDirResponse(_message.Message):
     __slots__ = ["items", "next", "version"]
@@ -2512,6 +2652,114 @@ class ReadPatchResponse(_message.Message):
     commit_version: int
     edits: _containers.RepeatedCompositeFieldContainer[PatchStep]
     def __init__(self, attempt: _Optional[int] = ..., batches: _Optional[int] = ..., commit_version: _Optional[int] = ..., edits: _Optional[_Iterable[_Union[PatchStep, _Mapping]]] = ...) -> None: ...
+
+class RecordScanRequest(_message.Message):
+    __slots__ = ["begin", "directory", "finish", "keep", "mount", "release", "settle_grants", "suspend_grants"]
+    class Begin(_message.Message):
+        __slots__ = ["address", "deletes", "dry_run", "kind", "mirrors", "top"]
+        ADDRESS_FIELD_NUMBER: _ClassVar[int]
+        DELETES_FIELD_NUMBER: _ClassVar[int]
+        DRY_RUN_FIELD_NUMBER: _ClassVar[int]
+        KIND_FIELD_NUMBER: _ClassVar[int]
+        MIRRORS_FIELD_NUMBER: _ClassVar[int]
+        TOP_FIELD_NUMBER: _ClassVar[int]
+        address: str
+        deletes: bool
+        dry_run: bool
+        kind: ImportInfo.Kind
+        mirrors: bool
+        top: FindIdentitiesRequest.Identity
+        def __init__(self, address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., top: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., deletes: bool = ..., mirrors: bool = ..., dry_run: bool = ...) -> None: ...
+    class Finish(_message.Message):
+        __slots__ = ["coverage", "number"]
+        COVERAGE_FIELD_NUMBER: _ClassVar[int]
+        NUMBER_FIELD_NUMBER: _ClassVar[int]
+        coverage: ImportInfo.Coverage
+        number: int
+        def __init__(self, number: _Optional[int] = ..., coverage: _Optional[_Union[ImportInfo.Coverage, _Mapping]] = ...) -> None: ...
+    class Keep(_message.Message):
+        __slots__ = ["departures", "imported", "only_grants"]
+        class Departure(_message.Message):
+            __slots__ = ["fate", "heir", "inode", "names", "not_before_ms", "path"]
+            FATE_FIELD_NUMBER: _ClassVar[int]
+            HEIR_FIELD_NUMBER: _ClassVar[int]
+            INODE_FIELD_NUMBER: _ClassVar[int]
+            NAMES_FIELD_NUMBER: _ClassVar[int]
+            NOT_BEFORE_MS_FIELD_NUMBER: _ClassVar[int]
+            PATH_FIELD_NUMBER: _ClassVar[int]
+            fate: KeptAttributesInfo.Fate
+            heir: int
+            inode: int
+            names: _containers.RepeatedScalarFieldContainer[bytes]
+            not_before_ms: int
+            path: bytes
+            def __init__(self, path: _Optional[bytes] = ..., inode: _Optional[int] = ..., fate: _Optional[_Union[KeptAttributesInfo.Fate, str]] = ..., names: _Optional[_Iterable[bytes]] = ..., heir: _Optional[int] = ..., not_before_ms: _Optional[int] = ...) -> None: ...
+        DEPARTURES_FIELD_NUMBER: _ClassVar[int]
+        IMPORTED_FIELD_NUMBER: _ClassVar[int]
+        ONLY_GRANTS_FIELD_NUMBER: _ClassVar[int]
+        departures: _containers.RepeatedCompositeFieldContainer[RecordScanRequest.Keep.Departure]
+        imported: _containers.RepeatedScalarFieldContainer[bytes]
+        only_grants: bool
+        def __init__(self, departures: _Optional[_Iterable[_Union[RecordScanRequest.Keep.Departure, _Mapping]]] = ..., imported: _Optional[_Iterable[bytes]] = ..., only_grants: bool = ...) -> None: ...
+    class Release(_message.Message):
+        __slots__ = ["decided", "settled"]
+        DECIDED_FIELD_NUMBER: _ClassVar[int]
+        SETTLED_FIELD_NUMBER: _ClassVar[int]
+        decided: _containers.RepeatedCompositeFieldContainer[KeptAttributesInfo.Id]
+        settled: _containers.RepeatedCompositeFieldContainer[KeptAttributesInfo.Id]
+        def __init__(self, settled: _Optional[_Iterable[_Union[KeptAttributesInfo.Id, _Mapping]]] = ..., decided: _Optional[_Iterable[_Union[KeptAttributesInfo.Id, _Mapping]]] = ...) -> None: ...
+    class SettleGrants(_message.Message):
+        __slots__ = []
+        def __init__(self) -> None: ...
+    BEGIN_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    FINISH_FIELD_NUMBER: _ClassVar[int]
+    KEEP_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    RELEASE_FIELD_NUMBER: _ClassVar[int]
+    SETTLE_GRANTS_FIELD_NUMBER: _ClassVar[int]
+    SUSPEND_GRANTS_FIELD_NUMBER: _ClassVar[int]
+    begin: RecordScanRequest.Begin
+    directory: int
+    finish: RecordScanRequest.Finish
+    keep: RecordScanRequest.Keep
+    mount: str
+    release: RecordScanRequest.Release
+    settle_grants: RecordScanRequest.SettleGrants
+    suspend_grants: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., begin: _Optional[_Union[RecordScanRequest.Begin, _Mapping]] = ..., finish: _Optional[_Union[RecordScanRequest.Finish, _Mapping]] = ..., keep: _Optional[_Union[RecordScanRequest.Keep, _Mapping]] = ..., release: _Optional[_Union[RecordScanRequest.Release, _Mapping]] = ..., suspend_grants: _Optional[int] = ..., settle_grants: _Optional[_Union[RecordScanRequest.SettleGrants, _Mapping]] = ...) -> None: ...
+
+class RecordScanResponse(_message.Message):
+    __slots__ = ["awaited", "kept", "resumed", "sources", "suspended"]
+    class Awaited(_message.Message):
+        __slots__ = ["identity", "reused_entry"]
+        IDENTITY_FIELD_NUMBER: _ClassVar[int]
+        REUSED_ENTRY_FIELD_NUMBER: _ClassVar[int]
+        identity: FindIdentitiesRequest.Identity
+        reused_entry: int
+        def __init__(self, identity: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., reused_entry: _Optional[int] = ...) -> None: ...
+    class Sources(_message.Message):
+        __slots__ = ["joint", "last", "own", "separate"]
+        JOINT_FIELD_NUMBER: _ClassVar[int]
+        LAST_FIELD_NUMBER: _ClassVar[int]
+        OWN_FIELD_NUMBER: _ClassVar[int]
+        SEPARATE_FIELD_NUMBER: _ClassVar[int]
+        joint: _containers.RepeatedScalarFieldContainer[int]
+        last: int
+        own: int
+        separate: _containers.RepeatedScalarFieldContainer[int]
+        def __init__(self, own: _Optional[int] = ..., last: _Optional[int] = ..., separate: _Optional[_Iterable[int]] = ..., joint: _Optional[_Iterable[int]] = ...) -> None: ...
+    AWAITED_FIELD_NUMBER: _ClassVar[int]
+    KEPT_FIELD_NUMBER: _ClassVar[int]
+    RESUMED_FIELD_NUMBER: _ClassVar[int]
+    SOURCES_FIELD_NUMBER: _ClassVar[int]
+    SUSPENDED_FIELD_NUMBER: _ClassVar[int]
+    awaited: _containers.RepeatedCompositeFieldContainer[RecordScanResponse.Awaited]
+    kept: _containers.RepeatedCompositeFieldContainer[KeptAttributesInfo.Id]
+    resumed: _containers.RepeatedScalarFieldContainer[str]
+    sources: RecordScanResponse.Sources
+    suspended: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, sources: _Optional[_Union[RecordScanResponse.Sources, _Mapping]] = ..., awaited: _Optional[_Iterable[_Union[RecordScanResponse.Awaited, _Mapping]]] = ..., kept: _Optional[_Iterable[_Union[KeptAttributesInfo.Id, _Mapping]]] = ..., suspended: _Optional[_Iterable[str]] = ..., resumed: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class RegisterMountRequest(_message.Message):
     __slots__ = ["name"]
@@ -3218,7 +3466,7 @@ class SnapshotSubtreeRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
 
 class SourceFactsInfo(_message.Message):
-    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "mount_point", "owner_name", "unread"]
+    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "mount_point", "owner_name", "shared", "source", "unread"]
     ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
     BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
@@ -3229,6 +3477,8 @@ class SourceFactsInfo(_message.Message):
     MAPPED_FIELD_NUMBER: _ClassVar[int]
     MOUNT_POINT_FIELD_NUMBER: _ClassVar[int]
     OWNER_NAME_FIELD_NUMBER: _ClassVar[int]
+    SHARED_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
     UNREAD_FIELD_NUMBER: _ClassVar[int]
     allocated_bytes: int
     birth_ns: int
@@ -3240,8 +3490,10 @@ class SourceFactsInfo(_message.Message):
     mapped: bool
     mount_point: bool
     owner_name: str
+    shared: bool
+    source: int
     unread: bool
-    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ...) -> None: ...
+    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ...) -> None: ...
 
 class SourceHealthInfo(_message.Message):
     __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]

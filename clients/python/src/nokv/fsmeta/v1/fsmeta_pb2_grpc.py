@@ -390,6 +390,21 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesResponse.FromString,
                 )
+        self.RecordScan = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/RecordScan',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RecordScanRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RecordScanResponse.FromString,
+                )
+        self.ListImports = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ListImports',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListImportsResponse.FromString,
+                )
+        self.ListKeptAttributes = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/ListKeptAttributes',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListKeptAttributesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListKeptAttributesResponse.FromString,
+                )
         self.CheckUsage = channel.unary_stream(
                 '/nokv.fsmeta.v1.FSMetadata/CheckUsage',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.CheckUsageRequest.SerializeToString,
@@ -1213,6 +1228,27 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def RecordScan(self, request, context):
+        """Records a step of an import, a load or a follower's comparison. Errors: NOT_FOUND, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListImports(self, request, context):
+        """Lists the recorded sources of a mount, with the coverage of their last scans. Errors: MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListKeptAttributes(self, request, context):
+        """Returns a page of the custom attributes of the entries that scans have removed. Errors: MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def CheckUsage(self, request, context):
         """Recounts all files of a mount at the latest version, without blocking changes, and reports where the recorded usage differs.
         `repair` corrects the differences. Responses report progress, and the last one has the findings. Errors: MOUNT_NOT_FOUND,
@@ -1998,6 +2034,21 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.FindIdentities,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesResponse.SerializeToString,
+            ),
+            'RecordScan': grpc.unary_unary_rpc_method_handler(
+                    servicer.RecordScan,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RecordScanRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RecordScanResponse.SerializeToString,
+            ),
+            'ListImports': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListImports,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListImportsResponse.SerializeToString,
+            ),
+            'ListKeptAttributes': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListKeptAttributes,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListKeptAttributesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListKeptAttributesResponse.SerializeToString,
             ),
             'CheckUsage': grpc.unary_stream_rpc_method_handler(
                     servicer.CheckUsage,
@@ -3537,6 +3588,57 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/FindIdentities',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.FindIdentitiesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def RecordScan(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/RecordScan',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RecordScanRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RecordScanResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListImports(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListImports',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListSourcesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListImportsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListKeptAttributes(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/ListKeptAttributes',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListKeptAttributesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.ListKeptAttributesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -44,6 +44,7 @@ public enum Capability {
     BLOB_MOVES(8, "listing or moving blobs", "ListBlobs", "MoveBlobs"),
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
     MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
+    RECORDED_SCANS(8, "recording a scan", "RecordScan", "ListImports", "ListKeptAttributes"),
     ;
 
     private final int release;

@@ -11,6 +11,14 @@ public interface Journals {
     /** Starts the journal of a mount, or changes its limits. 0 selects the default of a limit. Only for administrators. */
     JournalInfo set(String mount, long retentionMillis, long maxBytes);
 
+    /**
+     * Sets limits as {@link #set} does, and whether the journal omits the updates that change only the link count and the ctime of a hard-linked
+     * file. A remote client uses SQL instead.
+     */
+    default JournalInfo setOmitsLinkChanges(String mount, long retentionMillis, long maxBytes, boolean omits) {
+        throw NamespaceException.notImplemented(this, "setOmitsLinkChanges");
+    }
+
     /** Deletes the journal of a mount with its consumers. Only for administrators. */
     void drop(String mount);
 

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param scanState whether the entries of a directory were read
  * @param handle a hash of a directory's file handle, or 0 if unknown
  * @param isMapped whether the mount's identity map leads from the source's inode to this entry
+ * @param source the {@linkplain Import#number number} of the source that owns the entry, or 0
+ * @param isShared whether a directory may contain the entries of other sources
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
-        boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped) {
+        boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source, boolean isShared) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
@@ -47,6 +49,9 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     private static final int MAPPED = 16;
     private static final int IS_UNREAD = 32;
     private static final int IS_EXCLUDED = 64;
+    /** The only field of format 8. */
+    private static final int SOURCE = 128;
+    private static final long MAX_SOURCE = 1L << 53;
 
     /** The outcome of the last attempt to read the entries of a directory. */
     public enum ScanState {
@@ -64,10 +69,19 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the allocated bytes must be between 0 and " + MAX_ALLOCATED_BYTES + ", not " + allocatedBytes);
         }
+        if (source < 0 || source > MAX_SOURCE || (isShared && source == 0)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid number of a source: " + source);
+        }
         if (!isValidName(ownerName) || !isValidName(groupName)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the name of an owner or group must have at most " + MAX_NAME_BYTES + " bytes and no NUL");
         }
+    }
+
+    /** Creates facts without the fields of data format 8. */
+    public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
+            boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped) {
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped, 0, false);
     }
 
     /** Creates facts without the fields of data format 6. */
@@ -83,20 +97,30 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     }
 
     public SourceFacts withScanState(ScanState state) {
-        return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
-                handle, isMapped);
+        return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state, handle, isMapped, source, isShared);
     }
 
-    /** Returns the facts for a copy of the entry, which the identity map must not lead to. */
+    public SourceFacts withSource(long number, boolean shared) {
+        return number == source && shared == isShared
+                ? this
+                : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped, number, shared);
+    }
+
+    /** Returns the facts that data format 7 and the clients of release 0.7.0 can read. */
+    public SourceFacts inFormat7() {
+        return withSource(0, false);
+    }
+
+    /** Returns the facts for a copy of the entry, which no source owns and the identity map must not lead to. */
     public SourceFacts unmapped() {
-        return isMapped
+        return isMapped || source != 0
                 ? new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
                         scanState, handle, false)
                 : this;
     }
 
     private boolean hasExtension() {
-        return ctimeNs != 0 || scanState != ScanState.READ || handle != 0 || isMapped;
+        return ctimeNs != 0 || scanState != ScanState.READ || handle != 0 || isMapped || source != 0;
     }
 
     public static boolean isValidName(String name) {
@@ -124,8 +148,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return isEmpty() || !(sizeChanges || uidChanges || gidChanges)
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
-                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle,
-                        isMapped);
+                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped, source, isShared);
     }
 
     /**
@@ -137,12 +160,15 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         if (hasExtension()) {
             out.u8(EXTENSION | (ctimeNs == 0 ? 0 : CTIME) | (handle == 0 ? 0 : HANDLE) | (isMapped ? MAPPED : 0)
                     | (scanState == ScanState.UNREAD ? IS_UNREAD : 0)
-                    | (scanState == ScanState.EXCLUDED ? IS_EXCLUDED : 0));
+                    | (scanState == ScanState.EXCLUDED ? IS_EXCLUDED : 0) | (source == 0 ? 0 : SOURCE));
             if (ctimeNs != 0) {
                 out.signedVarint(ctimeNs - baseNs);
             }
             if (handle != 0) {
                 out.u64(handle);
+            }
+            if (source != 0) {
+                out.varint(2 * source + (isShared ? 1 : 0));
             }
         }
         int present = (allocatedBytes == UNKNOWN ? 0 : allocatedBytes % BLOCK_BYTES == 0 ? BLOCKS : BYTES)
@@ -173,6 +199,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         int extension = (first & EXTENSION) == EXTENSION ? first : 0;
         long ctimeNs = (extension & CTIME) == 0 ? 0 : baseNs + in.signedVarint();
         long handle = (extension & HANDLE) == 0 ? 0 : in.u64();
+        long source = (extension & SOURCE) == 0 ? 0 : in.varint();
         ScanState state = (extension & IS_UNREAD) != 0
                 ? ScanState.UNREAD
                 : (extension & IS_EXCLUDED) != 0 ? ScanState.EXCLUDED : ScanState.READ;
@@ -186,7 +213,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         long birthNs = (present & BIRTH) == 0 ? 0 : baseNs + in.signedVarint();
         try {
             return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0, ctimeNs,
-                    state, handle, (extension & MAPPED) != 0);
+                    state, handle, (extension & MAPPED) != 0, source >>> 1, (source & 1) != 0);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }

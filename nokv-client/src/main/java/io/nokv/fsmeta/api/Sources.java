@@ -2,7 +2,7 @@ package io.nokv.fsmeta.api;
 
 import java.util.List;
 
-/** The directories that follow an external source, and the leases of their followers. Each change is a transaction of its own. Thread-safe. */
+/** The external sources of directories, their scans, and the leases of their followers. Each change is a transaction of its own. Thread-safe. */
 public interface Sources {
     /** The identity of a file in its source. A birth time of 0 is unknown, and matches any other. */
     record Identity(long inode, long birthNs) {
@@ -35,5 +35,24 @@ public interface Sources {
      */
     default List<List<Match>> find(String mount, long directory, List<Identity> identities) {
         throw NamespaceException.notImplemented(this, "find");
+    }
+
+    /** Returns the recorded sources of a mount by directory and address, at {@code version} or at the latest one for 0. */
+    default List<Import> imports(String mount, long version) {
+        throw NamespaceException.notImplemented(this, "imports");
+    }
+
+    /**
+     * Records a step of a scan into a directory.
+     *
+     * @throws NamespaceException UNSUPPORTED before data format 8; NOT_FOUND if the directory has been removed
+     */
+    default ScanStatus scan(String mount, long directory, ScanStep step) {
+        throw NamespaceException.notImplemented(this, "scan");
+    }
+
+    /** Returns a page of about 1 MiB of kept attributes. */
+    default KeptAttributes.Page kept(String mount, KeptAttributes.Query query) {
+        throw NamespaceException.notImplemented(this, "kept");
     }
 }

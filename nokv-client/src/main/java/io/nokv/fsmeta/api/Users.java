@@ -81,6 +81,25 @@ public interface Users {
     }
 
     /**
+     * Grants the directory at an escaped absolute path. Each scan moves the grant to the directory that has this path then.
+     *
+     * @throws NamespaceException UNSUPPORTED before data format 8
+     */
+    default User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
+        throw NamespaceException.notImplemented(this, "grantPath");
+    }
+
+    /** Returns the grants that are suspended or bound to a path. */
+    default List<BoundGrant> boundGrants() {
+        return List.of();
+    }
+
+    /** Gives each suspended grant at or below a directory to the directory that has its path now, and returns their number. */
+    default int resumeGrants(String mount, long directory) {
+        throw NamespaceException.notImplemented(this, "resumeGrants");
+    }
+
+    /**
      * Makes the user a member of the role, or no more. NOT_FOUND for either; INTO_ITSELF when the role is a member of the user, or the same.
      */
     User setMember(String name, String role, boolean member);

@@ -108,6 +108,12 @@ public enum FormatFeature {
 
     /** An earlier release would not enforce it. */
     MOUNT_OPTIONS(8, "an option of a mount"),
+    /** Sources and kept attributes have their own rows, and the facts of an inode have another field. */
+    RECORDED_SCANS(8, "recording a scan"),
+    /** An earlier release would honor a suspended grant. */
+    GRANT_STATES(8, "suspending a grant or binding it to a path"),
+    /** An earlier release would record the changes. */
+    JOURNAL_OPTIONS(8, "a journal that omits changes of links"),
     /** An earlier release would ignore the fence. */
     BLOB_MOVES(8, "moving blobs"),
     /** Nodes serve new calls and fields, and an earlier release would not announce its changes of tables and views. */

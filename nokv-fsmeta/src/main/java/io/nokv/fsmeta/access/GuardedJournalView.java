@@ -62,7 +62,7 @@ final class GuardedJournalView implements JournalView {
         JournalInfo info = all.info(mount);
         return info == null || isWhole
                 ? info
-                : new JournalInfo(mount, info.retentionMillis(), info.maxBytes(), 0, 0, info.completeAfter());
+                : new JournalInfo(mount, info.retentionMillis(), info.maxBytes(), 0, 0, info.completeAfter(), info.omitsLinkChanges());
     }
 
     @Override

@@ -45,6 +45,13 @@ record GuardedJournals(LocalNamespace all, Rights rights) implements Journals {
     }
 
     @Override
+    public JournalInfo setOmitsLinkChanges(String mount, long retentionMillis, long maxBytes, boolean omits) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("start or change a journal");
+        return all.journals().setOmitsLinkChanges(mount, retentionMillis, maxBytes, omits);
+    }
+
+    @Override
     public void drop(String mount) {
         rights.requireRead(mount);
         rights.requireAdministrator("drop a journal");

@@ -1,10 +1,14 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.base.tree.Ancestors;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStatus;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * source of its own, without anything about the rest of the tree. Following takes the right to write the whole tree.
  */
 record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
-    private static final String HIDDEN = "(hidden)";
+    static final String HIDDEN = "(hidden)";
     /** A message may name any file or quota of the source, and the source's own path. */
     private static final String HIDDEN_PROBLEM = "the follower reports a problem";
 
@@ -85,6 +89,25 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
         return all.sources().find(mount, directory, identities);
     }
 
+    @Override
+    public List<Import> imports(String mount, long version) {
+        return new GuardedScans(all, rights, mount).imports(version);
+    }
+
+    @Override
+    public ScanStatus scan(String mount, long directory, ScanStep step) {
+        Set<Long> directories = rights.requireRead(mount);
+        try (NamespaceView view = CallGuard.latest(all)) {
+            requireVisible(view, mount, directories, directory);
+        }
+        return new GuardedScans(all, rights, mount).scan(directory, step);
+    }
+
+    @Override
+    public KeptAttributes.Page kept(String mount, KeptAttributes.Query query) {
+        return new GuardedScans(all, rights, mount).kept(query);
+    }
+
     private void requireVisible(NamespaceView view, String mount, @Nullable Set<Long> directories, long directory) {
         if (directories != null && !new SubtreeView(view, mount, directories, rights).has(directory)) {
             throw new NamespaceException(Reason.NOT_FOUND,
@@ -92,7 +115,7 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
         }
     }
 
-    private static Ancestors ancestors(NamespaceView view, String mount) {
+    static Ancestors ancestors(NamespaceView view, String mount) {
         return Ancestors.of(mount,
                 directory -> view.parentsOf(mount, directory).stream().findFirst().orElse(Ancestors.NONE));
     }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.ScramVerifier;
@@ -105,5 +106,22 @@ record GuardedUsers(Users users, Rights rights) implements Users {
             administer().atomically(changes);
             return changes;
         });
+    }
+
+    @Override
+    public User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
+        return rights.asActor(() -> administer().grantPath(name, mount, directory, privilege, path));
+    }
+
+    @Override
+    public List<BoundGrant> boundGrants() {
+        return rights.isUnrestricted()
+                ? users.boundGrants()
+                : users.boundGrants().stream().filter(grant -> rights.is(grant.grantee())).toList();
+    }
+
+    @Override
+    public int resumeGrants(String mount, long directory) {
+        return rights.asActor(() -> administer().resumeGrants(mount, directory));
     }
 }

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.DetachedObject;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
@@ -86,33 +85,13 @@ record DetachedObjects(TxnRunner runner, Attempts attempts, Users users, Quotas 
     private DetachedObject describe(NamespaceReads reads, Id id, String details, Set<Id> stored) {
         List<String> paths = new RecordedPaths(runner, reads, id.kind).paths(id.directory, id.name);
         for (String path : paths) {
-            long now = directoryAt(reads, path);
+            long now = RecordedPaths.directoryAt(reads, path);
             if (now != 0 && !stored.contains(new Id(id.kind, now, id.name))) {
                 return new DetachedObject(reads.mountName, id.kind, id.directory,
                         Stream.concat(Stream.of(path), paths.stream()).distinct().toList(), details, now);
             }
         }
         return new DetachedObject(reads.mountName, id.kind, id.directory, paths, details, 0);
-    }
-
-    /** Returns the directory at a path without symlinks, or 0. */
-    private static long directoryAt(NamespaceReads reads, String path) {
-        List<FileName> names;
-        try {
-            names = Stream.of(path.substring(1).split("/", -1)).map(FileName::ofEscaped).toList();
-        } catch (NamespaceException _) {
-            // Earlier releases let users write any text as the origin of a removed tree.
-            return 0;
-        }
-        long at = Namespace.ROOT_INODE;
-        for (FileName name : names) {
-            NamespaceReads.Found found = reads.dentry(at, name);
-            if (found == null || !found.isDirectory()) {
-                return 0;
-            }
-            at = found.inode();
-        }
-        return at;
     }
 
     /** Drops each object in a transaction of its own. Grants are left to REVOKE. */

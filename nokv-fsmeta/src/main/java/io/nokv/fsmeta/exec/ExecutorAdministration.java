@@ -26,6 +26,7 @@ import io.nokv.fsmeta.exec.index.MountIndexes;
 import io.nokv.fsmeta.exec.mount.OwnedInventory;
 import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.mount.ViewTable;
+import io.nokv.fsmeta.exec.scan.RecordedScans;
 import io.nokv.fsmeta.exec.table.TableRestores;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
@@ -175,7 +176,7 @@ interface ExecutorAdministration extends ExecutorCalls {
     @Override
     default Sources sources() {
         NamespaceParts all = parts();
-        return new SourceTable(all.runner, all.attempts, all.mounts, all.ports.clock(), gate()::call, gate()::change);
+        return new RecordedScans(new SourceTable(all.runner, all.attempts, all.mounts, all.ports.clock(), gate()::call, gate()::change), all.users.states(), all.quotas);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.forward;
 
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.ScramVerifier;
@@ -91,5 +92,20 @@ record AwaitedUsers(Supplier<Users> users, BooleanSupplier isOpen) implements Us
     @Override
     public void atomically(List<Consumer<Users>> changes) {
         users.get().atomically(changes);
+    }
+
+    @Override
+    public User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
+        return users.get().grantPath(name, mount, directory, privilege, path);
+    }
+
+    @Override
+    public List<BoundGrant> boundGrants() {
+        return users.get().boundGrants();
+    }
+
+    @Override
+    public int resumeGrants(String mount, long directory) {
+        return users.get().resumeGrants(mount, directory);
     }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * not touch. The other is rewritten by each new source, so that two overlapping ones cannot be created at once.
  *
  * <p>The remaining markers form the identity map. Their keys have the inode number in the source, a hash of the birth time, and the entry's inode.
+ * {@link ImportRecord} and {@link KeptRecord} describe the further rows of this kind.
  */
 public final class SourceRecord {
     /** Distinguishes a follower's token from the era of a subtree authority, which is a version. */
@@ -34,6 +35,9 @@ public final class SourceRecord {
     private static final int TOKEN = 1;
     private static final int CREATION = 2;
     private static final int IDENTITY = 3;
+    static final int IMPORT = 4;
+    static final int LAST_IMPORT = 5;
+    static final int KEPT = 6;
 
     public String address = "";
     public String events = "";
@@ -51,7 +55,7 @@ public final class SourceRecord {
     public SourceHealth health = SourceHealth.UNKNOWN;
     public @Nullable SourceScans scans;
 
-    private static ByteWriter start(long mount, int part) {
+    static ByteWriter start(long mount, int part) {
         return Keys.start(mount, Keys.MOUNT_GROUP, RowKind.SOURCE).u8(part);
     }
 
@@ -94,16 +98,20 @@ public final class SourceRecord {
         int part = in.u8();
         if (part == IDENTITY) {
             in.raw(Long.BYTES + Integer.BYTES);
+        } else if (part == KEPT) {
+            KeptRecord.skipToInode(in);
         }
         return new RowKey.SourceRow(mount, part, in.orderedUnsigned());
     }
 
     /** Throws CORRUPTION unless {@code value} fits its key. */
     public static void verify(RowKey.SourceRow key, byte[] value) {
-        if (key.part() == SOURCE) {
-            decode(value);
-        } else {
-            MarkerRecord.verify(value, RowKind.SOURCE);
+        switch (key.part()) {
+            case SOURCE -> decode(value);
+            case IMPORT -> ImportRecord.decode(value);
+            case LAST_IMPORT -> NumberRecord.decode(value, RowKind.SOURCE);
+            case KEPT -> KeptRecord.decode(value);
+            default -> MarkerRecord.verify(value, RowKind.SOURCE);
         }
     }
 

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalView;
 import io.nokv.fsmeta.api.Journals;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.Mutation;
@@ -100,6 +101,9 @@ class AccessControlTest {
         }
         if (type == int.class) {
             return 1;
+        }
+        if (type == KeptAttributes.Query.class) {
+            return new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0);
         }
         if (type == boolean.class) {
             return false;
@@ -203,7 +207,7 @@ class AccessControlTest {
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",
                         "txn.mergeDraft", "txn.labelCommit", "views.put", "views.setQuery",
-                        "sources.change", "rollback", "drafts.create", "drafts.createPartial", "drafts.attach",
+                        "sources.change", "sources.scan", "journals.setOmitsLinkChanges", "rollback", "drafts.create", "drafts.createPartial", "drafts.attach",
                         "drafts.merge", "drafts.drop", "drafts.stagePatch", "drafts.publishPatch",
                         "retention.keepsHistory", "retention.setKeepsHistory", "retention.narrow",
                         "retention.estimateSpace", "view.blobUses", "view.versionsWithBlob", "txn.blobUses",

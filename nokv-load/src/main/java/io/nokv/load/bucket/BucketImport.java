@@ -3,14 +3,18 @@ package io.nokv.load.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.load.input.InputException;
 import io.nokv.load.list.ObjectKeys;
 import io.nokv.load.list.PathList;
 import io.nokv.load.list.Rejection;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeWriter;
 import java.util.Arrays;
@@ -36,6 +40,7 @@ public final class BucketImport {
     private final Consumer<String> notices;
 
     private long rejected;
+    private boolean isResumed;
     private byte[] previous = new byte[0];
     /** The earliest key that a later one may need as a directory: "a" while "a-b" and "a/c" are listed. */
     private byte[] openFile = new byte[0];
@@ -67,6 +72,9 @@ public final class BucketImport {
 
     private long copy(@Nullable List<BucketListing.Item> first, ParallelListing listing, String mount, byte[] path) {
         TargetDirectory target = TargetDirectory.existing(namespace, mount, path, options.dryRun());
+        ScanRecord scan = target.scanWith(namespace, new ScanRecord.Settings(source.toString(), Import.Kind.IMPORT, options, true, notices));
+        scan.kept().setImported(ObjectEntries.ATTRIBUTES);
+        scan.begin(ScanRecord.NO_TOP);
         PathList chunk = newChunk();
         try {
             for (List<BucketListing.Item> page = first; page != null; page = listing.next()) {
@@ -89,6 +97,8 @@ public final class BucketImport {
             chunk.close();
         }
         target.publish(null);
+        scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(), options.delete() ? 0 : Import.Coverage.UNKNOWN,
+                FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
         return rejected;
     }
 
@@ -106,6 +116,7 @@ public final class BucketImport {
             return null;
         }
         rejected = Long.parseLong(parts[0]);
+        isResumed = true;
         notices.accept("resuming an interrupted import after the key " + parts[1]
                 + (rejected == 0 ? "" : "; it had rejected " + rejected + " keys"));
         return parts[1];

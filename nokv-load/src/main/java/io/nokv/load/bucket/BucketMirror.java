@@ -6,6 +6,7 @@ import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.load.follow.Hints;
@@ -14,10 +15,12 @@ import io.nokv.load.follow.Mirror;
 import io.nokv.load.input.InputException;
 import io.nokv.load.list.ObjectKeys;
 import io.nokv.load.list.PathList;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.Tasks;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreePaths;
@@ -80,6 +83,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     private final Set<String> emptied = new HashSet<>();
     private volatile boolean isSparse = true;
     private long repaired;
+    private long listedObjects;
 
     public BucketMirror(ObjectEntries objects, Context context, TemporarySpace scratch) {
         this.objects = objects;
@@ -88,6 +92,7 @@ public final class BucketMirror implements Mirror, TreeSource {
         this.options = context.options().withoutDelete();
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
         this.memo = context.memo();
+        edits.scan().kept().setImported(ObjectEntries.ATTRIBUTES);
     }
 
     /** A service that is down sends no events, which looks the same as a bucket without changes. */
@@ -234,6 +239,7 @@ public final class BucketMirror implements Mirror, TreeSource {
         isComparing = true;
         listedUpTo = "";
         repaired = 0;
+        listedObjects = 0;
         return scan.start();
     }
 
@@ -258,8 +264,11 @@ public final class BucketMirror implements Mirror, TreeSource {
         Range range = unchecked;
         TreePage stored = edits.keys(new TreeRange(new byte[0], BytePaths.bytes(range.from), BytePaths.bytes(range.to),
                 TreeRange.Directories.EMPTY));
-        refresh(stored.items().stream().map(item -> BytePaths.of(item.key())).filter(key -> !range.listed.contains(key))
-                .toList());
+        Map<String, Entry> unlisted = new HashMap<>();
+        stored.items().forEach(item -> unlisted.put(BytePaths.of(item.key()), item.entry()));
+        unlisted.keySet().removeAll(range.listed);
+        // The protected entries would cost a request in each comparison.
+        refresh(edits.deletable(unlisted).keySet().stream().sorted().toList());
         unchecked = stored.next() == null ? null : new Range(BytePaths.of(stored.next()), range.to, range.listed);
         if (unchecked == null && range.to.isEmpty()) {
             isComparing = false;
@@ -309,6 +318,7 @@ public final class BucketMirror implements Mirror, TreeSource {
         } finally {
             isSparse = true;
         }
+        listedObjects += page.size();
         String from = listedUpTo;
         listedUpTo = page.isEmpty() ? "" : listed.last();
         refreshed.headSet(listedUpTo, true).clear();
@@ -354,6 +364,11 @@ public final class BucketMirror implements Mirror, TreeSource {
     @Override
     public long pendingSince() {
         return Hints.NEVER;
+    }
+
+    @Override
+    public void recordCoverage(ScanRecord scan) {
+        scan.finish(listedObjects, 0, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
     }
 
     @Override

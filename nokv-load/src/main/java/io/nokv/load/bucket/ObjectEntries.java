@@ -36,6 +36,8 @@ public record ObjectEntries(BucketListing s3, S3Address source, boolean withMeta
 
     private static final XattrName ETAG = XattrName.of("user.etag");
     private static final XattrName STORAGE_CLASS = XattrName.of("user.storage_class");
+    /** The attributes that every object has. They are not listed as imported. */
+    static final List<XattrName> ATTRIBUTES = List.of(ETAG, STORAGE_CLASS);
 
     public ObjectEntries {
         source = source.asFolder();
@@ -127,7 +129,7 @@ public record ObjectEntries(BucketListing s3, S3Address source, boolean withMeta
         List<Xattr> xattrs = new ArrayList<>();
         values.forEach((name, value) -> {
             if (name.getBytes(UTF_8).length > XattrName.MAX_BYTES || name.indexOf('\0') >= 0
-                    || List.of(ETAG, STORAGE_CLASS).contains(XattrName.of(name))) {
+                    || ATTRIBUTES.contains(XattrName.of(name))) {
                 notices.accept("skipped " + name + " of " + object.key() + ": the name is too long or reserved");
             } else {
                 xattrs.add(new Xattr(XattrName.of(name), value.getBytes(UTF_8)));

@@ -9,14 +9,20 @@ import io.nokv.load.follow.Hints;
 import io.nokv.load.tree.BytePaths;
 import java.io.IOException;
 import java.net.URLDecoder;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns the event notifications of a bucket into hints. It reads S3's own format, also inside a message of SNS, and that of EventBridge. Thread-safe. */
+/** Turns the event notifications of a bucket into hints. It reads S3's own format, also inside a message of SNS, and those of EventBridge and CloudTrail. Thread-safe. */
 public record S3Events(S3Address source, Hints hints) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The types of events, as S3 and EventBridge name them. */
     private static final Pattern DELETION = Pattern.compile("ObjectRemoved|LifecycleExpiration|Object Deleted");
     private static final Pattern WRITE = Pattern.compile("Object ?(Created|Tag)");
+    /** The calls that write an object or its tags, as CloudTrail names them. */
+    private static final Set<String> WRITING_CALLS = Set.of("PutObject", "PostObject", "CopyObject", "CompleteMultipartUpload", "PutObjectTagging", "DeleteObjectTagging");
+    private static final Pattern OBJECT_ARN = Pattern.compile("arn:[-a-z]+:s3:::([^/]+)/(.+)", Pattern.DOTALL);
 
     public S3Events {
         source = source.asFolder();
@@ -49,9 +55,7 @@ public record S3Events(S3Address source, Hints hints) {
                     add(change, URLDecoder.decode(keyOf(change), UTF_8), type, principal);
                 }
             }
-            if (event.at("/detail/requestParameters/bucketName").asText().equals(source.bucket())) {
-                return addCall(event.path("detail"));
-            }
+            addCall(event.path("detail"));
             addEitherForm(event.path("detail"), event.path("detail-type").asText(),
                     event.at("/detail/requester").asText(""));
             return event.isMissingNode() || event.path("Records").isArray() || event.has("detail")
@@ -61,13 +65,30 @@ public record S3Events(S3Address source, Hints hints) {
         }
     }
 
-    /** Adds the key of a call that CloudTrail has recorded. Returns false for a bulk deletion, whose record names no keys. */
-    private boolean addCall(JsonNode call) {
-        String key = call.at("/requestParameters/key").asText();
-        if (!call.path("readOnly").asBoolean() && isInSource(key)) {
-            hints.add(pathOf(key), false);
+    /**
+     * Adds the key of a call that CloudTrail has recorded. The record of a bulk deletion names no key. Each of its objects has a record of its own,
+     * which has the key only in its resources.
+     */
+    private void addCall(JsonNode call) {
+        Set<String> keys = new HashSet<>();
+        if (call.at("/requestParameters/bucketName").asText().equals(source.bucket())) {
+            keys.add(call.at("/requestParameters/key").asText());
+        } else if (!call.at("/requestParameters/key").isTextual()) {
+            for (JsonNode resource : call.path("resources")) {
+                Matcher object = OBJECT_ARN.matcher(resource.path("ARN").asText());
+                if (object.matches() && object.group(1).equals(source.bucket())) {
+                    keys.add(object.group(2));
+                }
+            }
         }
-        return !call.path("eventName").asText().equals("DeleteObjects");
+        String name = call.path("eventName").asText();
+        boolean isDeletion = name.equals("DeleteObject");
+        boolean isChange = !call.has("errorCode") && (isDeletion || WRITING_CALLS.contains(name));
+        JsonNode user = call.path("userIdentity");
+        String principal = user.path("arn").asText(user.path("principalId").asText(user.path("invokedBy").asText("")));
+        if (!call.path("readOnly").asBoolean()) {
+            keys.stream().filter(this::isInSource).forEach(key -> add(pathOf(key), isChange, isDeletion, principal));
+        }
     }
 
     private static String keyOf(JsonNode change) {
@@ -86,16 +107,18 @@ public record S3Events(S3Address source, Hints hints) {
 
     private void add(JsonNode change, String key, String type, String principal) {
         if (change.at("/bucket/name").asText().equals(source.bucket()) && isInSource(key)) {
-            String path = pathOf(key);
             boolean isDeletion = DELETION.matcher(type).find();
-            if (isDeletion || WRITE.matcher(type).find()) {
-                // A name that cannot be stored is left out, so that it cannot fail the change.
-                boolean isStorable = principal.length() <= CallContext.MAX_ON_BEHALF_OF_LENGTH
-                        && principal.indexOf(0) < 0;
-                hints.add(new Hints.Deed(path, isDeletion), isStorable ? principal : "");
-            } else {
-                hints.add(path, false);
-            }
+            add(pathOf(key), isDeletion || WRITE.matcher(type).find(), isDeletion, principal);
+        }
+    }
+
+    private void add(String path, boolean isChange, boolean isDeletion, String principal) {
+        if (isChange) {
+            // A name that cannot be stored is left out, so that it cannot fail the change.
+            boolean isStorable = principal.length() <= CallContext.MAX_ON_BEHALF_OF_LENGTH && principal.indexOf(0) < 0;
+            hints.add(new Hints.Deed(path, isDeletion), isStorable ? principal : "");
+        } else {
+            hints.add(path, false);
         }
     }
 

@@ -3,6 +3,7 @@ package io.nokv.load.directory;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.FormerDirectory;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.FileSystems;
@@ -39,7 +40,7 @@ final class AttachedDirectories {
 
         void unknown(String path, PosixException cause);
 
-        /** Receives a path whose new directory must not inherit the grants of its entry. */
+        /** Receives a path whose new directory must not inherit the grants of its entry, in a database that cannot suspend them. */
         void blocked(String path, String cause);
     }
 
@@ -52,7 +53,7 @@ final class AttachedDirectories {
     private static final System.Logger LOG = System.getLogger(AttachedDirectories.class.getName());
     /** The deferred paths that are looked up again for each step, on average. All of them would make a restore with many quotas quadratic. */
     private static final int LOOKUPS_PER_STEP = 64;
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    
 
     private final TreeEdits edits;
     private final LocalEntries entries;
@@ -201,13 +202,16 @@ final class AttachedDirectories {
         outcomes.moved(moves);
     }
 
-    /** Releases an entry that does not move, unless its grants would pass to a directory that is no copy of its own. */
+    /** Releases an entry that does not move, after suspending the grants that would pass to a directory that is no copy of its own. Before format 8, they block it. */
     private void releaseOrBlock(String path, Entry entry, Outcomes outcomes) {
         FileStatus successor = entry.attributes().facts().isMountPoint() && !isGrantedToOtherVolume(path, entry)
                 ? null
                 : calls.status(path);
         if (successor != null && successor.type() == FileType.DIRECTORY) {
-            if (!isRestored(path, entry.attributes(), successor) && edits.mayHaveGrants(entry)) {
+            boolean isRestored = isRestored(path, entry.attributes(), successor);
+            if (!isRestored && edits.scan().isRecorded()) {
+                edits.scan().suspendGrants(entry);
+            } else if (!isRestored && edits.mayHaveGrants(entry)) {
                 blocked.add(new Gone(entry));
                 outcomes.blocked(path,
                         "the directory " + BytePaths.shown(path) + " was replaced by one of uid "
@@ -217,7 +221,7 @@ final class AttachedDirectories {
                 return;
             }
             LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(path)
-                    + " was replaced; its grants, quotas and snapshots now apply to the new directory, so check them");
+                    + " was replaced; its " + ((isRestored || !edits.scan().isRecorded()) ? "grants, " : "") + "quotas and snapshots now apply to the new directory, so check them");
         }
         release(entry);
     }
@@ -243,19 +247,13 @@ final class AttachedDirectories {
     }
 
     /**
-    * Returns whether a directory is a restored copy of a stored one. A restore keeps the owner, and sets the mtime back, which tar does in whole seconds. A
-    * file system that numbers its inodes anew at each mount keeps the birth time instead.
+    * Returns whether a directory is a restored copy of a stored one. A file system that numbers its inodes anew at each mount keeps the
+     * birth time instead.
     */
     private boolean isRestored(String path, Attributes stored, FileStatus successor) {
-        if (successor.uid() != stored.uid()) {
-            return false;
-        }
-        long mtimeNs = successor.mtimeNs();
         long birthNs = successor.birthNs();
-        boolean hasStoredMtime = mtimeNs == stored.mtimeNs()
-                || mtimeNs == stored.mtimeNs() - Math.floorMod(stored.mtimeNs(), NANOS_PER_SECOND);
-        return (hasStoredMtime && mtimeNs < (birthNs != 0 ? birthNs : successor.ctimeNs()))
-                || (birthNs == stored.facts().birthNs() && calls.test(path,
+        return FormerDirectory.of(stored).isRestoredAs(successor.uid(), successor.mtimeNs(), birthNs != 0 ? birthNs : successor.ctimeNs())
+                || (successor.uid() == stored.uid() && birthNs == stored.facts().birthNs() && calls.test(path,
                         _ -> !FileSystems.hasStableInodes(entries.localPath(BytePaths.bytes(path)))));
     }
 

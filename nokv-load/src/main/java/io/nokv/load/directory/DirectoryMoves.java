@@ -10,7 +10,7 @@ import io.nokv.load.directory.PathReader.Found;
 import io.nokv.load.directory.PathReader.State;
 import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.IsolatedWrites;
-import io.nokv.load.labels.FileIdentity;
+import io.nokv.load.tree.FileIdentity;
 import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.PathEntry;

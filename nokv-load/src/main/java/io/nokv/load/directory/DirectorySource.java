@@ -9,11 +9,14 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
+import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
@@ -32,6 +35,7 @@ final class DirectorySource implements TreeSource {
     private final ImportOptions options;
     private final Tally tally;
     private final Posix posix;
+    private final ScanRecord record;
     private final LocalEntries entries;
     private final MissingMounts mounts;
     private volatile @Nullable ImportedMoves moves;
@@ -39,7 +43,8 @@ final class DirectorySource implements TreeSource {
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
-    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix) {
+    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix, ScanRecord record) {
+        this.record = record;
         this.options = options;
         this.tally = tally;
         this.posix = posix;
@@ -65,6 +70,7 @@ final class DirectorySource implements TreeSource {
         ClampedTimes clamped = new ClampedTimes(entries, tally::warn);
         clamped.check(entry);
         tally.bytes(status.size());
+        tally.fileSystem(FileSystems.accessTimes(entries.localPath(path)));
         tally.at(entries.localPath(path));
         try (TreeScan scan = new TreeScan(options, entries, posix, threads, status.device())) {
             try (Posix.Directory top = posix.openDirectory(entries.localPath(path), true)) {
@@ -113,6 +119,9 @@ final class DirectorySource implements TreeSource {
                         : SourceFacts.ScanState.UNREAD;
             }
             tally.at(entries.localPath(entry.path));
+            if (found.isEntered() && entry.get(EntryField.MOUNT_POINT, 0) != 0) {
+                tally.fileSystem(FileSystems.accessTimes(entries.localPath(entry.path)));
+            }
         } else if (found.status().linkCount() > 1) {
             entry.linkTo = firstNames.add(entry.path, found.status());
         }
@@ -132,6 +141,24 @@ final class DirectorySource implements TreeSource {
     public void conflict(PathEntry entry, String cause) {
         tally.failed(entries.shown(entry.path) + " is a " + entry.type
                 + " in the source but a DIRECTORY in the namespace; pass --delete to replace it");
+    }
+
+    @Override
+    public void blocked(PathEntry entry, String cause) {
+        tally.failed(cause);
+    }
+
+    @Override
+    public boolean countsStale() {
+        return true;
+    }
+
+    @Override
+    public void received(long inode, List<Xattr> returned) {
+        MovedLabels moved = labels;
+        if (moved != null) {
+            moved.protect(inode, returned);
+        }
     }
 
     @Override
@@ -222,10 +249,10 @@ final class DirectorySource implements TreeSource {
         return !options.xattrs();
     }
 
-    /** As in rsync, nothing more is deleted after a failure. */
+    /** Before format 8, nothing more is deleted after a failure, because the labels and grants of an entry that has moved to an unread place would be lost. */
     @Override
     public boolean confirmDeletion() {
-        return tally.confirmDeletion();
+        return record.hasOwners() || tally.confirmDeletion();
     }
 
     @Override

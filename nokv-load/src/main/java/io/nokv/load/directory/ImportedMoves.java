@@ -80,7 +80,10 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
             return;
         }
         for (DirectoryMover.Move move : moves) {
-            if (edits.mayHaveGrants(move.stored())) {
+            if (edits.scan().isRecorded()) {
+                edits.scan().suspendGrants(move.stored());
+                attached.release(move.stored());
+            } else if (edits.mayHaveGrants(move.stored())) {
                 fail("skipped " + shown(move.from())
                         + ", because its entry may have grants for the directory that is now "
                         + shown(move.to()) + "; pass --delete to move the entry"

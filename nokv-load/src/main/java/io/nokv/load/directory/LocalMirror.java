@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceScans;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.directory.PathReader.Found;
 import io.nokv.load.directory.PathReader.State;
@@ -23,6 +24,7 @@ import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TreeEdits;
 import java.util.Collection;
 import java.util.HashMap;
@@ -100,7 +102,7 @@ public final class LocalMirror implements Mirror {
     private final DirectoryMoves moves;
     private final Renames renames;
     private final RecentMoves recent;
-    private final DeniedPaths denied;
+    
     private final Set<MovedLabels> unsettled = ConcurrentHashMap.newKeySet();
     private final @Nullable WatchTree watches;
     private final Arrivals arrivals;
@@ -115,6 +117,8 @@ public final class LocalMirror implements Mirror {
 
     private final KeptPaths kept;
     private long polled;
+    /** Whether the last finished comparison has read the source from its top. */
+    private boolean hasCoverage;
     /** No hint that is being applied is older. */
     private volatile long oldestHint;
 
@@ -133,7 +137,7 @@ public final class LocalMirror implements Mirror {
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
         this.calls = new SourceCalls(entries, mountTable, host.opener(), host.hangMillis(), hints::now);
-        this.denied = new DeniedPaths(calls, hints);
+        
         this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
         this.reader = new PathReader(source, entries, calls, mounts, callbacks, this::storedPaths);
         this.monitor = new SourceMonitor(calls, entries, mountTable, mounts, context);
@@ -150,7 +154,7 @@ public final class LocalMirror implements Mirror {
         this.moves = new DirectoryMoves(identities, reader, edits, mover, writer::hasStableInodes,
                 found -> renames.apply(found, problems, this::setAside));
         this.recent = new RecentMoves(
-                () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities), denied,
+                () -> new MovedLabels(edits, versionAt(oldestHint), scratch, unsettled, identities),
                 hints::now);
         this.arrivals = new Arrivals(newSweep(), hints);
         this.attached = new AttachedDirectories(edits, entries, calls, mountTable, () -> {
@@ -182,9 +186,7 @@ public final class LocalMirror implements Mirror {
                 problems.skipped(BytePaths.shown(tree), String.valueOf(cause.getMessage()));
                 return;
             }
-            if (cause.isDenied()) {
-                denied.add(tree);
-            } else {
+            if (!cause.isDenied()) {
                 comparisons.values().forEach(each -> each.isPartial = true);
             }
             LocalMirror.this.unreadable(tree, String.valueOf(cause.getMessage()), cause.isDenied());
@@ -257,12 +259,12 @@ public final class LocalMirror implements Mirror {
         return watches == null || monitor.isFullyWatched();
     }
 
-    /** The hints for both paths of the move remain, and would delete the entry at the old one with its labels. */
+    /** The hints for both paths of the move remain, and delete the entry at the old one. Before format 8, its labels would be lost. */
     private void setAside(Hints.Move move, String cause) {
         problems.rejected(move.to(), "cannot rename " + entries.shown(BytePaths.bytes(move.from())) + " to "
                 + entries.shown(BytePaths.bytes(move.to())) + ": " + cause);
         Entry stored = edits.find(List.of(move.from())).get(move.from());
-        if (stored != null && renames.hasLabels(stored)) {
+        if (!edits.scan().isRecorded() && stored != null && renames.hasLabels(stored)) {
             kept.add(move.from());
         }
     }
@@ -284,7 +286,7 @@ public final class LocalMirror implements Mirror {
                 if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true)
                         || edits.directory(stored, path) == 0
                         || (old != null && old.attributes().facts().scanState() != SourceFacts.ScanState.READ)) {
-                    denied.forget(path);
+                    
                     arrivals.add(path, true, batch.since());
                 }
             }
@@ -297,7 +299,7 @@ public final class LocalMirror implements Mirror {
         writer.write(state, since, comparison, hasFewNames, moves, deferred);
         boolean isSubtree = comparison != null && !comparison.scan.root().isEmpty();
         state.absent().forEach(problems::forget);
-        state.absent().forEach(denied::forget);
+        
         state.absent().removeIf(path -> since != Hints.NEVER && kept.contains(path));
         Absence absence = new Absence(hints.now(), since, comparison);
         state.absent().forEach(path -> absences.merge(path, absence,
@@ -318,17 +320,20 @@ public final class LocalMirror implements Mirror {
         Map<String, Entry> gone = new HashMap<>();
         Map<Comparison, Map<String, Entry>> unexplained = new HashMap<>();
         Map<String, Entry> stored = writer.storedOf(state, due);
-        Comparison whole = comparisons.get("");
         Comparison anyFinder = null;
         for (String path : due) {
             Absence absence = requireNonNull(absences.get(path));
             since = Math.min(since, absence.since);
-            Comparison finder = absence.since == Hints.NEVER && isOpen(absence.finder) ? absence.finder : null;
-            anyFinder = finder == null ? anyFinder : finder;
-            Entry entry = stored.get(path);
+            anyFinder = finderOf(absence) == null ? anyFinder : finderOf(absence);
+        }
+        Comparison whole = comparisons.get("");
+        Map<String, Entry> parts = edits.deletable(stored);
+        parts.forEach((path, entry) -> {
+            Absence absence = absenceOf(path);
+            Comparison finder = finderOf(absence);
             // The identity map cannot bring the directories of a plain import back from the trash.
-            if (entry != null && (entry.attributes().facts().isMapped()
-                    || deferred.defer(Map.of(path, entry), true, absence.since, finder).isEmpty())) {
+            if (entry.attributes().facts().isMapped()
+                    || deferred.defer(Map.of(path, entry), true, absence.since, finder).isEmpty()) {
                 // If the rename of a directory was lost, later events still have its old path.
                 if (finder == null && whole != null && isOpen(whole) && whole.followsLoss
                         && absence.seen <= whole.listed && entry.attributes().isDirectory()) {
@@ -336,9 +341,11 @@ public final class LocalMirror implements Mirror {
                 }
                 (finder == null ? gone : unexplained.computeIfAbsent(finder, _ -> new HashMap<>())).put(path, entry);
             }
-        }
-        Map<String, Entry> deletable = recent.unlabelled(gone, path -> requireNonNull(absences.get(path)).since,
-                arrivals.mayHideMoves());
+        });
+        // A protected entry is absent in each comparison, and is no repair.
+        stored.keySet().stream().filter(path -> !parts.containsKey(path)).map(path -> absenceOf(path).finder).filter(Objects::nonNull)
+                .forEach(finder -> finder.repaired--);
+        Map<String, Entry> deletable = recent.unlabelled(gone, path -> absenceOf(path).since, arrivals.mayHideMoves());
         unexplained.forEach((finder, found) -> {
             deletable.putAll(finder.labels.unlabelled(found));
             found.keySet().stream().filter(path -> !deletable.containsKey(path)).forEach(finder.unfinished::add);
@@ -348,13 +355,28 @@ public final class LocalMirror implements Mirror {
         return true;
     }
 
+    /** Returns the absence of a path, or of its nearest absent ancestor. */
+    private Absence absenceOf(String path) {
+        Absence absence = absences.get(path);
+        return absence != null || path.isEmpty() ? requireNonNull(absence) : absenceOf(BytePaths.parent(path));
+    }
+
+    private static @Nullable Comparison finderOf(Absence absence) {
+        return absence.since == Hints.NEVER && isOpen(absence.finder) ? absence.finder : null;
+    }
+
     private static boolean isOpen(@Nullable Comparison comparison) {
         return comparison != null && comparison.labels.acceptsDepartures();
     }
 
     private void removeAbsent(List<String> paths) {
         State state = reader.read(paths);
-        remove(state, writer.storedOf(state, paths), paths, hints.now(), null);
+        // A path can be below an absent directory that stays for its protected entries.
+        Set<String> absent = Set.copyOf(state.absent());
+        Set<String> given = Set.copyOf(paths);
+        paths.stream().filter(path -> Stream.iterate(BytePaths.parent(path), above -> !above.isEmpty(), BytePaths::parent)
+                .anyMatch(above -> absent.contains(above) && !given.contains(above))).forEach(state.absent()::add);
+        remove(state, edits.deletable(writer.storedOf(state, paths)), paths, hints.now(), null);
     }
 
     /** Deletes entries, and then gives their directories the times of the source. */
@@ -365,7 +387,7 @@ public final class LocalMirror implements Mirror {
             requireEntries();
         }
         lostNames.beforeRemoval(gone);
-        edits.remove(gone);
+        edits.removeDeletable(gone);
         gone.keySet().forEach(mounts::forget);
         Set<String> seen = new HashSet<>(looked);
         Set<String> parents = new HashSet<>();
@@ -491,9 +513,9 @@ public final class LocalMirror implements Mirror {
             return;
         }
         moved.moveLabels(this::protect);
-        // A rejected entry may be the new name of a labelled one, which then stays for the next comparison.
-        boolean deletes = !comparison.lacksEntries;
-        boolean keepsLog = comparison.isPartial || denied.endComparison(comparison);
+        // A rejected entry may be the new name of a labelled one. Before format 8, that one stays for the next comparison.
+        boolean deletes = !comparison.lacksEntries || moved.usesRows();
+        boolean keepsLog = comparison.isPartial;
         if ((keepsLog || comparison.mayHaveMissedMove) && deletes) {
             deletes = moved.postpone(keepsLog);
         } else if (!keepsLog) {
@@ -504,6 +526,7 @@ public final class LocalMirror implements Mirror {
         } else if (moved.keepsAny()) {
             kept.add(comparison.scan.root());
         }
+        moved.releaseRows(!keepsLog && !comparison.mayHaveMissedMove && !comparison.hasFailed && !comparison.lacksEntries);
         moved.close();
         comparisons.remove(comparison.scan.root());
         if (comparison.scan.root().isEmpty()) {
@@ -515,6 +538,7 @@ public final class LocalMirror implements Mirror {
                 calls.resetUnusedTimeouts();
             }
             monitor.comparisonEnded();
+            hasCoverage = comparison.resumedTrees == null && comparison.skipped.isEmpty();
         }
     }
 
@@ -592,6 +616,19 @@ public final class LocalMirror implements Mirror {
     @Override
     public SourceHealth.AccessTimes accessTimes() {
         return monitor.accessTimes();
+    }
+
+    @Override
+    public Sources.Identity top() {
+        monitor.check();
+        return monitor.top();
+    }
+
+    @Override
+    public void recordCoverage(ScanRecord scan) {
+        if (finished != null && hasCoverage) {
+            scan.finish(finished.entries, 0, monitor.space(), monitor.accessTimes());
+        }
     }
 
     @Override

@@ -14,7 +14,7 @@ import io.nokv.load.follow.Mirror;
 import io.nokv.load.follow.Problems;
 import io.nokv.load.input.InputException;
 import io.nokv.load.labels.DisplacedEntries;
-import io.nokv.load.labels.FileIdentity;
+import io.nokv.load.tree.FileIdentity;
 import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.tree.BytePaths;
@@ -292,6 +292,11 @@ final class MirrorWriter implements TreeSource {
         unmounted.add(BytePaths.of(entry.path));
         owner.unmounted(BytePaths.of(entry.path));
         return true;
+    }
+
+    @Override
+    public void received(long inode, List<Xattr> labels) {
+        unsettled.forEach(each -> each.protect(inode, labels));
     }
 
     @Override

@@ -35,15 +35,15 @@ final class RecentMoves implements AutoCloseable {
     }
 
     private final Supplier<MovedLabels> instances;
-    private final DeniedPaths denied;
+    
     private final LongSupplier clock;
     private @Nullable Generation collecting;
     /** The generation of the hints up to {@link #closedAt}. */
     private @Nullable Generation closing;
     private long closedAt;
 
-    RecentMoves(Supplier<MovedLabels> instances, DeniedPaths denied, LongSupplier clock) {
-        this.denied = denied;
+    RecentMoves(Supplier<MovedLabels> instances, LongSupplier clock) {
+        
         this.clock = clock;
         this.instances = instances;
     }
@@ -95,11 +95,9 @@ final class RecentMoves implements AutoCloseable {
         Generation due = closing;
         if (due != null && due.barrier.isPassed(polled, unlistedSince) && closedAt < absentSince) {
             due.labels.moveLabels(received);
-            boolean isPostponed = due.labels.keepsAny() && denied.mayHideMove(due.since) && due.labels.postpone(true);
-            if (!isPostponed) {
-                due.labels.removeLog(true);
-            }
+            due.labels.removeLog(true);
             due.labels.removeKept(remove);
+            due.labels.releaseRows(true);
             due.labels.close();
             closing = null;
         }

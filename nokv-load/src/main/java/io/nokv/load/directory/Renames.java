@@ -7,7 +7,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.load.follow.Hints.Move;
 import io.nokv.load.follow.IsolatedWrites;
 import io.nokv.load.follow.Problems;
-import io.nokv.load.labels.FileIdentity;
+import io.nokv.load.tree.FileIdentity;
 import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.posix.FileStatus;
 import io.nokv.load.tree.BytePaths;
@@ -141,10 +141,13 @@ record Renames(TreeEdits edits, LocalEntries entries, Function<String, @Nullable
         if (replaced != null && !isDirectory && edits.labels(List.of(moved)).getFirst().isEmpty()) {
             return;
         }
+        if (replaced != null && edits.isProtected(replaced)) {
+            return;
+        }
         if (replaced != null) {
             edits.vacate(move.to(), replaced);
             if (isDirectory || replaced.attributes().isDirectory()) {
-                edits.remove(Map.of(move.to(), replaced));
+                edits.removeDeletable(Map.of(move.to(), replaced));
             }
         }
         long parent = edits.makeDirectories(stored, BytePaths.parent(move.to()));

@@ -1,12 +1,14 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.SourceHealth.AccessTimes;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.load.directory.ImportOptions.FileId;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.ScanRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +35,7 @@ final class SourceMonitor {
     private final Mirror.Context context;
     private volatile Watches watches = Watches.COMPLETE;
     private AccessTimes accessTimes = AccessTimes.UNKNOWN;
+    private FileSystems.Space space = FileSystems.Space.UNKNOWN;
     private boolean isShared;
     /** The top directory at the last check, and the time of that check. */
     private @Nullable FileId top;
@@ -101,14 +104,22 @@ final class SourceMonitor {
         return watches == Watches.COMPLETE && !isShared && mountTable.aliases().stream().noneMatch(mounts::wasSeenHere);
     }
 
+    FileSystems.Space space() {
+        return space;
+    }
+
+    /** Returns the identity of the top directory at the last check. */
+    Sources.Identity top() {
+        return top == null ? ScanRecord.NO_TOP : new Sources.Identity(top.inode(), top.birthNs());
+    }
+
     AccessTimes accessTimes() {
         return accessTimes;
     }
 
     private void checkFileSystems() {
-        List<AccessTimes> all = ofEachFileSystem(FileSystems::accessTimes, AccessTimes.UNKNOWN);
-        accessTimes = Stream.of(AccessTimes.NOT_MAINTAINED, AccessTimes.UNKNOWN).filter(all::contains).findFirst()
-                .orElse(AccessTimes.MAINTAINED);
+        accessTimes = FileSystems.combined(ofEachFileSystem(FileSystems::accessTimes, AccessTimes.UNKNOWN));
+        space = ofEachFileSystem(FileSystems::space, FileSystems.Space.UNKNOWN).getFirst();
         isShared = ofEachFileSystem(FileSystems::isShared, false).contains(true);
     }
 

@@ -1,11 +1,15 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.LoadCounters;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The counts and warnings of an import's source. Entries are counted by the reading thread, and failures by any thread. */
@@ -25,6 +29,7 @@ final class Tally {
     private long failed;
     private long unmounted;
     private boolean keepsEntries;
+    private final Set<SourceHealth.AccessTimes> fileSystems = EnumSet.noneOf(SourceHealth.AccessTimes.class);
     private final List<String> warnings = new ArrayList<>();
 
     /** Starts a further pass over the source. */
@@ -79,6 +84,14 @@ final class Tally {
     /** Returns whether a file is so large that it would leave the namespace's total size no room for ordinary files. */
     boolean overflows(long size) {
         return size > ORDINARY_BYTES && size > Long.MAX_VALUE - ORDINARY_BYTES - bytes;
+    }
+
+    void fileSystem(SourceHealth.AccessTimes accessTimes) {
+        fileSystems.add(accessTimes);
+    }
+
+    SourceHealth.AccessTimes accessTimes() {
+        return FileSystems.combined(fileSystems);
     }
 
     void excluded() {
@@ -140,6 +153,6 @@ final class Tally {
                 written.updated.sum(), written.deleted.sum(), Math.max(0, written.unchanged.sum()), vanished,
                 failed + unmounted,
                 excluded,
-                written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions());
+                written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions(), written.stale.sum(), written.staleBytes.sum(), written.retainedNotice());
     }
 }

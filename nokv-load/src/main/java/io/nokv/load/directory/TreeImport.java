@@ -2,18 +2,25 @@ package io.nokv.load.directory;
 
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.labels.MovedLabels;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
@@ -23,6 +30,8 @@ public final class TreeImport {
     private final TemporarySpace scratch;
     private final Supplier<Posix> opener;
     private volatile Tally tally = new Tally();
+    private final List<String> notices = new CopyOnWriteArrayList<>();
+    private boolean mirrors;
 
     public TreeImport(Namespace namespace, ImportOptions options) {
         this(namespace, options, LocalFile.temporarySpace());
@@ -38,6 +47,12 @@ public final class TreeImport {
         this.scratch = scratch;
         this.namespace = namespace;
         this.options = options;
+    }
+
+    /** Declares whether the import also deletes the entries of other sources, and the files whose bytes NoKV stores. */
+    public TreeImport withMirror(boolean value) {
+        mirrors = value;
+        return this;
     }
 
     /** Returns the number of entries read so far. */
@@ -65,16 +80,19 @@ public final class TreeImport {
             throw new NamespaceException(Reason.MOUNT_RETIRED, "mount " + options.mount() + " is retired");
         }
         LoadOptions writing = new LoadOptions(true, options.delete(), options.dryRun(), options.stepsPerTransaction(),
-                options.inFlight());
+                options.inFlight()).withMirror(mirrors);
         LoadCounters counters = new LoadCounters();
+        ScanRecord scan = begin(target, writing);
         try {
             // With --xattrs the source owns all attributes, so there are no labels.
             if (!copy(target, writing, counters, !options.dryRun() && !options.xattrs())) {
                 tally = new Tally();
-                tally.warn(
-                        "the custom attributes of renamed entries are not kept, because a quota has no room for both names");
+                if (!scan.isRecorded()) {
+                    tally.warn("the custom attributes of renamed entries are not kept, because a quota has no room for both names");
+                }
                 copy(target, writing, counters, false);
             }
+            scan.finish(tally.entries(), counters.stale.sum(), FileSystems.space(options.source()), tally.accessTimes());
         } catch (NamespaceException e) {
             throw TreeWriter.isConcurrentChange(e)
                     ? new NamespaceException(e.reason(),
@@ -85,14 +103,29 @@ public final class TreeImport {
         if (!counters.refreshWarning().isEmpty()) {
             tally.warn(counters.refreshWarning());
         }
+        notices.forEach(tally::warn);
         return tally.report(counters, System.nanoTime() - start);
+    }
+
+    private ScanRecord begin(TargetDirectory target, LoadOptions writing) {
+        try (Posix posix = opener.get(); Posix.Directory top = posix.openDirectory(options.source(), true)) {
+            boolean isAbsolute = options.source().length > 0 && options.source()[0] == '/';
+            ScanRecord scan = target.scanWith(namespace, new ScanRecord.Settings(ScanRecord.addressOf(isAbsolute ? options.source() : top.realPath()),
+                    Import.Kind.IMPORT, writing, !options.xattrs(), notice -> {
+                        if (notices.size() < ImportReport.MAX_WARNINGS) {
+                            notices.add(notice);
+                        }
+                    }));
+            scan.begin(IdentityMap.identityOf(top.status()));
+            return scan;
+        }
     }
 
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
         try (Posix posix = opener.get();
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(namespace, options, tally, posix);
+            DirectorySource source = new DirectorySource(namespace, options, tally, posix, target.scan());
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, options, tally, opener);
                     MovedLabels labels = keepsLabels
@@ -113,6 +146,10 @@ public final class TreeImport {
                     if (e.reason() == Reason.QUOTA_EXCEEDED && labels.keepsAny()) {
                         labels.moveLabels(null);
                         labels.removeLog(true);
+                        if (target.scan().isRecorded()) {
+                            labels.removeKept(edits::removeKeepingTimes);
+                            labels.releaseRows(false);
+                        }
                         return false;
                     }
                     throw e;
@@ -122,6 +159,7 @@ public final class TreeImport {
                 if (labels.keepsAny() && source.confirmDeletion()) {
                     labels.removeKept(edits::removeKeepingTimes);
                 }
+                labels.releaseRows(!tally.hasFailed());
             }
         }
         return true;
@@ -141,6 +179,9 @@ public final class TreeImport {
                 }
             }
             tally.restart();
+            counters.stale.reset();
+            counters.staleBytes.reset();
+            counters.resetRetained();
             // The next pass finds the entries unchanged that this one has written.
             counters.unchanged.add(-counters.unchanged.sum() - counters.created.sum() - counters.updated.sum());
         }

@@ -1,11 +1,13 @@
 package io.nokv.load.follow;
 
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -112,6 +114,8 @@ public final class Follower implements Runnable {
     }
 
     private void follow(Source claimed) {
+        target.scanWith(namespace, new ScanRecord.Settings(settings.address, Import.Kind.FOLLOWER,
+                new LoadOptions(true, true, false, settings.writing.batch(), settings.writing.inFlight()).withMirror(settings.writing.mirrors()), true, notices));
         hints.setOpen(true);
         Mirror.Context context = new Mirror.Context(namespace, target,
                 settings.writing.withToken(claimed.lease().token()), hints, new Problems(hints::now),

@@ -3,7 +3,9 @@ package io.nokv.load.follow;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceScans;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,14 @@ public interface Mirror extends AutoCloseable {
     default SourceHealth.AccessTimes accessTimes() {
         return SourceHealth.AccessTimes.UNKNOWN;
     }
+
+    /** Returns the identity of the source's top directory. */
+    default Sources.Identity top() {
+        return ScanRecord.NO_TOP;
+    }
+
+    /** Stores the coverage of the comparison that has just ended. */
+    default void recordCoverage(ScanRecord scan) {}
 
     /** Returns what the next follower of this source must know. */
     String memo();

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.SourceScans;
 import io.nokv.load.input.InputException;
 import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TreeWriter;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ final class Rounds {
 
     private final Mirror mirror;
     private final SourceLease lease;
+    private final ScanRecord record;
     private final Hints hints;
     private final Problems problems;
     private final Waits waits;
@@ -77,6 +79,7 @@ final class Rounds {
             Consumer<String> notices) {
         this.mirror = mirror;
         this.lease = lease;
+        this.record = context.target().scan();
         this.hints = context.hints();
         this.lost = hints.now();
         this.problems = context.problems();
@@ -160,6 +163,7 @@ final class Rounds {
         hadRejections = hasRejections;
         startComparisons(trustsEvents && !lacksEvents());
         boolean isBusy = mirror.work();
+        record.settleGrants();
         noteLoss();
         long applied = Math.min(start, Math.min(hints.since(), mirror.pendingSince()));
         boolean hasClosed = endRetry(applied);
@@ -181,6 +185,7 @@ final class Rounds {
     }
 
     private void resume() {
+        record.begin(mirror.top());
         noteLoss();
         for (Mirror.Scan scan : mirror.resume()) {
             waits.resumed(scan);
@@ -201,6 +206,9 @@ final class Rounds {
         if (comparing == 0 && (lacksEvents() || now >= nextComparison || needed.containsKey(""))) {
             // A request that only waits for events accepts any comparison since their loss.
             long requested = waits.neededComparisons(finished, true).getOrDefault("", 0L);
+            if (finished != 0) {
+                record.begin(mirror.top());
+            }
             comparing = mirror.startComparison(new Mirror.Scan("", now, waits.latest()), lacksEvents(),
                     lacksEvents() ? Math.max(lost, requested) : now);
         }
@@ -256,6 +264,7 @@ final class Rounds {
         if (comparing == 0 || mirror.isComparing("")) {
             return false;
         }
+        mirror.recordCoverage(record);
         boolean hasClosed = problems.endComparison(comparing);
         finished = comparing;
         compared = mirror.comparedEverything() ? comparing : compared;

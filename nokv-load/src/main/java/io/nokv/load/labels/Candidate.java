@@ -6,9 +6,11 @@ import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identifiers;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
+import io.nokv.load.tree.FileIdentity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,12 @@ record Candidate(byte[] key, Role role, @Nullable Displacement how, long millis,
 
     boolean isArrival() {
         return role == Role.ARRIVAL;
+    }
+
+    /** Returns the id of the departure's row of kept attributes. */
+    KeptAttributes.Id id() {
+        ByteReader numbers = new ByteReader(key, FileIdentity.INODE_OFFSET, 2 * Long.BYTES);
+        return new KeptAttributes.Id(KeptAttributes.Id.matchOf(numbers.u64(), path), FileIdentity.ofKey(key) == FileIdentity.BIRTH ? numbers.u64() : 0, inode);
     }
 
     static long millisOf(long version) {

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write-ahead log of the labelled entries whose paths other files take. It is stored in the namespace until their labels have moved, so an
- * interruption loses none. Each chunk of a log is an extended attribute of an empty directory {@code .nokv-displaced/LOG.NUMBER}. If a quota or the
- * source's own entry of that name prevents this, the chunks that must not be lost are attributes of the top directory. A log without its first chunk is
+ * A write-ahead log of the labelled entries whose paths other files take, for a database before format 8. It is stored in the namespace until their
+ * labels have moved, so an interruption loses none. Each chunk of a log is an extended attribute of an empty directory
+ * {@code .nokv-displaced/LOG.NUMBER}. The logs of release 0.7.0 can also have chunks in attributes of the top directory. A log without its first chunk is
  * obsolete. Thread-safe: the logs of a tree share their directory, so they all lock the tree's {@link TreeEdits}.
  */
 public final class DisplacedEntries {
@@ -173,7 +173,8 @@ public final class DisplacedEntries {
             required = new ByteWriter();
             flush();
             if (records.size() > 0 && !tryWriteToDirectory(records)) {
-                writeToTop(records);
+                throw new NamespaceException(Reason.TOO_LARGE, "cannot replace an entry, because the recovery log has no room for its custom attributes;"
+                        + " finalize the upgrade of the database, raise the full quota, or remove the source's own " + PATH + " from the source and from the mount");
             }
         }
     }
@@ -234,27 +235,6 @@ public final class DisplacedEntries {
         usesDirectory = true;
         chunks += created.size();
         names.addAll(created.keySet());
-    }
-
-    private void writeToTop(ByteWriter records) {
-        Map<String, byte[]> created = chunksOf(records);
-        List<Mutation> steps = new ArrayList<>();
-        created.forEach((name, value) -> steps
-                .add(new Mutation.SetXattr(edits.mount(), top(), attributeOfTop(name), value, Mutation.XattrMode.ANY)));
-        steps.add(edits.timesOfTop());
-        try {
-            edits.commit(steps);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.TOO_LARGE) {
-                throw e;
-            }
-            throw new NamespaceException(Reason.TOO_LARGE, "cannot replace an entry, because the recovery log"
-                    + " has no room for its custom attributes; raise the full quota, or remove the source's own " + PATH
-                    + " from the source and from the mount", e);
-        }
-        chunks += created.size();
-        names.addAll(created.keySet());
-        onTop.addAll(created.keySet());
     }
 
     private long top() {

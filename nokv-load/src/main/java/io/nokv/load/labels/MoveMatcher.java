@@ -1,5 +1,7 @@
 package io.nokv.load.labels;
 
+import io.nokv.load.tree.FileIdentity;
+
 import io.nokv.base.spill.ExternalSorter;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileType;

@@ -6,8 +6,10 @@ import io.nokv.base.spill.ExternalSorter;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.Xattr;
@@ -15,6 +17,8 @@ import io.nokv.load.labels.Candidate.Role;
 import io.nokv.load.labels.LabelChanges.Kind;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
+import io.nokv.load.tree.FileIdentity;
+import io.nokv.load.tree.KeptLabels;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Carries labels across the moves that are not repeated as renames. It collects <em>departures</em>: the labelled entries whose paths are absent in the
  * source, or hold another file. At the end it finds the <em>arrivals</em>, which are the entries with the same {@link FileIdentity}, and moves the labels
  * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, and the other departures are
- * logged in {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
+ * logged in {@link KeptLabels}, or before format 8 in {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
  */
 public final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
@@ -70,6 +74,8 @@ public final class MovedLabels implements AutoCloseable {
     /** No entry that was created before this time can be the arrival of an unidentified departure. */
     private long earliestMillis = Long.MAX_VALUE;
 
+    /** Whether the database keeps the log, and the labels that find no arrival. */
+    private final boolean usesRows;
     private boolean keepsAny;
     /** Whether some labels are only in the log. */
     private boolean hasDeleted;
@@ -86,6 +92,7 @@ public final class MovedLabels implements AutoCloseable {
     public MovedLabels(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled,
             @Nullable IdentityMap map) {
         this.map = map;
+        this.usesRows = edits.scan().isRecorded();
         this.wanted = new ExternalSorter(scratch, SORT_BYTES);
         this.edits = edits;
         this.displaced = new DisplacedEntries(edits);
@@ -131,11 +138,33 @@ public final class MovedLabels implements AutoCloseable {
             displaced.resume(
                     unsettled.stream().flatMap(open -> open.displaced.ids().stream()).collect(Collectors.toSet()),
                     this::replay);
+            edits.scan().kept().forEachPending(row -> {
+                if (unsettled.stream().noneMatch(open -> !open.equals(this) && open.wants(row.entry().facts().inode()))) {
+                    replay(row);
+                }
+            });
         }
+    }
+
+    private synchronized boolean wants(long sourceInode) {
+        return sourceInodes.get(filterBit(sourceInode));
+    }
+
+    private void replay(KeptAttributes row) {
+        Attributes of = row.entry();
+        replay(logRecord(Candidate.keyOf(FileIdentity.of(of), of, Role.DEPARTURE, row.relativePath()).toBytes(),
+                Candidate.of(of, Role.DEPARTURE, Displacement.of(row.fate()), row.notBeforeMillis(), row.heir(), row.relativePath(), KeptLabels.labelsOf(row))));
     }
 
     /** Writes a departure to the log. */
     private void log(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how, long heir) {
+        if (usesRows) {
+            // An entry below a replaced directory gets its row when it is removed.
+            if (how != null) {
+                edits.scan().kept().add(new ScanStep.Departure(path, of.inode(), how.fate(), labels.stream().map(Xattr::name).toList(), heir, earliestArrival(of, how)));
+            }
+            return;
+        }
         FileIdentity identity = FileIdentity.of(of);
         byte[] record = logRecord(Candidate.keyOf(identity, of, Role.DEPARTURE, path).toBytes(),
                 Candidate.of(of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels));
@@ -384,6 +413,11 @@ public final class MovedLabels implements AutoCloseable {
         (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(key.array(), keyLength, key.size());
     }
 
+    /** Returns whether the database keeps the labels that find no arrival, so that their entries can always be deleted. */
+    public boolean usesRows() {
+        return usesRows;
+    }
+
     /** Returns whether an absent entry is kept for its labels. */
     public synchronized boolean keepsAny() {
         return keepsAny;
@@ -441,6 +475,9 @@ public final class MovedLabels implements AutoCloseable {
      * @return false if the log has no room, so that the kept entries must stay
      */
     public synchronized boolean postpone(boolean keepsEarlier) {
+        if (usesRows) {
+            return true;
+        }
         boolean[] isOutdated = {!keepsEarlier || hasNewDepartures || identities.isEmpty()};
         matcher.forEachDeparture((departure, arrivals) -> isOutdated[0] |= matcher.isSettled(departure, arrivals));
         if (!isOutdated[0]) {
@@ -485,6 +522,36 @@ public final class MovedLabels implements AutoCloseable {
         if (!paths.isEmpty()) {
             remove.accept(paths);
         }
+    }
+
+    /**
+     * Deletes the rows of the departures whose labels have a place. Call it after {@link #removeKept}.
+     *
+     * @param isComplete false if arrivals may be missing; labels that have stayed at their paths then keep their rows for the next comparison
+     */
+    public synchronized void releaseRows(boolean isComplete) {
+        if (!usesRows || identities.isEmpty()) {
+            return;
+        }
+        List<KeptLabels.Settled> settled = new ArrayList<>();
+        List<KeptAttributes.Id> decided = new ArrayList<>();
+        BiConsumer<Candidate, Boolean> release = (departure, isSettled) -> {
+            if (isSettled) {
+                settled.add(new KeptLabels.Settled(departure.id(), departure.storedMillis(), departure.labels()));
+            } else if (departure.how() == Displacement.DELETED || (departure.how() != null && isComplete)) {
+                decided.add(departure.id());
+            }
+            if (settled.size() + decided.size() >= BATCH) {
+                edits.scan().kept().release(settled, decided);
+                settled.clear();
+                decided.clear();
+            }
+        };
+        matcher.forEachDeparture((departure, arrivals) -> release.accept(departure, matcher.isSettled(departure, arrivals)));
+        for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
+            release.accept(Candidate.decode(cursor), false);
+        }
+        edits.scan().kept().release(settled, decided);
     }
 
     /**

@@ -1,13 +1,16 @@
 package io.nokv.load.list;
 
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.input.InputException;
 import io.nokv.load.labels.MovedLabels;
+import io.nokv.load.posix.FileSystems;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.PathEntry;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeWriter;
@@ -23,6 +26,7 @@ public final class ListLoad {
     private final Consumer<String> notices;
     private boolean isFormatGuessed;
     private boolean acceptsPartial;
+    private String address = "-";
 
     public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
         this.notices = notices;
@@ -34,6 +38,12 @@ public final class ListLoad {
     /** Declares whether the format of the list was detected. Such a list deletes nothing unless it names an existing entry. */
     public ListLoad withGuessedFormat(boolean guessed) {
         isFormatGuessed = guessed;
+        return this;
+    }
+
+    /** Sets the name under which the list is recorded as a source. */
+    public ListLoad withAddress(String name) {
+        address = name;
         return this;
     }
 
@@ -71,12 +81,14 @@ public final class ListLoad {
                 ? mounts
                 : List.<String>of()) {
             String found = new DeletionCheck(list, listed).run(namespace,
-                    TargetDirectory.existing(namespace, mount == null ? listed : mount, path, true), dryRun());
+                    trialTarget(list, mount == null ? listed : mount, path), dryRun());
             gap = gap == null ? found : gap;
         }
         effective = gap == null ? effective : effective.withoutDelete();
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
+            begin(list, target, effective);
+            long before = counters.merged.sum();
             if (effective.sync() && !effective.dryRun()) {
                 list.setSuccessorCheck(
                         new SuccessorCheck(list, listed, new TreeEdits(namespace, target, effective, list, counters)));
@@ -100,6 +112,8 @@ public final class ListLoad {
                 new PrunedDirectories(namespace, target).update(list.gaps(),
                         new TreeEdits(namespace, target, effective, list, counters));
             }
+            target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN, FileSystems.Space.UNKNOWN,
+                    target.scan().coverage().accessTimesOfList());
         }
         if (gap != null) {
             throw new InputException(
@@ -110,6 +124,21 @@ public final class ListLoad {
             notices.accept(
                     "the last line has no terminator, so the deleted entries were moved to the trash; if the list was truncated, get them back with nokv trash restore");
         }
+    }
+
+    /** Records a list as a source. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
+    private void begin(PathList list, TargetDirectory target, LoadOptions effective) {
+        if (!list.hasAllXattrs()) {
+            ScanRecord scan = target.scanWith(namespace, new ScanRecord.Settings(address, Import.Kind.LOAD, effective, true, notices));
+            scan.kept().setImported(list.managedXattrs());
+            scan.begin(ScanRecord.NO_TOP);
+        }
+    }
+
+    private TargetDirectory trialTarget(PathList list, String mount, byte[] path) {
+        TargetDirectory target = TargetDirectory.existing(namespace, mount, path, true);
+        begin(list, target, dryRun());
+        return target;
     }
 
     private void write(PathList list, TargetDirectory target, LoadOptions effective,
@@ -140,6 +169,7 @@ public final class ListLoad {
             }
             labels.moveLabels(null);
             labels.removeKept(edits::removeKeepingTimes);
+            labels.releaseRows(true);
             // If the deletions were withheld, the repeated load may have labels to move to the new entries.
             labels.removeLog(effective.delete() || !edits.canScan() || !edits.hasLabelsBelow(target.inode()));
             if (!fits) {
@@ -155,14 +185,14 @@ public final class ListLoad {
     }
 
     private LoadOptions dryRun() {
-        return new LoadOptions(true, true, true, options.batch(), options.inFlight());
+        return new LoadOptions(true, true, true, options.batch(), options.inFlight()).withMirror(options.mirrors());
     }
 
     /** Fails if the list would delete entries although it names no existing entry. It runs a dry run up to the first match. */
     private void requireMatch(PathList list, String listed, String mount, byte[] path) {
         LoadCounters trial = new LoadCounters();
         PathEntry[] example = new PathEntry[1];
-        TargetDirectory target = TargetDirectory.existing(namespace, mount, path, true);
+        TargetDirectory target = trialTarget(list, mount, path);
         try (TreeWriter writer = new TreeWriter(namespace, target,
                 dryRun(), list, trial)) {
             list.scan(listed, entry -> {

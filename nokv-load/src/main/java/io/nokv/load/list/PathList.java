@@ -177,6 +177,11 @@ public final class PathList implements TreeSource, AutoCloseable {
         reject(entry, cause + "; pass --delete to replace it");
     }
 
+    @Override
+    public synchronized void blocked(PathEntry entry, String cause) {
+        reject(entry, cause);
+    }
+
     /** Keeps a stored location if the list gives only a checksum. The list then describes the object that is now at that location. */
     @Override
     public void adjustContent(PathEntry entry, Content stored) {

@@ -27,7 +27,7 @@ final class SuccessorCheck {
         this.edits = edits;
     }
 
-    /** Throws an {@link InputException} if a directory with a new inode number would inherit the grants of another. */
+    /** Suspends the grants that a directory with a new inode number would inherit from another. Before format 8, it throws an {@link InputException}. */
     synchronized void run(PathEntry successor, Entry stored) {
         Attributes former = stored.attributes();
         boolean hasOtherOwner = (int) successor.get(EntryField.UID, former.uid()) != former.uid();
@@ -35,6 +35,10 @@ final class SuccessorCheck {
                 && successor.get(EntryField.MTIME, 0) == former.mtimeNs();
         if ((hasOtherOwner || !hasSameMtime) && edits.mayHaveOwnGrant(stored)
                 && (hasOtherOwner || isListed(former.facts().inode()))) {
+            if (edits.scan().isRecorded()) {
+                edits.scan().suspendGrants(stored);
+                return;
+            }
             throw new InputException("the load has stopped, because another directory has taken the path "
                     + successor.shownPath()
                     + ", whose entry may have grants for the former files; revoke them, or remove the entry in NoKV, and repeat the load");

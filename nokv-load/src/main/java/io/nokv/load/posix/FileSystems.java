@@ -5,13 +5,16 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.SourceHealth.AccessTimes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The properties of mounted file systems. Thread-safe. */
@@ -40,7 +43,16 @@ public final class FileSystems {
     private static final Set<Long> ATIME_TYPES = Set.of(0xEF53L, 0x58465342L, 0x9123683EL, 0x2FC12FC1L, 0xF2F52010L,
             0x01021994L, 0x0BD00BD0L, 0x47504653L);
 
-    private record Status(long type, long flags) {}
+    private static final int BLOCKS_OFFSET = 16;
+    private static final int AVAILABLE_OFFSET = 32;
+    private static final int FRAGMENT_OFFSET = 72;
+
+    /** The size of a file system, and the space that is available to unprivileged users. */
+    public record Space(long capacityBytes, long freeBytes) {
+        public static final Space UNKNOWN = new Space(Import.Coverage.UNKNOWN, Import.Coverage.UNKNOWN);
+    }
+
+    private record Status(long type, long flags, Space space) {}
 
     private FileSystems() {}
 
@@ -74,12 +86,31 @@ public final class FileSystems {
         return status != null && WHOLLY_SYNCED_TYPES.contains(status.type);
     }
 
+    public static Space space(byte[] path) {
+        Status status = status(path);
+        return status == null ? Space.UNKNOWN : status.space;
+    }
+
+    /** Returns whether a tree records reads, from the results of {@link #accessTimes} for its file systems. */
+    public static AccessTimes combined(Collection<AccessTimes> all) {
+        return Stream.of(AccessTimes.NOT_MAINTAINED, AccessTimes.UNKNOWN).filter(all::contains).findFirst().orElse(AccessTimes.MAINTAINED);
+    }
+
+    /** Virtual file systems report no blocks, or more than a long can count. */
+    private static Space spaceOf(MemorySegment status) {
+        long unit = status.get(JAVA_LONG, FRAGMENT_OFFSET);
+        long blocks = status.get(JAVA_LONG, BLOCKS_OFFSET);
+        return (unit <= 0 || blocks <= 0 || blocks > Long.MAX_VALUE / unit)
+                ? Space.UNKNOWN
+                : new Space(unit * blocks, unit * Math.clamp(status.get(JAVA_LONG, AVAILABLE_OFFSET), 0, blocks));
+    }
+
     private static @Nullable Status status(byte[] path) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment status = arena.allocate(STATFS_BYTES, Long.BYTES);
             int result = (int) STATFS.invokeExact(arena.allocate(LibC.CALL_STATE),
                     arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(path, path.length + 1)), status);
-            return result == 0 ? new Status(status.get(JAVA_LONG, 0), status.get(JAVA_LONG, FLAGS_OFFSET)) : null;
+            return result == 0 ? new Status(status.get(JAVA_LONG, 0), status.get(JAVA_LONG, FLAGS_OFFSET), spaceOf(status)) : null;
         } catch (Throwable e) {
             throw Posix.rethrow(e);
         }

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
@@ -87,6 +88,20 @@ final class DirectoryWrites {
                 each.isSkipped = true;
             }
             each.checkMount(context);
+            if (each.entry != null && each.stored != null && context.options().delete() && context.scan().needsNewEntry(each.entry, each.stored)) {
+                renew(each, new Entry(requireNonNull(each.parent).inode, TreePaths.lastName(each.path), each.stored));
+            }
+        }
+    }
+
+    /** Moves the entry of a directory to the trash, so that a grant that returns does not cover its earlier versions. */
+    private void renew(Directory directory, Entry stored) {
+        if (!new ProtectedEntries(context).includes(stored)) {
+            context.vacate(directory.path, stored);
+            new Removal(context).trash(requireNonNull(directory.parent), stored);
+            directory.inode = 0;
+            directory.stored = null;
+            directory.empty = true;
         }
     }
 
@@ -140,11 +155,23 @@ final class DirectoryWrites {
                 child.stored = stored.attributes();
 
             } else if (context.options().delete() || context.source().replacesFilesByDirectories()) {
+                PathEntry wanted = child.entry == null ? implied(child) : child.entry;
+                child.isSkipped = child.isSkipped || context.isBlocked(wanted, stored);
+                child.entry = child.isSkipped ? null : child.entry;
                 replaced.put(child, stored);
             } else {
                 child.blockedBy = "/" + NameEscapes.escape(child.path);
             }
         }
+    }
+
+    /** Returns an entry for a directory that the source only implies. */
+    private PathEntry implied(Directory directory) {
+        PathEntry entry = new PathEntry();
+        entry.path = directory.path;
+        entry.type = FileType.DIRECTORY;
+        entry.scan = context.scan();
+        return entry;
     }
 
     private void create(Directory directory, @Nullable Entry replaced, EntryPlanner planner) {
@@ -178,6 +205,8 @@ final class DirectoryWrites {
                 complete(directory, directory.entry, xattrs.getOrDefault(directory.inode, List.of()), planner,
                         refreshes);
                 planner.batch.endEntry();
+            } else if (directory.stored != null && directory.parent != null && !directory.isSkipped) {
+                refreshes.add(directory.stored, implied(directory));
             }
         }
         planner.batch.commit();

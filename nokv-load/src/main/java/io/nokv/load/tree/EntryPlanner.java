@@ -23,11 +23,13 @@ final class EntryPlanner {
     final StepBatch batch;
     private final String mount;
     private final TreeSource source;
+    private final ScanRecord scan;
     private final long nowNs;
 
-    EntryPlanner(String mount, TreeSource source, StepBatch batch, long nowNs) {
+    EntryPlanner(String mount, TreeSource source, ScanRecord scan, StepBatch batch, long nowNs) {
         this.mount = mount;
         this.source = source;
+        this.scan = scan;
         this.batch = batch;
         this.nowNs = nowNs;
     }
@@ -67,7 +69,7 @@ final class EntryPlanner {
     /** Returns the step that creates a directory, and notes that its parent changes. */
     Mutation.Create creationOf(Directory directory) {
         Directory parent = requireNonNull(directory.parent);
-        NewInode inode = directory.entry == null ? IMPLIED_DIRECTORY : directory.entry.newInode(nowNs);
+        NewInode inode = directory.entry == null ? IMPLIED_DIRECTORY.withFacts(scan.claim(SourceFacts.NONE, true)) : directory.entry.newInode(nowNs);
         parent.changed = true;
         return new Mutation.Create(mount, parent.inode, TreePaths.lastName(directory.path), inode);
     }

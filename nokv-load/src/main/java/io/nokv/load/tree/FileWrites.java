@@ -6,6 +6,8 @@ import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.load.tree.Directory.Child;
 import io.nokv.load.tree.Directory.Segment;
@@ -65,9 +67,17 @@ final class FileWrites implements Runnable {
     /** Returns the stored entry of each name of the segment, and deletes the entries between these names if the directory is pruned. */
     private List<@Nullable Entry> read(Segment segment) {
         Directory directory = segment.directory();
-        return directory.empty || !directory.isPruned(context.options())
-                ? context.lookUp(directory, segment.children().stream().map(Child::name).toList())
-                : listAndPrune(segment);
+        if (!directory.empty && context.isListed(directory)) {
+            try {
+                return listAndPrune(segment);
+            } catch (NamespaceException e) {
+                // Lookups need only the permission to search a directory.
+                if (context.options().delete() || e.reason() != Reason.PERMISSION_DENIED) {
+                    throw e;
+                }
+            }
+        }
+        return context.lookUp(directory, segment.children().stream().map(Child::name).toList());
     }
 
     private void write(Segment segment, List<@Nullable Entry> stored) {
@@ -146,7 +156,7 @@ final class FileWrites implements Runnable {
                 listAndPrune(emptied.seal(true));
             }
         } else if (context.options().delete()) {
-            if (context.defers(entry.path, stored)) {
+            if (context.isBlocked(entry, stored) || context.defers(entry.path, stored)) {
                 return;
             }
             context.vacate(entry.path, stored);
@@ -179,6 +189,10 @@ final class FileWrites implements Runnable {
         Attributes stored = match.stored.attributes();
         long size = entry.get(EntryField.SIZE, stored.size());
         Content content = needsContent(match) ? contents.of(stored.inode()) : null;
+        if (overwritesBytes(entry, stored, content)) {
+            context.source().blocked(entry, ProtectedEntries.blocked(entry));
+            return;
+        }
         if (content != null) {
             context.source().adjustContent(entry, content);
             entry.keepPin(content);
@@ -193,6 +207,9 @@ final class FileWrites implements Runnable {
         // If another file has the path, the other names of the stored inode still stand for its former file.
         if (needsNewInode(entry, stored, separates) || (isOtherFile && stored.linkCount() > 1 && !stored.isDirectory())
                 || !claim(entry, stored)) {
+            if ((stored.linkCount() == 1 || context.scan().isForeign(stored.facts())) && entry.type != stored.type() && context.isBlocked(entry, match.stored)) {
+                return;
+            }
             replace(match, xattrs, isOtherFile);
         } else if (planner.writeXattrs(stored.inode(), entry, xattrs) || differs || isOtherFile
                 || context.hasOtherCtime(entry, stored)) {
@@ -216,6 +233,14 @@ final class FileWrites implements Runnable {
         context.counters().updated.increment();
     }
 
+    /** Returns whether an update would drop bytes that NoKV stores, without bringing others. */
+    private boolean overwritesBytes(PathEntry entry, Attributes stored, @Nullable Content content) {
+        if (!context.scan().protectsEntries() || !ProtectedEntries.hasBytes(content) || ProtectedEntries.hasBytes(entry.content)) {
+            return false;
+        }
+        return entry.get(EntryField.SIZE, stored.size()) != stored.size() || (entry.content != null && entry.content.kind() != Content.Kind.NONE);
+    }
+
     /** Gives a name a new inode. */
     private void replace(Match match, List<Xattr> xattrs, boolean isOtherFile) {
         PathEntry entry = match.entry;
@@ -229,6 +254,8 @@ final class FileWrites implements Runnable {
         context.shared().unlinked(stored);
         if (isOtherFile && !copiesLabels) {
             context.vacate(entry.path, match.stored);
+        } else if (!copiesLabels) {
+            context.scan().kept().remove(BytePaths.of(entry.path), match.stored);
         } else if (isOtherFile && stored.linkCount() == 1) {
             context.displace(entry.path, match.stored, xattrs, Displacement.INHERITED, 0);
         }

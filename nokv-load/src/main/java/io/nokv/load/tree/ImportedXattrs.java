@@ -2,6 +2,7 @@ package io.nokv.load.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
@@ -12,8 +13,8 @@ import java.util.List;
  * one escaped name per line, so that a later import can remove them and keep the labels.
  */
 public final class ImportedXattrs {
-    public static final XattrName LIST = XattrName.of("nokv.imported");
-    /** Starts the names of the attributes that hold an import's recovery log. They have the labels of other files, so only uid 0 may read them. */
+    public static final XattrName LIST = KeptAttributes.IMPORTED;
+    /** Starts the names of the attributes that hold the recovery log of release 0.7.0. They have the labels of other files, so only uid 0 may read them. */
     public static final String LOG_PREFIX = "trusted.nokv.displaced.";
 
     private ImportedXattrs() {}
@@ -23,23 +24,15 @@ public final class ImportedXattrs {
         List<Xattr> all = new ArrayList<>(imported.stream().filter(xattr -> !xattr.name().equals(LIST)).toList());
         if (!all.isEmpty()) {
             all.add(new Xattr(LIST,
-                    String.join("\n", all.stream().map(xattr -> line(xattr.name())).sorted().toList())
+                    String.join("\n", all.stream().map(xattr -> KeptAttributes.lineOf(xattr.name())).sorted().toList())
                             .getBytes(UTF_8)));
         }
         return all;
     }
 
-    private static String line(XattrName name) {
-        return name.escaped().replace("\n", "\\x0a");
-    }
-
     /** Returns the stored attributes that no source has written. */
     public static List<Xattr> labels(List<Xattr> stored) {
-        List<String> imported = stored.stream().filter(xattr -> xattr.name().equals(LIST))
-                .flatMap(list -> List.of(new String(list.value(), UTF_8).split("\n", -1)).stream()).toList();
-        return stored.stream().filter(xattr -> !xattr.name().equals(LIST) && !imported.contains(line(xattr.name()))
-                && !isLog(xattr))
-                .toList();
+        return KeptAttributes.custom(stored).stream().filter(xattr -> !isLog(xattr)).toList();
     }
 
     static boolean isLog(Xattr xattr) {

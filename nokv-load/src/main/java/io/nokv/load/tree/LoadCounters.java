@@ -18,6 +18,9 @@ public final class LoadCounters {
     /** The deleted entries that are now in the trash. */
     public final LongAdder trashed = new LongAdder();
     public final LongAdder unchanged = new LongAdder();
+    /** The stored entries that the source no longer has, and their bytes. A scan counts them if it does not delete. */
+    public final LongAdder stale = new LongAdder();
+    public final LongAdder staleBytes = new LongAdder();
     /** Listed entries that exist in the target. A parent that the source only implies does not count. */
     public final LongAdder matched = new LongAdder();
     /** New entries that have received the custom attributes of an absent one with the same size, mtime, mode and owner. */
@@ -32,6 +35,8 @@ public final class LoadCounters {
     public final LongAdder transactions = new LongAdder();
 
     private final List<String> deletions = new ArrayList<>();
+    private long retained;
+    private String firstRetained = "";
 
     /** Returns the number of entries that were created, updated or deleted. */
     public long changes() {
@@ -47,6 +52,23 @@ public final class LoadCounters {
                         + (refreshesUnsupported
                                 ? "that requires release 0.5.0 or later on every node"
                                 : "the user does not own them");
+    }
+
+    /** Counts an entry that the source lacks, and that stays because it is protected. */
+    synchronized void addRetained(String path) {
+        firstRetained = (retained++ == 0 || path.compareTo(firstRetained) < 0) ? path : firstRetained;
+    }
+
+    public synchronized void resetRetained() {
+        retained = 0;
+    }
+
+    /** Returns a message about the protected entries that the source lacks, or an empty string if there are none. */
+    public synchronized String retainedNotice() {
+        return retained == 0
+                ? ""
+                : "kept " + retained + " entries that the source lacks, such as " + BytePaths.shown(firstRetained)
+                        + ", because they have bytes that NoKV stores or belong to other sources; pass --mirror to delete them too";
     }
 
     synchronized void addDeletion(String path) {

@@ -60,6 +60,8 @@ public final class PathEntry {
     /** The line or row in the input file, or 0. */
     public long line;
 
+    /** The scan that writes the entry, and so decides which source owns it. */
+    ScanRecord scan = ScanRecord.NONE;
     private final long[] numbers = new long[NUMBERS.size()];
     private int given;
 
@@ -144,7 +146,7 @@ public final class PathEntry {
     }
 
     private SourceFacts factsOver(SourceFacts old) {
-        return new SourceFacts(get(EntryField.ALLOCATED_BYTES, old.allocatedBytes()),
+        return scan.claim(new SourceFacts(get(EntryField.ALLOCATED_BYTES, old.allocatedBytes()),
                 ownerName.isEmpty() ? old.ownerName() : ownerName, groupName.isEmpty() ? old.groupName() : groupName,
                 get(EntryField.SOURCE_INODE, old.inode()),
                 get(EntryField.SOURCE_BIRTH,
@@ -154,7 +156,7 @@ public final class PathEntry {
                 scanState == null ? old.scanState() : scanState,
                 get(EntryField.SOURCE_HANDLE,
                         get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
-                has(EntryField.MAPPED) || old.isMapped());
+                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared()), isDirectory());
     }
 
     /** Returns whether the entry gives all of these facts. */
@@ -168,7 +170,7 @@ public final class PathEntry {
                 && get(EntryField.SOURCE_HANDLE, facts.handle()) == facts.handle()
                 && (facts.isMapped() || !has(EntryField.MAPPED))
                 && ownerName.equals(facts.ownerName())
-                && groupName.equals(facts.groupName());
+                && groupName.equals(facts.groupName()) && scan.claim(facts, isDirectory()).equals(facts);
     }
 
     /** Returns whether the entry has the inode number and the birth time that are stored. */

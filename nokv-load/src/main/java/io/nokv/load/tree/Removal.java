@@ -36,8 +36,12 @@ final class Removal {
         };
     }
 
-    /** Deletes an entry that the source lacks, if the source confirms it. A file may stay until {@link #flush}. */
+    /** Deletes or counts an entry that the source lacks. A file may stay until {@link #flush}. */
     void prune(Directory parent, Entry stored) {
+        if (!context.options().delete()) {
+            countStale(stored);
+            return;
+        }
         parent.changed = true;
         if (!stored.attributes().isDirectory()) {
             absentFiles.put(pathOf(parent, stored), stored);
@@ -45,13 +49,34 @@ final class Removal {
                 flush();
             }
         } else if (context.source().confirmDeletion()) {
-            Map<String, Entry> absent = context.source().deletable(Map.of(pathOf(parent, stored), stored));
-            if (context.source().impliesDirectories()) {
-                absent.forEach(this::removeUnprotected);
-            } else {
+            new ProtectedEntries(context).forEachDeletable(Map.of(pathOf(parent, stored), stored), parts -> {
+                Map<String, Entry> absent = new LinkedHashMap<>(context.source().deletable(parts));
+                if (context.source().impliesDirectories()) {
+                    absent.entrySet().stream().filter(part -> part.getValue().attributes().isDirectory())
+                            .forEach(part -> removeUnprotected(part.getKey(), part.getValue()));
+                    absent.values().removeIf(part -> part.attributes().isDirectory());
+                }
                 removeAll(absent);
+            });
+        }
+    }
+
+    /** Counts an absent entry that a scan of this source has stored, with everything below it. */
+    private void countStale(Entry stored) {
+        if (!context.scan().isOwn(stored.attributes().facts())) {
+            return;
+        }
+        DiskUsage usage = new DiskUsage(1, 0, stored.attributes().size(), 0);
+        try {
+            usage = stored.attributes().isDirectory() ? context.namespace().du(context.mount(), stored.inode(), 0) : usage;
+        } catch (NamespaceException e) {
+            // Another client has removed the directory, or the user may not list it.
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
             }
         }
+        context.counters().stale.add(usage.files() + usage.directories());
+        context.counters().staleBytes.add(usage.bytes());
     }
 
     /** Deletes a tree, except for its {@link ProtectedDirectories}. */
@@ -106,7 +131,7 @@ final class Removal {
             return;
         }
         for (Entry file : files.subList(1, files.size())) {
-            add(new Mutation.RemoveSubtree(context.mount(), file.parent(), file.name()));
+            add(file, new Mutation.RemoveSubtree(context.mount(), file.parent(), file.name()));
             context.counters().trashed.add(context.options().dryRun() ? 0 : 1);
         }
     }
@@ -123,7 +148,7 @@ final class Removal {
 
     void flush() {
         if (!absentFiles.isEmpty() && context.source().confirmDeletion()) {
-            removeAll(context.source().deletable(absentFiles));
+            new ProtectedEntries(context).forEachDeletable(absentFiles, files -> removeAll(context.source().deletable(files)));
         }
         absentFiles.clear();
     }
@@ -133,6 +158,15 @@ final class Removal {
         parent.changed = true;
         remove(parent.pathOf(stored.name()), stored);
         commit();
+    }
+
+    /** Moves an entry to the trash, or deletes it if the user cannot use the trash. */
+    void trash(Directory parent, Entry stored) {
+        parent.changed = true;
+        context.counters().addDeletion(parent.pathOf(stored.name()));
+        if (!moveToTrash(stored, false)) {
+            deletePermanently(List.of(stored));
+        }
     }
 
     private void remove(String path, Entry stored) {
@@ -149,14 +183,26 @@ final class Removal {
 
     /** Returns false if the user cannot use the trash. A user with a uid needs the permission for each entry instead. */
     private boolean moveToTrash(Entry stored) {
+        return moveToTrash(stored, true);
+    }
+
+    /** @param isCounted whether the summary tells the user to look for the entries in the trash */
+    private boolean moveToTrash(Entry stored, boolean isCounted) {
         try {
             DiskUsage usage = stored.attributes().isDirectory()
                     ? context.namespace().du(context.mount(), stored.inode(), 0)
                     : null;
             long entries = usage == null ? 1 : usage.files() + usage.directories();
+            context.scan().kept().remove("", stored);
+            if (context.scan().isRecorded() && stored.attributes().isDirectory()) {
+                context.walk(stored.inode(), page -> {
+                    page.forEach(entry -> context.scan().kept().remove("", entry));
+                    return true;
+                });
+            }
             context.transact(List.of(new Mutation.RemoveSubtree(context.mount(), stored.parent(), stored.name())));
             context.counters().deleted.add(entries);
-            context.counters().trashed.add(context.options().dryRun() ? 0 : entries);
+            context.counters().trashed.add((context.options().dryRun() || !isCounted) ? 0 : entries);
         } catch (NamespaceException e) {
             if (e.reason() != Reason.UNSUPPORTED && e.reason() != Reason.NOT_FOUND) {
                 throw e;
@@ -192,12 +238,12 @@ final class Removal {
                 }
             } else {
                 context.shared().unlinked(entry.attributes());
-                add(new Mutation.Unlink(context.mount(), entry.parent(), entry.name()));
+                add(entry, new Mutation.Unlink(context.mount(), entry.parent(), entry.name()));
             }
         }
         if (!directories.isEmpty()) {
             tasks.push(() -> directories
-                    .forEach(empty -> add(new Mutation.RemoveDir(context.mount(), empty.parent(), empty.name()))));
+                    .forEach(empty -> add(empty, new Mutation.RemoveDir(context.mount(), empty.parent(), empty.name()))));
             tasks.push(() -> visitFirstPages(directories.stream().map(Entry::inode).toList(), tasks));
         }
     }
@@ -223,22 +269,16 @@ final class Removal {
             return;
         }
         tasks.push(() -> {
-            DirPage page;
-            try {
-                page = context.namespace().readDirPlus(context.mount(), directory, after, PAGE, 0);
-            } catch (NamespaceException e) {
-                if (e.reason() != Reason.NOT_FOUND) {
-                    throw e;
-                }
-                // Another client has removed the directory.
-                return;
+            DirPage page = context.readIfPresent(directory, after);
+            if (page != null) {
+                scheduleNextPage(directory, page, tasks);
+                visit(page.entries(), tasks);
             }
-            scheduleNextPage(directory, page, tasks);
-            visit(page.entries(), tasks);
         });
     }
 
-    private void add(Mutation step) {
+    private void add(Entry removed, Mutation step) {
+        context.scan().kept().remove("", removed);
         context.counters().deleted.increment();
         steps.add(step);
         if (steps.size() >= context.options().batch()) {

@@ -46,6 +46,7 @@ public final class TargetDirectory {
     /** The name under which the directory is being built, or null if it is written in place. */
     private @Nullable FileName hidden;
     private boolean resumed;
+    private volatile ScanRecord scan = ScanRecord.NONE;
 
     private TargetDirectory(Namespace namespace, String mount, byte[] path, boolean dryRun) {
         this.namespace = namespace;
@@ -164,6 +165,16 @@ public final class TargetDirectory {
         return inode;
     }
 
+    /** Makes the writers that are created from now on part of a scan, which the caller must {@linkplain ScanRecord#begin begin}. */
+    public ScanRecord scanWith(Namespace writer, ScanRecord.Settings settings) {
+        scan = new ScanRecord(writer, mount, inode, settings);
+        return scan;
+    }
+
+    public ScanRecord scan() {
+        return scan;
+    }
+
     /** Returns whether the directory has entries of an earlier attempt. */
     public boolean isResumed() {
         return resumed;
@@ -260,7 +271,7 @@ public final class TargetDirectory {
     }
 
     private void delete(List<Entry> entries) {
-        new Removal(new WriteContext(namespace, mount, LoadOptions.DEFAULTS, (_, _) -> {}, new LoadCounters()))
+        new Removal(new WriteContext(namespace, mount, LoadOptions.DEFAULTS, (_, _) -> {}, new LoadCounters(), ScanRecord.NONE))
                 .deletePermanently(entries);
     }
 }

@@ -42,8 +42,12 @@ public final class TreeEdits {
 
     public TreeEdits(Namespace namespace, TargetDirectory target, LoadOptions options, TreeSource source,
             LoadCounters counters) {
-        this.context = new WriteContext(namespace, target.mount(), options, source, counters);
+        this.context = new WriteContext(namespace, target.mount(), options, source, counters, target.scan());
         this.top = target.inode();
+    }
+
+    public ScanRecord scan() {
+        return context.scan();
     }
 
     public String mount() {
@@ -229,15 +233,32 @@ public final class TreeEdits {
         context.vacate(BytePaths.bytes(path), stored);
     }
 
-    /** Deletes stored entries with everything below them. None may lie below another. */
+    /** Returns the largest parts of some absent entries that have no {@linkplain ProtectedEntries protected entry}. None may lie below another. */
+    public Map<String, Entry> deletable(Map<String, Entry> absent) {
+        Map<String, Entry> parts = new HashMap<>();
+        new ProtectedEntries(context).forEachDeletable(absent, parts::putAll);
+        return parts;
+    }
+
+    /** Returns whether an entry, or one below it, is {@linkplain ProtectedEntries protected}. */
+    public boolean isProtected(Entry stored) {
+        return new ProtectedEntries(context).includes(stored);
+    }
+
+    /** Deletes the {@link #deletable} parts of stored entries. */
     public void remove(Map<String, Entry> entries) {
+        new ProtectedEntries(context).forEachDeletable(entries, this::removeDeletable);
+    }
+
+    /** Deletes a result of {@link #deletable}, with everything below it. */
+    public void removeDeletable(Map<String, Entry> entries) {
         new Removal(context).removeAll(entries);
     }
 
     /** Deletes those of the directories that are empty and {@linkplain Change#ifImplied implied}, and returns the paths that are free now. */
     public List<String> removeImplied(Map<String, Entry> directories) {
         List<String> removed = new ArrayList<>();
-        directories.entrySet().stream().gather(Gatherers.windowFixed(context.options().batch())).forEach(batch -> {
+        directories.entrySet().stream().filter(each -> !context.scan().isForeign(each.getValue().attributes().facts())).gather(Gatherers.windowFixed(context.options().batch())).forEach(batch -> {
             List<MutationResult> results = context.transact(batch.stream().map(Map.Entry::getValue)
                     .map(stored -> Change.of(new Mutation.RemoveDir(mount(), stored.parent(), stored.name()))
                             .ifImplied(EntryPlanner.IMPLIED_DIRECTORY).allowingFailure())
@@ -309,6 +330,9 @@ public final class TreeEdits {
             PathEntry entry = new PathEntry();
             entry.scanState = states.get(path);
             if (stored.attributes().isDirectory()) {
+                if (entry.scanState != null) {
+                    context.scan().coverage().set(path, entry.scanState);
+                }
                 refreshes.add(stored.attributes(), entry);
             }
         });

@@ -25,6 +25,19 @@ public interface TreeSource {
     /** Receives an entry that is skipped, because only a deletion could make room for it. */
     void conflict(PathEntry entry, String cause);
 
+    /** Receives an entry that is skipped, because a {@linkplain ProtectedEntries protected entry} has its path. */
+    default void blocked(PathEntry entry, String cause) {
+        conflict(entry, cause);
+    }
+
+    /** Returns whether the writer counts the entries that the source lacks, if it does not delete them. */
+    default boolean countsStale() {
+        return false;
+    }
+
+    /** Receives the labels that have returned to an inode from the {@link KeptLabels}. */
+    default void received(long inode, List<Xattr> labels) {}
+
     /** Returns the position of an entry in the input, for messages, or an empty string. */
     default String place(PathEntry entry) {
         return "";

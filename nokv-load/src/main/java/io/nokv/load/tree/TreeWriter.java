@@ -13,7 +13,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,6 +44,8 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         private final List<Link> links = new ArrayList<>();
         private final List<Directory> closed = new ArrayList<>();
         private final List<Future<?>> tasks = new ArrayList<>();
+        /** The paths whose files may have kept labels. */
+        private final List<String> returning = new ArrayList<>();
         private int weight;
     }
 
@@ -53,6 +57,8 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     private final ExecutorService finisher = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("nokv-load-finish").factory());
     private final int windowWeight;
+    /** The open directories that may have kept labels. A directory gets its identity only when it is complete. */
+    private final Set<String> returningDirectories = new HashSet<>();
     private Window window = new Window();
     /** The completion of the previous window. */
     private Future<?> previous = CompletableFuture.completedFuture(null);
@@ -60,7 +66,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
 
     public TreeWriter(Namespace namespace, TargetDirectory target, LoadOptions options, TreeSource source,
             LoadCounters counters) {
-        context = new WriteContext(namespace, target.mount(), options, source, counters);
+        context = new WriteContext(namespace, target.mount(), options, source, counters, target.scan());
         top.inode = target.inode();
         top.stored = top.inode == 0 ? null : namespace.getAttr(target.mount(), top.inode, 0);
         top.empty = top.inode == 0 || namespace.readDir(target.mount(), top.inode, null, 1, 0).items().isEmpty();
@@ -75,6 +81,14 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     public void accept(PathEntry entry) {
         context.counters().merged.increment();
         context.counters().invalidAcls.add(EntryAcls.correct(entry));
+        context.scan().observe(entry);
+        if (context.scan().kept().mayHave(entry)) {
+            if (entry.isDirectory()) {
+                returningDirectories.add(BytePaths.of(entry.path));
+            } else {
+                window.returning.add(BytePaths.of(entry.path));
+            }
+        }
         if (entry.path.length == 0) {
             top.entry = entry;
             top.checkMount(context);
@@ -142,7 +156,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
 
     /** Protects a name that another stage writes from being deleted. */
     private void keep(FileName name) {
-        if (context.options().delete()) {
+        if (context.options().delete() || (context.source().countsStale() && !top.empty)) {
             add(new Child(name, null), 1);
         }
     }
@@ -160,7 +174,10 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
     private void closeDirectory() {
         Directory directory = open.pop();
         directory.closed = true;
-        if (directory.hasPending() || directory.isPruned(context.options())) {
+        if (!returningDirectories.isEmpty() && returningDirectories.remove(BytePaths.of(directory.path))) {
+            window.returning.add(BytePaths.of(directory.path));
+        }
+        if (directory.hasPending() || directory.isPruned(context.options()) || (!top.empty && context.isListed(directory))) {
             window.segments.add(directory.seal(true));
         }
         window.closed.add(directory);
@@ -206,6 +223,7 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         }
         new LinkWrites(context, top.inode).write(written.links);
         directories.complete(written.closed);
+        context.scan().kept().restore(context, top.inode, written.returning);
     }
 
     /** Writes everything that is left, and returns the entry of the top directory, or null if the stream had none. */

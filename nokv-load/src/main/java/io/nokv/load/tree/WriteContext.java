@@ -17,9 +17,11 @@ import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.Xattr;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,20 +43,21 @@ import org.jspecify.annotations.Nullable;
  * @param onBehalfOf that of the creating thread's {@link CallContext}, for the other threads
  */
 record WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters,
-        SharedInodes shared, long nowNs, String onBehalfOf) {
+        ScanRecord scan, SharedInodes shared, long nowNs, String onBehalfOf) {
+    private static final int PAGE = 1_000;
     /** The client sends concurrent calls in one message. */
     private static final int CONCURRENT_LOOKUPS = 64;
     /** From this many names of one directory on, a scan costs less than a lookup for each. */
     private static final int MIN_SCANNED_NAMES = 8;
 
-    WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters) {
-        this(namespace, mount, options, source, counters, new SharedInodes(source.comparesCtime()),
+    WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters, ScanRecord scan) {
+        this(namespace, mount, options, source, counters, scan, new SharedInodes(source.comparesCtime()),
                 Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS), CallContext.current().onBehalfOf());
     }
 
     /** Creates a planner for one thread. Each of its batches is a transaction. */
     EntryPlanner newPlanner() {
-        return new EntryPlanner(mount, source, new StepBatch(options.batch(), source, steps -> {
+        return new EntryPlanner(mount, source, scan, new StepBatch(options.batch(), source, steps -> {
             source.beforeCommit();
             return transact(steps);
         }), nowNs);
@@ -64,6 +68,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         if (options.dryRun()) {
             return List.of();
         }
+        scan.beforeCommit();
         if (options.adoptBlobs()) {
             adoptBlobs(steps);
         }
@@ -116,8 +121,9 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         }
     }
 
-    /** Calls {@link TreeSource#displaces}, if it applies, for an entry that must make room for another. */
+    /** Keeps the labels of an entry that must make room for another, and calls {@link TreeSource#displaces} if it applies. */
     void vacate(byte[] path, Entry stored) {
+        scan.kept().remove(BytePaths.of(path), stored);
         if (!source.keepsLabels()) {
             return;
         }
@@ -126,6 +132,57 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         if (!labels.isEmpty() || stored.attributes().isDirectory()) {
             source.displaces(BytePaths.of(path), stored, labels, Displacement.DELETED, 0);
         }
+    }
+
+    /** Returns whether a protected entry has the path of an entry of the source, and reports that entry as skipped. */
+    boolean isBlocked(PathEntry entry, Entry stored) {
+        boolean isProtected = new ProtectedEntries(this).includes(stored);
+        if (isProtected) {
+            source.blocked(entry, ProtectedEntries.blocked(entry));
+        }
+        return isProtected;
+    }
+
+    /** Returns whether the stored entries of a directory are compared with those of the source, to delete or to count the absent ones. */
+    boolean isListed(Directory directory) {
+        return directory.isPruned(options) || (source.countsStale() && !directory.empty && directory.entry != null && !directory.entry.isPartial);
+    }
+
+    /** Returns a page of a directory, or null if another client has removed it. */
+    @Nullable
+    DirPage readIfPresent(long directory, @Nullable FileName after) {
+        try {
+            return namespace.readDirPlus(mount, directory, after, PAGE, 0);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Passes the entries below a directory to {@code visitor} in batches, until it returns false. Returns whether it has passed them all. */
+    boolean walk(long top, Predicate<List<Entry>> visitor) {
+        Deque<Long> pending = new ArrayDeque<>(List.of(top));
+        List<Entry> batch = new ArrayList<>();
+        while (!pending.isEmpty()) {
+            List<Long> found = new ArrayList<>();
+            for (DirPage first : namespace.batchReadDir(mount, pending.stream().limit(PAGE).toList(), PAGE, 0)) {
+                long directory = pending.pop();
+                for (DirPage page = first; page != null; page = page.next() == null ? null : readIfPresent(directory, page.next())) {
+                    page.entries().stream().filter(entry -> entry.attributes().isDirectory()).forEach(entry -> found.add(entry.inode()));
+                    batch.addAll(page.entries());
+                    if (batch.size() >= PAGE) {
+                        if (!visitor.test(batch)) {
+                            return false;
+                        }
+                        batch = new ArrayList<>();
+                    }
+                }
+            }
+            found.forEach(pending::push);
+        }
+        return batch.isEmpty() || visitor.test(batch);
     }
 
     /** Returns whether a stored directory whose path a file has taken must stay until the search for it has ended. */

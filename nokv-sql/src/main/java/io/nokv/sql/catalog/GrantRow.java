@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A row of GRANTS(). */
 public record GrantRow(String mount, String grantee, String kind, @Nullable String name, @Nullable Long directory,
-        String privilege, boolean detached) {
+        String privilege, boolean detached, boolean suspended, boolean followsPath) {
     static List<TableColumn> columns() {
         return List.of(text("mount", EntryColumns.MOUNT_LENGTH, "Name of the mount", (_, s) -> ((GrantRow) s).mount),
                 text("grantee", 63, "Name of the user or role, or public", (_, s) -> ((GrantRow) s).grantee),
@@ -21,6 +21,10 @@ public record GrantRow(String mount, String grantee, String kind, @Nullable Stri
                         .asNullable(),
                 text("privilege", 16, "The privilege, or OWNER", (_, s) -> ((GrantRow) s).privilege),
                 TableColumn.of("detached", Column.Type.BOOLEAN, 0, 0, false)
-                        .described("Whether the granted directory was removed", (_, s) -> ((GrantRow) s).detached));
+                        .described("Whether the granted directory was removed, or replaced in its source", (_, s) -> ((GrantRow) s).detached),
+                TableColumn.of("suspended", Column.Type.BOOLEAN, 0, 0, false)
+                        .described("Whether a scan has replaced or removed the granted directory, so that the grant waits for its return", (_, s) -> ((GrantRow) s).suspended).asSystem(),
+                TableColumn.of("follows_path", Column.Type.BOOLEAN, 0, 0, false)
+                        .described("Whether the grant is bound to its path", (_, s) -> ((GrantRow) s).followsPath).asSystem());
     }
 }

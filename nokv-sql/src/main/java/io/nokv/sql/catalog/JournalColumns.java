@@ -161,7 +161,10 @@ final class JournalColumns {
                 bigint("stored_changes", "Number of stored changes; 0 unless the user sees the whole mount",
                         (_, row) -> ((JournalInfo) row).changes()),
                 bigint("complete_after", "Version above which the journal has every change",
-                        (_, row) -> ((JournalInfo) row).completeAfter()));
+                        (_, row) -> ((JournalInfo) row).completeAfter()),
+                TableColumn.of("omits_link_changes", Column.Type.BOOLEAN, 0, 0, false).described(
+                        "Whether the journal leaves out the updates that change only the link count and the ctime of a hard-linked file; the default is false",
+                        (_, row) -> ((JournalInfo) row).omitsLinkChanges()).asSystem());
     }
 
     private static TableColumn.Reader ofConsumer(Function<JournalConsumer, @Nullable Object> value) {

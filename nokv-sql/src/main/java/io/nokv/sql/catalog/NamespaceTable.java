@@ -203,7 +203,16 @@ public enum NamespaceTable {
     SOURCES(2, 10, "Directories that follow a bucket or a file tree", SourceRow.columns()),
 
     /** Source rows: {@link ChangeRow}. */
-    SET_ASIDE_CHANGES(3, 100, "Changes that a consumer has set aside after failures", JournalColumns.setAside());
+    SET_ASIDE_CHANGES(3, 100, "Changes that a consumer has set aside after failures", JournalColumns.setAside()),
+
+    /** Source rows: {@link ImportRow}. */
+    IMPORTS(3, 10, "Sources that imports, loads and followers have scanned", ImportRow.columns()),
+
+    /** Source rows: {@link ImportRow}, with the path of an unread directory. */
+    UNREAD_DIRECTORIES(4, 10, "Directories that the last scan of a source could not read", ImportRow.unreadColumns()),
+
+    /** Source rows: {@link KeptRow}. */
+    KEPT_ATTRIBUTES(4, 1e3, "Custom attributes of the entries that scans have removed", KeptRow.columns());
 
     private final int keyColumns;
     private final double estimatedRows;

@@ -46,7 +46,7 @@ public record SourceRow(Source source, String path, long nowMillis, Datum proble
                 TableColumn.of("maintains_atime", Column.Type.BOOLEAN, 0, 0, true)
                         .described(
                                 "Whether the source updates access times; NULL for a bucket or an unknown type of file system",
-                                (_, s) -> maintainsAtime(health(s)))
+                                (_, s) -> maintainsAtime(health(s).accessTimes()))
                         .asSystem(),
                 TableColumn.of("problems", Column.Type.JSONB, 0, 0, false)
                         .described(
@@ -73,12 +73,12 @@ public record SourceRow(Source source, String path, long nowMillis, Datum proble
         return of(row).health();
     }
 
-    private static @Nullable Long known(long count) {
+    static @Nullable Long known(long count) {
         return count < 0 ? null : count;
     }
 
-    private static @Nullable Boolean maintainsAtime(SourceHealth health) {
-        return switch (health.accessTimes()) {
+    static @Nullable Boolean maintainsAtime(SourceHealth.AccessTimes accessTimes) {
+        return switch (accessTimes) {
             case UNKNOWN -> null;
             case MAINTAINED -> true;
             case NOT_MAINTAINED -> false;

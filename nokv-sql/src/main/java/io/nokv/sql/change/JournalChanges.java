@@ -20,15 +20,23 @@ record JournalChanges(Change change, ChangeRows rows, Journals journals, String 
                 if (journals.find(mount) != null) {
                     return "mount " + mount + " already has a journal";
                 }
-                journals.set(mount, limit(row, "retention_ms", 0), limit(row, "max_bytes", 0));
+                set(row, mount, limit(row, "retention_ms", 0), limit(row, "max_bytes", 0));
             }
-            case UPDATE -> journals.set((String) rows.known(row, "mount"),
+            case UPDATE -> set(row, (String) rows.known(row, "mount"),
                     limit(row, "retention_ms", rows.knownLong(row, "retention_ms")),
                     limit(row, "max_bytes", rows.knownLong(row, "max_bytes")));
             case DELETE -> journals.drop((String) rows.known(row, "mount"));
             case MERGE -> throw new AssertionError(change.verb());
         }
         return null;
+    }
+
+    private void set(Object[] row, String mount, long retentionMillis, long maxBytes) {
+        if (rows.givenNotNull(row, "omits_link_changes") instanceof Boolean omits) {
+            journals.setOmitsLinkChanges(mount, retentionMillis, maxBytes, omits);
+        } else {
+            journals.set(mount, retentionMillis, maxBytes);
+        }
     }
 
     /** Returns a given limit, or {@code otherwise} if the statement omits the column. A NULL must not shorten the retention to its default. */

@@ -47,7 +47,7 @@ final class RegistryChanges {
                 case SESSIONS ->
                     namespace.destroySession((String) rows.known(row, "mount"), rows.knownLong(row, "session"));
                 case DENTRIES, INODES, ENTRIES, FILES, XATTRS, CONTENTS, EXTENTS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS,
-                        SUBTREES, SOURCES ->
+                        SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES ->
                     throw new AssertionError(change.table());
             }
         });

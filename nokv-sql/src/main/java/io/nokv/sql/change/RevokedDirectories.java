@@ -73,6 +73,10 @@ final class RevokedDirectories {
                             + " in earlier versions; revoke that grant too if it no longer applies"));
                 }
             }
+            namespace.users().boundGrants().stream()
+                    .filter(bound -> grantees.contains(bound.grantee()) && bound.grant().mount().equals(path.mount())
+                            && (bound.path().equals(path.base()) || bound.path().equals(real)))
+                    .forEach(bound -> directories.add(bound.grant().directory()));
             if (current != null || directories.isEmpty()) {
                 directories.add(path.directory(view).inode());
             }

@@ -1,5 +1,6 @@
 package io.nokv.sql.change;
 
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -21,7 +22,10 @@ import java.security.SecureRandom;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Executes statements about users. Each takes effect at once, in one transaction. */
 public final class UserChanges {
@@ -50,7 +54,11 @@ public final class UserChanges {
             case UserStatement.Drop s -> commit(users,
                     s.users().stream().distinct().filter(name -> !s.ifExists() || users.find(name) != null)
                             .<Consumer<Users>>map(name -> all -> ofRoles(() -> all.drop(name))).toList());
-            case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s, notices));
+            case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s, Map.of(), notices));
+            case UserStatement.GrantPaths(UserStatement.Grant s) -> {
+                List<Place> places = places(s.places(), namespace, mount);
+                commit(users, grant(users, places, s, pathsOf(places, namespace), notices));
+            }
             case UserStatement.GrantRemoved s -> commit(users, grantRemoved(s, namespace, mount));
             case UserStatement.Revoke s when s.places().areDirectories() ->
                 revokeDirectories(s, namespace, mount, notices);
@@ -58,8 +66,8 @@ public final class UserChanges {
             case UserStatement.Membership s -> users.atomically(List.of(all -> s.users().forEach(
                     name -> s.roles().forEach(role -> ofRoles(() -> all.setMember(name, role, s.member()))))));
             case UserStatement.DropOwned s -> commit(users,
-                    s.users().stream().flatMap(name -> require(users, name).grants().stream()
-                            .map(grant -> granting(name, grant.mount(), grant.directory(), null))).toList());
+                    s.users().stream().flatMap(name -> Stream.concat(require(users, name).grants().stream(), withheld(users, name).map(BoundGrant::grant))
+.map(grant -> granting(name, grant.mount(), grant.directory(), null))).toList());
         }
     }
 
@@ -117,9 +125,19 @@ public final class UserChanges {
         }
     }
 
-    /** Who may do more already keeps it. */
-    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement,
-            Consumer<String> notices) {
+    /** Returns the suspended grants of a user that give no access now, and so are missing from {@link User#grants}. */
+    private static Stream<BoundGrant> withheld(Users users, String name) {
+        return users.boundGrants().stream().filter(grant -> !grant.isInForce() && grant.grantee().equals(name));
+    }
+
+    private static Map<Place, String> pathsOf(List<Place> places, LocalNamespace namespace) {
+        try (NamespaceView view = namespace.view(0)) {
+            return places.stream().distinct().collect(Collectors.toMap(place -> place, place -> NameEscapes.escape(view.pathOf(place.mount, place.directory))));
+        }
+    }
+
+    /** Returns the steps of a GRANT, which never lowers a privilege. The grants on the places in {@code paths} are bound to those paths. */
+    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement, Map<Place, String> paths, Consumer<String> notices) {
         List<Consumer<Users>> steps = new ArrayList<>();
         for (String name : statement.users()) {
             User user = require(users, name);
@@ -130,7 +148,11 @@ public final class UserChanges {
                     notices.accept(name
                             + " keeps write access, because a grant only adds privileges; revoke the earlier grant first");
                 }
-                steps.add(granting(name, place.mount, place.directory, changes ? Privilege.WRITE : Privilege.READ));
+                Privilege privilege = changes ? Privilege.WRITE : Privilege.READ;
+                String path = paths.get(place);
+                steps.add(path == null
+                        ? granting(name, place.mount, place.directory, privilege)
+                        : all -> all.grantPath(name, place.mount, place.directory, privilege, path));
             }
         }
         return steps;
@@ -159,6 +181,9 @@ public final class UserChanges {
         for (String name : statement.users()) {
             User user = require(users, name);
             for (Place place : places) {
+                // A suspended grant cannot be lowered, and must not return with a revoked privilege.
+                withheld(users, name).map(BoundGrant::grant).filter(grant -> place.has(grant) && grant.privilege() != statement.rest())
+                        .forEach(grant -> steps.add(granting(name, grant.mount(), grant.directory(), null)));
                 List<Grant> meant = user.grants().stream().filter(place::has).toList();
                 if (statement.rest() == null || meant.isEmpty()) {
                     steps.add(granting(name, place.mount, place.directory, null));
@@ -193,8 +218,8 @@ public final class UserChanges {
             List<Place> found = directories.resolve(text);
             places.addAll(found);
             for (String name : statement.users()) {
-                if (require(users, name).grants().stream()
-                        .noneMatch(grant -> found.stream().anyMatch(place -> place.has(grant)))) {
+                if (Stream.concat(require(users, name).grants().stream(), withheld(users, name).map(BoundGrant::grant))
+.noneMatch(grant -> found.stream().anyMatch(place -> place.has(grant)))) {
                     unmatched.add(name + " has no grant on directory " + text
                             + ", so nothing was revoked there; GRANTS() lists all grants");
                 }

@@ -21,6 +21,7 @@ final class SourceFunctions {
     private static final String WAIT = "WAIT_FOR_SOURCE";
     private static final String COMPARE = "COMPARE_SOURCE";
     private static final String DROP = "DROP_SOURCE";
+    private static final String RESUME = "RESUME_GRANTS";
     private static final long POLL_NANOS = 25_000_000L;
 
     private record Followed(String mount, long directory) {}
@@ -36,6 +37,8 @@ final class SourceFunctions {
                 Computed.ofSession(COMPARE, (v, frame) -> compare((Execution) frame, (String) v[0]))));
         table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR),
                 Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]))));
+        table.add(RESUME, Signature.of(Column.Type.BIGINT, List.of(Column.Type.VARCHAR),
+                Computed.ofSession(RESUME, (v, frame) -> resumeGrants((Execution) frame, (String) v[0]))));
     }
 
     /** Returns a version that has the changes of the source up to the call, or fails if the follower has set some of them aside. */
@@ -117,6 +120,16 @@ final class SourceFunctions {
         Followed at = resolve(x, path);
         x.acquireDeferredLocks();
         return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
+    }
+
+    /** Gives the suspended grants at or below a path to the directories that have their paths now, and returns their number. */
+    private static long resumeGrants(Execution x, String path) {
+        if (x.terms().effectsRefused() != null) {
+            throw SqlState.ACTIVE_TRANSACTION.failure("cannot resume grants inside a transaction block or a read-only transaction");
+        }
+        Followed at = resolve(x, path);
+        x.acquireDeferredLocks();
+        return x.namespace().users().resumeGrants(at.mount, at.directory);
     }
 
     private static void requireSerial(Execution x) {

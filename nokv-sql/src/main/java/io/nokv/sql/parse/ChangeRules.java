@@ -37,7 +37,8 @@ final class ChangeRules {
             case OWNER_QUOTAS -> List.of("mount", "owner", "id", "limit_bytes", "limit_inodes");
             case SNAPSHOTS -> List.of("mount", "root_inode", "read_version");
             case SESSIONS, OPEN_FILES, LOCKS -> List.of("mount", "session");
-            case SUBTREES, SOURCES -> List.of("mount", "directory");
+            case SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES -> List.of("mount", "directory");
+            case KEPT_ATTRIBUTES -> List.of("mount", "inode");
         };
     }
 
@@ -47,6 +48,8 @@ final class ChangeRules {
             case SNAPSHOTS -> "use the function RETIRE_SNAPSHOT";
             case INDEXES -> "use DROP INDEX";
             case SOURCES -> "use the function DROP_SOURCE";
+            case IMPORTS, UNREAD_DIRECTORIES -> "remove the target directory, or replace its sources with nokv import --mirror";
+            case KEPT_ATTRIBUTES -> "its rows expire with the trash";
             case CHANGES -> "lower the limits in the table journals";
             case SUBTREES -> "use nokv authority or the gRPC call ChangeAuthority";
             case OPEN_FILES, LOCKS -> "end the session with DELETE FROM nokv.sessions";
@@ -62,7 +65,7 @@ final class ChangeRules {
         boolean allowed = switch (table) {
             case MOUNTS -> column.name().equals("mount");
             case DENTRIES, XATTRS -> true;
-            case JOURNALS -> Set.of("mount", "retention_ms", "max_bytes").contains(column.name());
+            case JOURNALS -> Set.of("mount", "retention_ms", "max_bytes", "omits_link_changes").contains(column.name());
             case CONSUMERS -> CONSUMER_OPTIONS.contains(column.name())
                     || Set.of("mount", "name", "directory", "after_version", "audit", "follow_path")
                             .contains(column.name());
@@ -87,7 +90,7 @@ final class ChangeRules {
             case INDEXES ->
                 throw SqlState.NOT_PERMITTED
                         .failure("cannot insert into table indexes", target).withHint("use CREATE INDEX");
-            case SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES -> throw SqlState.NOT_PERMITTED
+            case SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES -> throw SqlState.NOT_PERMITTED
                     .failure("cannot insert into table " + table.tableName() + "; its rows are created by gRPC calls",
                             target);
         };
@@ -110,10 +113,10 @@ final class ChangeRules {
             case INODES -> ATTRIBUTES.contains(column.name());
             case QUOTAS, OWNER_QUOTAS -> Set.of("limit_bytes", "limit_inodes").contains(column.name());
             case XATTRS -> Set.of("value", "text").contains(column.name());
-            case JOURNALS -> Set.of("retention_ms", "max_bytes").contains(column.name());
+            case JOURNALS -> Set.of("retention_ms", "max_bytes", "omits_link_changes").contains(column.name());
             case CONSUMERS -> CONSUMER_OPTIONS.contains(column.name());
             case SET_ASIDE_CHANGES -> column.name().equals("state");
-            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, CHANGES, CONTENTS,
+            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, CHANGES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES, CONTENTS,
                     EXTENTS ->
                 false;
         };

@@ -40,6 +40,9 @@ public sealed interface UserStatement extends ParsedStatement {
 
     record Grant(Privilege privilege, Places places, List<String> users) implements UserStatement {}
 
+    /** A grant on directories that scans keep at their paths. */
+    record GrantPaths(Grant grant) implements UserStatement {}
+
     /** @param rest what the users may do afterwards, unless they may do less already; null for nothing */
     record Revoke(Privilege rest, Places places, List<String> users) implements UserStatement {}
 

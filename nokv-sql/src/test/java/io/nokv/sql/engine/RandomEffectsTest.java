@@ -69,7 +69,7 @@ class RandomEffectsTest {
             Stream.of("SNAPSHOT_SUBTREE($p)", "SCHEDULE_SNAPSHOTS($p, 1)", "SET_MOUNT_STORAGE('m', inline_bytes => $b)",
                     "SET_TABLE_LIMIT('m', $a)", "ACQUIRE_LEASE(60, $p)", "CLONE_SUBTREE($p, $p || '-w')",
                     "CREATE_DRAFT($p, $p || '-w')", "ATTACH_DRAFT($p, $p || '-empty')", "LABEL_COMMIT($p, 'label')",
-                    "CLAIM_CHANGES('c', $b)", "drop_source($p)", "compare_source($p)",
+                    "CLAIM_CHANGES('c', $b)", "drop_source($p)", "resume_grants($p)", "compare_source($p)",
                     // These would need a follower or another connection.
                     "wait_for_source(nullif(left($p, 1), '/'))", "pg_cancel_backend(nullif($b, 1)::int)",
                     "pg_terminate_backend(nullif($b, 1)::int)", "nextval(left('q', $b::int))", "setval('q', $b)",

@@ -20,7 +20,7 @@ class FunctionEffectsTest {
             [VOLATILE]; random gen_random_uuid clock_timestamp array_sample array_shuffle
             [PRIVILEGED_READ]; path_of inode_of nokv_content_of version_of snapshot_expiry pg_get_keywords
             [VOLATILE, PRIVILEGED_READ]; currval pg_sleep
-            [CHANGE]; compare_source drop_source wait_for_source snapshot_subtree
+            [CHANGE]; compare_source drop_source resume_grants wait_for_source snapshot_subtree
             [VOLATILE, CHANGE]; pg_cancel_backend pg_terminate_backend
             [VOLATILE, CHANGE, POSTGRES_PLACEMENT]; nextval setseed set_config pg_try_advisory_lock
             [VOLATILE, CHANGE, POSTGRES_PLACEMENT, SEQUENCE_ASSIGNMENT]; setval

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.Closer;
 import io.nokv.content.s3.S3Clients;
-import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.BucketMirror;
 import io.nokv.load.bucket.ObjectEntries;
@@ -18,6 +17,7 @@ import io.nokv.load.follow.LineEvents;
 import io.nokv.load.follow.Mirror;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespacePath;
@@ -59,7 +59,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         // The address identifies the source at a restart, so it is not resolved.
         String prefix = prefixOf(NativePath.bytes(NativePath.absolute(given)));
         List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
-        return run("file://" + NameEscapes.escape(BytePaths.bytes(prefix)), prefixes, events, new Hints(),
+        return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
                         new LocalMirror.Host(hostName(), Posix::open, HANG_MILLIS)));
     }

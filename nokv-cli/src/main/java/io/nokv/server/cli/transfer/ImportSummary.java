@@ -28,6 +28,12 @@ public final class ImportSummary {
                 "%,d bytes; %,d created, %,d updated, %,d deleted, %,d unchanged, %,d excluded, %,d disappeared, %,d failed",
                 report.bytes(), report.created(), report.updated(), report.deleted(), report.unchanged(),
                 report.excluded(), report.vanished(), report.failed());
+        if (report.stale() > 0) {
+            line(terminal, "%,d stale entries of %,d bytes are no longer in the source, and still count in totals; pass --delete to remove them", report.stale(), report.staleBytes());
+        }
+        if (!report.retained().isEmpty()) {
+            terminal.out().println(ControlCharacters.escape(report.retained()));
+        }
         line(terminal, "%.2f s, %,.0f entries/s, %,d transactions, peak heap at most %,d MiB",
                 report.elapsedNanos() / 1e9, report.entriesPerSecond(), report.transactions(),
                 HeapPeak.bytes() >> 20);
@@ -40,12 +46,12 @@ public final class ImportSummary {
     static Table table(ImportReport report, long databaseBytes) {
         Table table = new Table("entries", "directories", "files", "symlinks", "special", "links", "bytes", "created",
                 "updated", "deleted", "unchanged", "excluded", "vanished", "failed", "transactions", "elapsed_ms",
-                "database_bytes", "peak_heap_bytes");
+                "database_bytes", "peak_heap_bytes", "stale", "stale_bytes");
         table.row(report.entries(), report.directories(), report.files(), report.symlinks(), report.special(),
                 report.links(), report.bytes(), report.created(), report.updated(), report.deleted(),
                 report.unchanged(),
                 report.excluded(), report.vanished(), report.failed(), report.transactions(),
-                report.elapsedNanos() / 1_000_000, databaseBytes < 0 ? null : (Long) databaseBytes, HeapPeak.bytes());
+                report.elapsedNanos() / 1_000_000, databaseBytes < 0 ? null : (Long) databaseBytes, HeapPeak.bytes(), report.stale(), report.staleBytes());
         return table;
     }
 

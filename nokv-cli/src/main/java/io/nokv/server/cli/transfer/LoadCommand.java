@@ -1,8 +1,10 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
@@ -16,6 +18,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
+import io.nokv.server.cli.support.NativePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
 import java.nio.file.Path;
@@ -88,8 +91,8 @@ public final class LoadCommand implements Callable<Integer> {
         byte[] directory = NamespacePath.bytes(path);
         InputOptions inputOptions = input.options();
         LoadOptions options = write.options(sync).withAdoptBlobs(adoptBlobs);
-        if (write.delete && !sync) {
-            throw new CommandFailure(ExitCode.USAGE, "--delete requires --sync");
+        if (options.delete() && !sync) {
+            throw new CommandFailure(ExitCode.USAGE, (write.mirror ? "--mirror" : "--delete") + " requires --sync");
         }
         if (write.rejects != null && files.stream().anyMatch(this::isRejectsFile)) {
             throw new CommandFailure(ExitCode.USAGE,
@@ -115,6 +118,12 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
+    /** Returns the name under which the input is recorded, which is that of its first file. */
+    private String address() {
+        String first = files.getFirst();
+        return first.equals("-") || S3Address.matches(first) ? first : "file://" + NameEscapes.escape(NativePath.bytes(NativePath.absolute(first)));
+    }
+
     private boolean isRejectsFile(String file) {
         return Path.of(file).toAbsolutePath().normalize().equals(write.rejects.toAbsolutePath().normalize());
     }
@@ -133,7 +142,7 @@ public final class LoadCommand implements Callable<Integer> {
                             + ", which has \"last\": false")
                     + "; export it again, or pass --partial to load it as it is");
         }
-        if (!partial && write.delete && reader.obsoleteRows() == reader.rows()) {
+        if (!partial && (write.delete || write.mirror) && reader.obsoleteRows() == reader.rows()) {
             throw new InputException("nothing was changed: the list has only old versions and delete markers, so "
                     + "--delete would remove every entry; check the list, or pass --partial to load it as it is");
         }
@@ -144,7 +153,7 @@ public final class LoadCommand implements Callable<Integer> {
         total = list.size();
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
-                    .withPartial(partial).withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
+                    .withAddress(address()).withPartial(partial).withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
                             mount,
                             where.config().mount(), directory);
         } catch (NamespaceException e) {

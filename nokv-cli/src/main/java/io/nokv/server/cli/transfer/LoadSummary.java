@@ -26,6 +26,9 @@ final class LoadSummary {
         if (!counters.refreshWarning().isEmpty()) {
             StatusLine.print(terminal, counters.refreshWarning());
         }
+        if (!counters.retainedNotice().isEmpty()) {
+            StatusLine.print(terminal, counters.retainedNotice());
+        }
         if (counters.invalidAcls.sum() > 0) {
             StatusLine.print(terminal, "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
         }

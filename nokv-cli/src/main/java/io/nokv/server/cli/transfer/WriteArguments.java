@@ -12,9 +12,12 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code nokv load} and {@code nokv import} share. */
 final class WriteArguments {
-    @Option(names = "--delete", description = "Deletes every entry in the target directory that is not in the source, including entries that other clients "
-            + "created. nokv load also needs --sync.")
+    @Option(names = "--delete", description = "Deletes the entries in the target directory that are not in the source, including entries that other clients "
+            + "created. It keeps the entries of other sources, and files whose bytes NoKV stores. nokv load also needs --sync.")
     boolean delete;
+
+    @Option(names = "--mirror", description = "Works like --delete, but also deletes the entries of other sources, and files whose bytes NoKV stores.")
+    boolean mirror;
 
     @Option(names = {"-n", "--dry-run"}, description = "Prints what would change, without changing anything.")
     boolean dryRun;
@@ -44,7 +47,7 @@ final class WriteArguments {
         if (inFlight < 1 || inFlight > 64) {
             throw new CommandFailure(ExitCode.USAGE, "--in-flight must be between 1 and 64, not " + inFlight);
         }
-        return new LoadOptions(sync, delete, dryRun, batch, inFlight);
+        return new LoadOptions(sync, delete || mirror, dryRun, batch, inFlight).withMirror(mirror);
     }
 
     TemporarySpace scratch() {

@@ -27,6 +27,13 @@ public final class PackedEntries {
     /** The length of the facts up to the last accepted entry that has any. */
     private int factsLength;
     private boolean hasAllFacts = true;
+    private boolean hasSources = true;
+
+    /** Declares whether the client can decode the facts of format 8. */
+    public PackedEntries withSources(boolean accepted) {
+        hasSources = accepted;
+        return this;
+    }
 
     /** Declares whether the client can decode the facts of format 6. */
     public PackedEntries withAllFacts(boolean accepted) {
@@ -50,7 +57,7 @@ public final class PackedEntries {
         } else {
             out.varint(target.length + 1L).raw(target);
         }
-        (hasAllFacts ? a.facts() : a.facts().inFormat5()).write(facts, a.mtimeNs());
+        (!hasAllFacts ? a.facts().inFormat5() : hasSources ? a.facts() : a.facts().inFormat7()).write(facts, a.mtimeNs());
         int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
         if (length > 0 && out.size() + neededFacts > maxBytes) {
             return false;

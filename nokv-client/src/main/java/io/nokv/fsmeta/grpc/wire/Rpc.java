@@ -318,6 +318,21 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setFindIdentities, PipelineCall::getFindIdentities, ReplyCase.IDENTITIES,
             PipelineReply.Builder::setIdentities, PipelineReply::getIdentities);
 
+    public static final Rpc<RecordScanRequest, RecordScanResponse> RECORD_SCAN = new Rpc<>(
+            FSMetadataGrpc.getRecordScanMethod(), Kind.IDEMPOTENT, 1, CallCase.RECORD_SCAN,
+            PipelineCall.Builder::setRecordScan, PipelineCall::getRecordScan, ReplyCase.SCAN_STATUS,
+            PipelineReply.Builder::setScanStatus, PipelineReply::getScanStatus);
+
+    public static final Rpc<ListSourcesRequest, ListImportsResponse> LIST_IMPORTS = new Rpc<>(
+            FSMetadataGrpc.getListImportsMethod(), Kind.READ, 1, CallCase.LIST_IMPORTS,
+            PipelineCall.Builder::setListImports, PipelineCall::getListImports, ReplyCase.IMPORTS,
+            PipelineReply.Builder::setImports, PipelineReply::getImports);
+
+    public static final Rpc<ListKeptAttributesRequest, ListKeptAttributesResponse> LIST_KEPT_ATTRIBUTES = new Rpc<>(
+            FSMetadataGrpc.getListKeptAttributesMethod(), Kind.READ, 1, CallCase.LIST_KEPT_ATTRIBUTES,
+            PipelineCall.Builder::setListKeptAttributes, PipelineCall::getListKeptAttributes, ReplyCase.KEPT_ATTRIBUTES,
+            PipelineReply.Builder::setKeptAttributes, PipelineReply::getKeptAttributes);
+
     public static final Rpc<CreateIndexRequest, IndexInfo> CREATE_INDEX = new Rpc<>(
             FSMetadataGrpc.getCreateIndexMethod(), Kind.ADMIN, 1, CallCase.CREATE_INDEX,
             PipelineCall.Builder::setCreateIndex, PipelineCall::getCreateIndex, ReplyCase.INDEX,
@@ -584,6 +599,7 @@ public final class Rpc<Q, R> {
             LIST_MOUNTS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
             CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES, FIND_IDENTITIES,
+            RECORD_SCAN, LIST_IMPORTS, LIST_KEPT_ATTRIBUTES,
             SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT_SUBTREE, LIST_SNAPSHOTS, SET_SNAPSHOT_SCHEDULE, LIST_SNAPSHOT_SCHEDULES,
             NARROW_SNAPSHOT, CONFIGURE_SNAPSHOTS, ESTIMATE_SNAPSHOT_SPACE,
             CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,

@@ -111,7 +111,7 @@ public final class WireValues {
         SourceFactsInfo.Builder out = SourceFactsInfo.newBuilder().setOwnerName(facts.ownerName())
                 .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs())
                 .setMountPoint(facts.isMountPoint()).setCtimeNs(facts.ctimeNs()).setHandle(facts.handle())
-                .setMapped(facts.isMapped()).setUnread(facts.scanState() == SourceFacts.ScanState.UNREAD)
+                .setSource(facts.source()).setShared(facts.isShared()).setMapped(facts.isMapped()).setUnread(facts.scanState() == SourceFacts.ScanState.UNREAD)
                 .setExcluded(facts.scanState() == SourceFacts.ScanState.EXCLUDED);
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             out.setAllocatedBytes(facts.allocatedBytes());
@@ -126,7 +126,7 @@ public final class WireValues {
                 info.getUnread()
                         ? SourceFacts.ScanState.UNREAD
                         : info.getExcluded() ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.READ,
-                info.getHandle(), info.getMapped());
+                info.getHandle(), info.getMapped(), info.getSource(), info.getShared());
     }
 
     public static EntryInfo entry(Entry e) {

@@ -7,6 +7,7 @@ import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.AccessKey;
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
@@ -40,6 +41,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -72,6 +74,7 @@ public final class UserTable implements Users {
     private final Attempts attempts;
     private volatile Runnable beforeChange = () -> {};
     private final Mounts mountTable;
+    private final GrantStates states;
     /** One change at a time: what a change may do depends on the other users. */
     private final ReentrantLock changing = new ReentrantLock();
     /** The latest creation time among the users that this process has dropped. Guarded by {@link #changing}. */
@@ -100,6 +103,7 @@ public final class UserTable implements Users {
         this.ports = ports;
         this.attempts = attempts;
         this.mountTable = mountTable;
+        this.states = new GrantStates(runner, mountTable, body -> change((txn, _) -> body.accept(txn)));
         this.shared = runner.isReadOnly() || runner.isDistributed();
         this.follower = new BackgroundRounds(ports.scheduler(), "users", this::follow);
         long now = ports.clock().monotonicNanos();
@@ -388,16 +392,36 @@ public final class UserTable implements Users {
                     + directory
                     + ": it still exists, and a grant covers its current files too; grant it by its current path, or grant a clone of that version");
         }
-        return grant(name, mount, directory, Privilege.READ, version);
+        return grant(name, mount, directory, Privilege.READ, version, "");
     }
 
     @Override
     public User grant(String name, String mount, long directory, Privilege privilege) {
-        return grant(name, mount, directory, privilege, 0);
+        return grant(name, mount, directory, privilege, 0, "");
+    }
+
+    @Override
+    public User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
+        runner.require(FormatFeature.GRANT_STATES);
+        return grant(name, mount, directory, Objects.requireNonNull(privilege), 0, directory == Namespace.ROOT_INODE ? "" : path);
+    }
+
+    @Override
+    public List<BoundGrant> boundGrants() {
+        return states.list();
+    }
+
+    @Override
+    public int resumeGrants(String mount, long directory) {
+        return states.resume(mount, directory);
+    }
+
+    public GrantStates states() {
+        return states;
     }
 
     /** @param version a version at which a removed directory exists, or 0 for a current one */
-    private User grant(String name, String mount, long directory, Privilege privilege, long version) {
+    private User grant(String name, String mount, long directory, Privilege privilege, long version, String path) {
         long number = mountTable.number(runner.latest(), mount);
         boolean revokesAll = directory == Namespace.ROOT_INODE && privilege == null;
         return change((txn, users) -> {
@@ -414,19 +438,26 @@ public final class UserTable implements Users {
             }
             put(txn, name, record -> {
                 List<Granted> grants = new ArrayList<>();
+                Granted added = new Granted(number, directory, privilege, path, null);
                 for (Granted grant : record.grants()) {
-                    if (grant.mount() != number || (grant.directory() != directory && !revokesAll)) {
+                    if (grant.mount() != number) {
                         grants.add(grant);
+                    } else if (grant.directory() != directory && !revokesAll) {
+                        if (privilege == null || version != 0 || isHeld) {
+                            grants.add(grant);
+                        } else {
+                            GrantStates.superseded(grant, new NamespaceReads(txn, number, mount), directory).ifPresent(grants::add);
+                        }
                     } else if (privilege == null) {
                         RecordedPaths.delete(txn, number, OwnedKind.GRANT, grant.directory(), name);
+                    } else if (isHeld && path.isEmpty()) {
+                        added = new Granted(number, directory, privilege, grant.boundPath(), grant.suspension());
                     }
                 }
                 if (privilege != null) {
-                    grants.add(new Granted(number, directory, privilege));
+                    grants.add(added);
                 }
-                return new UserRecord(record.login(), record.administrator(), record.verifier(),
-                        record.createdAtMillis(),
-                        grants, record.memberOf(), record.identity(), record.settings(), record.accessKeys());
+                return record.withGrants(grants);
             });
         }).get(name);
     }
@@ -473,7 +504,7 @@ public final class UserTable implements Users {
         }).get(name);
     }
 
-    private static void put(Txn txn, String name, UnaryOperator<UserRecord> change) {
+    static void put(Txn txn, String name, UnaryOperator<UserRecord> change) {
         byte[] key = Keys.user(name);
         txn.put(key, change.apply(NamespaceReads.decoded(key, txn.get(key), UserRecord::decode)).encode());
     }
@@ -528,7 +559,7 @@ public final class UserTable implements Users {
                 String name = ((RowKey.User) RowKey.parse(key)).name();
                 UserRecord record = NamespaceReads.decoded(key, rows.value(), UserRecord::decode);
                 records.put(name, record);
-                grants.put(name, record.grants().stream().filter(grant -> mounts.containsKey(grant.mount()))
+                grants.put(name, record.grantsInForce().stream().filter(grant -> mounts.containsKey(grant.mount()))
                         .map(grant -> new Grant(mounts.get(grant.mount()), grant.directory(), grant.privilege()))
                         .sorted(Comparator.comparing(Grant::mount).thenComparingLong(Grant::directory)).toList());
             }

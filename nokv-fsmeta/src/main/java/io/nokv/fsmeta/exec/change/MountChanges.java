@@ -222,6 +222,9 @@ public final class MountChanges {
         if (facts.isEmpty() || !changes.shared.runner.isActive(FormatFeature.SOURCE_FACTS)) {
             return SourceFacts.NONE;
         }
+        if (facts.source() != 0 && !changes.shared.runner.isActive(FormatFeature.RECORDED_SCANS)) {
+            return storable(facts.inFormat7());
+        }
         return changes.shared.runner.isActive(FormatFeature.EXTENDED_SOURCE_FACTS) ? facts : facts.inFormat5();
     }
 

@@ -59,7 +59,7 @@ final class SetAttrPrimitive {
     }
 
     private static InodeBody refreshed(MountChanges m, Mutation.SetAttr s, InodeBody b, long rowVersion) {
-        SourceFacts facts = s.facts() == null ? b.facts() : m.storable(s.facts());
+        SourceFacts facts = s.facts() == null ? b.facts() : replacing(m, b.facts(), s.facts());
         IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
         return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(), facts, b.version(rowVersion));
     }
@@ -165,7 +165,7 @@ final class SetAttrPrimitive {
             XattrPrimitive.followMode(m, s.inode(), s.mode());
         }
         SourceFacts facts = s.facts() != null
-                ? m.storable(s.facts())
+                ? replacing(m, b.facts(), s.facts())
                 : b.facts().after(size != b.size(), s.uid() != null && s.uid() != b.uid(),
                         s.gid() != null && s.gid() != b.gid());
         IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
@@ -186,5 +186,10 @@ final class SetAttrPrimitive {
 
     private static long time(MountChanges m, boolean now, Long given, long before) {
         return now ? m.present(before) : given != null ? given : before;
+    }
+
+    /** Returns the facts to store. The entry keeps its source unless they name one, which the commands of earlier releases never do. */
+    private static SourceFacts replacing(MountChanges m, SourceFacts stored, SourceFacts given) {
+        return m.storable(given.source() == 0 ? given.withSource(stored.source(), stored.isShared()) : given);
     }
 }

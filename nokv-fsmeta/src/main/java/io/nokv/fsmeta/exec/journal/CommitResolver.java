@@ -4,11 +4,11 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.tree.NameOrderWalk;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalEntry.Cause;
 import io.nokv.fsmeta.api.JournalEntry.Kind;
 import io.nokv.fsmeta.api.JournalEntry.Place;
 import io.nokv.fsmeta.api.JournalEntry.State;
-import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -19,6 +19,8 @@ import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.JournalKeys;
+import io.nokv.fsmeta.record.journal.JournalSettings;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,8 @@ final class CommitResolver {
     private final Consumer<JournalEntry> out;
     /** The hashes of the entries whose final attributes a change has reported. Null if the commit has only one event. */
     private final @Nullable InodeSet reported;
+    /** The option of the journal when the commit began; null until it is needed. */
+    private @Nullable Boolean omitsLinkChanges;
 
     CommitResolver(LoggedCommit commit, HistoricalPaths paths, Consumer<JournalEntry> out) {
         this.commit = commit;
@@ -98,18 +102,43 @@ final class CommitResolver {
         if (isFirstReport(e.inode(), e.directory(), e.name())) {
             State before = states.before(e.inode(), commit);
             State after = before == null ? null : states.after(e.inode(), commit);
-            if (before != null && after != null && differ(before, after)) {
+            if (before != null && after != null && isRecorded(before, after)) {
                 emit(Kind.UPDATE, Cause.NONE, e.inode(), place, null, before, after, Map.of());
             }
         }
     }
 
-    private static boolean differ(State before, State after) {
+    /**
+     * Returns whether an update is recorded at a name. A source such as a tree of rotated backups changes the links of its files all the time, so such a
+     * change of a scanned file is recorded at only one of its names. Only data format 8 has scanned files, so all releases derive the same changes.
+     */
+    private boolean isRecorded(State before, State after) {
         Attributes a = before.attributes();
         Attributes b = after.attributes();
-        return a.ctimeNs() != b.ctimeNs() || a.mtimeNs() != b.mtimeNs() || a.atimeNs() != b.atimeNs()
+        if (differBeyondLinks(before, after)) {
+            return true;
+        } else if (a.ctimeNs() == b.ctimeNs() && a.linkCount() == b.linkCount()) {
+            return false;
+        } else if (a.isDirectory() || Math.max(a.linkCount(), b.linkCount()) == 1) {
+            return true;
+        }
+        return !omitsLinkChanges() && (b.facts().source() == 0 || isFirstReport(b.inode(), 0, null));
+    }
+
+    private boolean omitsLinkChanges() {
+        if (omitsLinkChanges == null) {
+            byte[] row = commit.before().view.get(JournalKeys.settings(commit.before().mount));
+            omitsLinkChanges = row != null && JournalSettings.decode(row).omitsLinkChanges();
+        }
+        return omitsLinkChanges;
+    }
+
+    private static boolean differBeyondLinks(State before, State after) {
+        Attributes a = before.attributes();
+        Attributes b = after.attributes();
+        return a.mtimeNs() != b.mtimeNs() || a.atimeNs() != b.atimeNs()
                 || a.size() != b.size() || a.mode() != b.mode() || a.uid() != b.uid() || a.gid() != b.gid()
-                || a.linkCount() != b.linkCount() || before.xattrs() == null || !before.xattrs().equals(after.xattrs())
+                || before.xattrs() == null || !before.xattrs().equals(after.xattrs())
                 || !List.of(before.location(), before.versionId(), before.etag(), before.checksum())
                         .equals(List.of(after.location(), after.versionId(), after.etag(), after.checksum()));
     }

@@ -84,22 +84,33 @@ public final class JournalService implements Journals {
 
     @Override
     public JournalInfo set(String mount, long retentionMillis, long maxBytes) {
+        return set(mount, retentionMillis, maxBytes, null);
+    }
+
+    @Override
+    public JournalInfo setOmitsLinkChanges(String mount, long retentionMillis, long maxBytes, boolean omits) {
+        return set(mount, retentionMillis, maxBytes, omits);
+    }
+
+    /** @param omitsLinkChanges null keeps the stored option */
+    private JournalInfo set(String mount, long retentionMillis, long maxBytes, @Nullable Boolean omitsLinkChanges) {
         requireBetween("the retention of a journal in milliseconds", retentionMillis, 0, MAX_RETENTION_MILLIS);
         requireBetween("the size limit of a journal", maxBytes, 0, Long.MAX_VALUE);
         return changing.pass(() -> {
-            runner.require(FormatFeature.JOURNALS);
+            runner.require(Boolean.TRUE.equals(omitsLinkChanges) ? FormatFeature.JOURNAL_OPTIONS : FormatFeature.JOURNALS);
             parts.mounts.change(mount, txn -> store(txn, mount,
                     retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
-                    maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes));
+                    maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes, omitsLinkChanges));
             return reads.require(runner.latest(), mount).info();
         });
     }
 
-    private JournalSettings store(Txn txn, String mount, long retentionMillis, long maxBytes) {
+    private JournalSettings store(Txn txn, String mount, long retentionMillis, long maxBytes, @Nullable Boolean omitsLinkChanges) {
         long number = parts.mounts.number(txn, mount);
         byte[] row = txn.get(JournalKeys.settings(number));
         JournalSettings settings = new JournalSettings(
-                row == null ? txn.version() : JournalSettings.decode(row).generation(), retentionMillis, maxBytes);
+                row == null ? txn.version() : JournalSettings.decode(row).generation(), retentionMillis, maxBytes,
+                omitsLinkChanges != null ? omitsLinkChanges : row != null && JournalSettings.decode(row).omitsLinkChanges());
         if (row == null) {
             txn.addsData();
             txn.put(Keys.mount(number), parts.mounts.admit(txn, number, mount).record().encode());

@@ -82,7 +82,7 @@ record SettingsResolver(LoggedCommit commit, Consumer<JournalEntry> out) {
         }
         compare(before == null ? List.of() : before.memberOf(), after.memberOf(),
                 (kind, role) -> emit(kind, 0, Map.of("grantee", name, "role", role)));
-        compare(before == null ? List.of() : before.grants(), after.grants(), (kind, grant) -> {
+        compare(before == null ? List.of() : before.grantsInForce(), after.grantsInForce(), (kind, grant) -> {
             if (grant.mount() == commit.after().mount) {
                 emit(kind, grant.directory(),
                         Map.of("grantee", name, "privilege", grant.privilege() == Privilege.READ ? "SELECT" : "ALL"));

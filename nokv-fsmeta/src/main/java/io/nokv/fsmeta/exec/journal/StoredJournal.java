@@ -42,7 +42,7 @@ record StoredJournal(View view, String mountName, JournalSettings settings, Jour
 
     JournalInfo info() {
         return new JournalInfo(mountName, settings.retentionMillis(), settings.maxBytes(), head.changes(), head.bytes(),
-                head.completeAfter());
+                head.completeAfter(), settings.omitsLinkChanges());
     }
 
     @Nullable

@@ -1,8 +1,10 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.format.FormatFeature;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -125,5 +127,25 @@ public record RecordedPaths(TxnRunner runner, NamespaceReads reads, OwnedKind ki
             at = located.parent();
         }
         return path.toString();
+    }
+
+    /** Returns the directory at a path without symlinks, or 0. */
+    public static long directoryAt(NamespaceReads reads, String path) {
+        List<FileName> names;
+        try {
+            names = Stream.of(path.substring(1).split("/", -1)).map(FileName::ofEscaped).toList();
+        } catch (NamespaceException _) {
+            // Earlier releases let users write any text as the origin of a removed tree.
+            return 0;
+        }
+        long at = Namespace.ROOT_INODE;
+        for (FileName name : names) {
+            NamespaceReads.Found found = reads.dentry(at, name);
+            if (found == null || !found.isDirectory()) {
+                return 0;
+            }
+            at = found.inode();
+        }
+        return at;
     }
 }

@@ -68,7 +68,8 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         return rows;
     }
 
-    private static void requireInTree(NamespaceReads reads, long directory) {
+    /** Throws NOT_FOUND unless the directory exists outside the trash. */
+    public static void requireInTree(NamespaceReads reads, long directory) {
         if (directory <= 0 || !isInTree(reads, directory)) {
             throw new NamespaceException(Reason.NOT_FOUND,
                     "directory " + directory + " does not exist in mount " + reads.mountName);

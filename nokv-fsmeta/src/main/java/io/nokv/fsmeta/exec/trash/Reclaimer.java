@@ -80,6 +80,7 @@ public final class Reclaimer {
     private final JobLeases leases;
     private final Predicate<NamespaceReads> isRestoring;
     private final MountWorker worker;
+    private final KeptExpiry kept;
     /** Null unless this is a node of a cluster. */
     private final RegionCalls.Service regions;
 
@@ -95,6 +96,7 @@ public final class Reclaimer {
         this.leases = leases;
         this.changeSets = changeSets;
         this.isRestoring = isRestoring;
+        this.kept = new KeptExpiry(runner, attempts, expiry, options.trashMillis());
         this.worker = led.worker("trash", this::pass, Topic.TRASH, Topic.SETTINGS, Topic.DROPPED_TABLES);
         RegionCalls calls = runner.regionCalls();
         this.regions = calls == null ? null : calls.reclaiming();
@@ -166,6 +168,9 @@ public final class Reclaimer {
         } else if (settings.state() == Mount.State.ACTIVE) {
             due = expire(mount);
             due = Math.min(due, reclaim(mount, Inodes.RECLAIMED));
+        }
+        if (settings.purged() || settings.state() == Mount.State.ACTIVE) {
+            due = Math.min(due, kept.sweep(mount.mount(), settings.purged(), () -> worker.shouldStop(mount)));
         }
         TableReclaim tables = new TableReclaim(runner, ports, attempts, mount.mount(),
                 worked -> worker.rest(REST * worked),

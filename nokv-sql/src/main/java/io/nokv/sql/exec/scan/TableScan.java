@@ -274,6 +274,9 @@ public final class TableScan implements Fragment.Scan {
             case SNAPSHOTS -> SmallTables.snapshots(x.namespace(), view, mount);
             case SESSIONS -> Source.of(view.sessions(mount));
             case SOURCES -> SmallTables.sources(view, mount, x);
+            case IMPORTS -> SmallTables.imports(view, mount, x);
+            case UNREAD_DIRECTORIES -> SmallTables.unreadDirectories(view, mount, x);
+            case KEPT_ATTRIBUTES -> SmallTables.keptAttributes(view, mount, x);
             case SUBTREES -> Source.of(view.authorities(mount));
             case OPEN_FILES -> Source.of(view.openFiles(mount));
             case LOCKS -> SmallTables.locks(view, mount);

@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.tree;
 
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
@@ -56,6 +57,16 @@ final class GrantListing {
         Map<Long, List<String>> removed = new HashMap<>();
         namespace.detachedObjects(mount).stream().filter(one -> one.kind() == OwnedKind.GRANT)
                 .forEach(one -> removed.computeIfAbsent(one.directory(), _ -> new ArrayList<>()).addAll(one.paths()));
+        Map<Map.Entry<String, Grant>, BoundGrant> bound = new HashMap<>();
+        for (BoundGrant each : namespace.users().boundGrants()) {
+            Grant grant = each.grant();
+            if (each.isInForce()) {
+                bound.put(Map.entry(each.grantee(), grant), each);
+            } else if (grant.mount().equals(mount)) {
+                add(new GrantRow(mount, each.grantee(), "DIRECTORY", each.path(), grant.directory(),
+                        grant.privilege() == Privilege.WRITE ? "ALL" : "SELECT", true, true, each.followsPath()));
+            }
+        }
         for (User user : users) {
             for (Grant grant : user.grants().stream().filter(one -> one.mount().equals(mount)).toList()) {
                 String privilege = grant.privilege() == Privilege.WRITE ? "ALL" : "SELECT";
@@ -67,7 +78,10 @@ final class GrantListing {
                 String path = former == null
                         ? NameEscapes.escape(view.pathOf(mount, grant.directory()))
                         : former.stream().findFirst().orElse(null);
-                add(new GrantRow(mount, user.name(), "DIRECTORY", path, grant.directory(), privilege, former != null));
+                BoundGrant state = bound.get(Map.entry(user.name(), grant));
+                boolean isSuspended = state != null && state.isSuspended() && former != null;
+                add(new GrantRow(mount, user.name(), "DIRECTORY", state != null && isSuspended ? state.path() : path, grant.directory(), privilege, former != null,
+                        isSuspended, state != null && state.followsPath()));
             }
         }
     }
@@ -99,7 +113,7 @@ final class GrantListing {
     private void add(String mount, long grantee, String kind, String name, String privilege) {
         String user = names.get(grantee);
         if (user != null) {
-            add(new GrantRow(mount, user, kind, name, null, privilege, false));
+            add(new GrantRow(mount, user, kind, name, null, privilege, false, false, false));
         }
     }
 

@@ -162,7 +162,9 @@ final class UserStatementParser {
             requireImplied(grants, names, List.of("connect", "temporary", "temp", "all"));
             return new RelationStatement.GrantImplied(in.list(in::name), grantees(true));
         }
-        if (!in.is("DIRECTORY") && !in.is("SUBTREE") && !in.is("MOUNT")) {
+        // A table may have the name "path", but no string follows it.
+        boolean bindsPaths = in.is("PATH") && in.peek(1).kind() == Token.Kind.STRING;
+        if (!bindsPaths && !in.is("DIRECTORY") && !in.is("SUBTREE") && !in.is("MOUNT")) {
             return onRelations(grants, names);
         }
         Set<String> named = privilegeSet(names);
@@ -174,18 +176,21 @@ final class UserStatementParser {
                             ? "use GRANT ALL, which grants SELECT, INSERT, UPDATE and DELETE"
                             : "revoke INSERT, UPDATE and DELETE together");
         }
-        boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
+        boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE") || in.accept("PATH");
         if (!directories) {
             in.expect("MOUNT");
         }
         UserStatement.Places places = new UserStatement.Places(directories,
                 in.list(() -> directories ? in.string() : in.name()));
-        if (grants && directories && !changes && in.accept("FOR", "VERSION", "AS", "OF")) {
+        if (grants && directories && !bindsPaths && !changes && in.accept("FOR", "VERSION", "AS", "OF")) {
             return new UserStatement.GrantRemoved(places.names(), in.string(), grantees(true));
         }
         List<String> users = grantees(grants);
-        return grants
-                ? new UserStatement.Grant(changes ? Privilege.WRITE : Privilege.READ, places, users)
+        UserStatement.Grant grant = new UserStatement.Grant(changes ? Privilege.WRITE : Privilege.READ, places, users);
+        if (grants && bindsPaths) {
+            return new UserStatement.GrantPaths(grant);
+        }
+        return grants ? grant
                 : new UserStatement.Revoke(named.contains("SELECT") ? null : Privilege.READ, places, users);
     }
 

@@ -91,6 +91,8 @@ final class UserCalls {
             entry("subtrees", List.of()),
             entry("sources", List.of("SELECT drop_source(:directoryPath)", "SELECT wait_for_source('/hid/in/out0')",
                     "SELECT compare_source(:directoryPath)", "SELECT path, problems, rejected_events FROM sources")),
+            entry("imports", List.of("SELECT path, address, kind, entries, unread_directories FROM imports", "SELECT resume_grants(:directoryPath)")),
+            entry("unread_directories", List.of()), entry("kept_attributes", List.of()),
             entry("sessions", List.of("DELETE FROM nokv.sessions WHERE session = :session")),
             entry("open_files", List.of()), entry("locks", List.of()),
             entry("changes", List.of("SELECT * FROM changes WHERE starts_with(path, :path)",

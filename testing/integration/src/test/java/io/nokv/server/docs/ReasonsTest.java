@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
@@ -35,6 +36,7 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.StoredTable;
@@ -364,8 +366,11 @@ class ReasonsTest {
                 }
             }
             note("ListSources", () -> namespace.sources().list(mount, 0));
+            note("ListImports", () -> namespace.sources().imports(mount, 0));
+            note("ListKeptAttributes", () -> namespace.sources().kept(mount, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0)));
             for (long inode : inodes) {
                 note("FindIdentities", () -> namespace.sources().find(mount, inode, List.of()));
+                note("RecordScan", () -> namespace.sources().scan(mount, inode, new ScanStep.Release(List.of(), List.of())));
                 for (SourceChange change : List.of(new SourceChange.Claim("a", "none", "f", 3_000),
                         new SourceChange.Claim("b", "none", "f", 3_000),
                         new SourceChange.Report(1, 0, 0, 0, "", "", false))) {

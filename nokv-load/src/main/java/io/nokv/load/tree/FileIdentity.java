@@ -1,4 +1,4 @@
-package io.nokv.load.labels;
+package io.nokv.load.tree;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Attributes;
@@ -17,8 +17,8 @@ public enum FileIdentity {
     /** The attributes alone, for an entry that an earlier release or a listing has written. */
     ATTRIBUTES(3);
 
-    static final int INODE_OFFSET = 2;
-    static final int KEY_BYTES = 2 + 3 * Long.BYTES + 3 * Integer.BYTES;
+    public static final int INODE_OFFSET = 2;
+    public static final int KEY_BYTES = 2 + 3 * Long.BYTES + 3 * Integer.BYTES;
     /** The suffixes under which vim, Emacs and JetBrains' editors keep the old file while they save. */
     private static final Pattern BACKUP_SUFFIX = Pattern.compile("(?:\\.~\\d+~|~|___jb_old___)\\z");
 
@@ -29,16 +29,16 @@ public enum FileIdentity {
     }
 
     /** Returns the strongest evidence that a stored entry has. */
-    static FileIdentity of(Attributes stored) {
+    public static FileIdentity of(Attributes stored) {
         return stored.facts().inode() == 0 ? ATTRIBUTES : stored.facts().birthNs() == 0 ? INODE : BIRTH;
     }
 
-    static FileIdentity ofKey(byte[] key) {
+    public static FileIdentity ofKey(byte[] key) {
         return Arrays.stream(values()).filter(kind -> kind.code == key[0]).findFirst().orElseThrow();
     }
 
     /** Returns {@link #KEY_BYTES} that are equal for entries with the same evidence of this kind. */
-    ByteWriter key(Attributes of) {
+    public ByteWriter key(Attributes of) {
         ByteWriter out = new ByteWriter().u8(code).u8(of.type().code())
                 .u64(this == ATTRIBUTES ? 0 : of.facts().inode());
         return this == BIRTH

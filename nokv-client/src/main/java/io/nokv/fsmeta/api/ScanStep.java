@@ -1,0 +1,63 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+
+/** A step that a scan records for its target directory. Each one can be repeated. */
+public sealed interface ScanStep {
+    /**
+     * Finds or creates the source, and returns the others whose entries the scan can meet.
+     *
+     * @param top the identity of the source's top directory, with zeros if it has none
+     * @param mirrors whether the other sources of the directory are dropped
+     * @param isDryRun whether nothing is stored
+     */
+    record Begin(String address, Import.Kind kind, Sources.Identity top, boolean deletes, boolean mirrors,
+            boolean isDryRun) implements ScanStep {
+        public Begin asDryRun() {
+            return new Begin(address, kind, top, deletes, mirrors, true);
+        }
+    }
+
+    /** Stores the result of a scan. The server sets its start. */
+    record Finish(long number, Import.Coverage coverage) implements ScanStep {}
+
+    /**
+     * An entry that is about to be removed or replaced.
+     *
+     * @param path relative to the target, with one character per byte; empty if unknown
+     * @param names the attributes to keep; empty for all custom ones
+     */
+    record Departure(String path, long inode, KeptAttributes.Fate fate, List<XattrName> names, long heir,
+            long notBeforeMillis) {
+        public Departure {
+            names = List.copyOf(names);
+        }
+    }
+
+    /**
+     * Keeps the custom attributes of entries, and suspends the grants of the directories that are about to be removed.
+     *
+     * @param imported the attributes that come from the source although no entry lists them
+     * @param onlyGrants whether the source owns all attributes, so that none is kept
+     */
+    record Keep(List<Departure> departures, List<XattrName> imported, boolean onlyGrants) implements ScanStep {
+        public Keep {
+            departures = List.copyOf(departures);
+            imported = List.copyOf(imported);
+        }
+    }
+
+    /** Deletes the {@code settled} rows of kept attributes, and only the pending ones of those that are {@code decided}. */
+    record Release(List<KeptAttributes.Id> settled, List<KeptAttributes.Id> decided) implements ScanStep {
+        public Release {
+            settled = List.copyOf(settled);
+            decided = List.copyOf(decided);
+        }
+    }
+
+    /** Suspends the grants of an entry that is about to stand for another directory of the source. */
+    record SuspendGrants(long directory) implements ScanStep {}
+
+    /** Resumes the suspended grants whose directories have returned, and moves the grants that are bound to paths. */
+    record SettleGrants() implements ScanStep {}
+}

@@ -1,0 +1,181 @@
+package io.nokv.fsmeta.exec.scan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStatus;
+import io.nokv.fsmeta.api.ScanStep;
+import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.exec.mount.OwnedInventory;
+import io.nokv.fsmeta.exec.mount.SourceTable;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
+import io.nokv.fsmeta.record.ImportRecord;
+import io.nokv.fsmeta.record.NumberRecord;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.SourceRecord;
+import io.nokv.fsmeta.txn.Txn;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recorded sources, as a scan into the directory {@code top} sees them. A scan continues the source with its address or its top directory.
+ * Otherwise a scan that deletes continues the only source of the directory, as after a move or with a dated path. So only a merge adds a second one.
+ */
+record ImportRows(NamespaceReads reads, long top) {
+    private static List<ImportRecord> rows(NamespaceReads reads) {
+        List<ImportRecord> rows = new ArrayList<>();
+        PrefixScan.forEach(reads.view, ImportRecord.prefix(reads.mount), (key, value) -> rows.add(NamespaceReads.decoded(key, value, ImportRecord::decode)));
+        return rows;
+    }
+
+    private static void prefetch(NamespaceReads reads, List<ImportRecord> rows) {
+        rows.stream().gather(Gatherers.windowFixed(RowPrefetch.batchSize(reads))).forEach(some -> {
+            RowPrefetch prefetch = new RowPrefetch(reads).ancestors(true);
+            some.forEach(row -> prefetch.inode(row.source().directory()));
+            prefetch.run();
+        });
+    }
+
+    /** Returns the sources whose directories are in the tree. A follower of an earlier release has a row with the number 0. */
+    static List<Import> list(NamespaceReads reads) {
+        Map<Long, SourceRecord> followers = SourceTable.rows(reads);
+        List<ImportRecord> rows = rows(reads);
+        prefetch(reads, rows);
+        List<Import> all = new ArrayList<>();
+        for (ImportRecord row : rows) {
+            Import each = row.source();
+            SourceRecord follower = followers.get(each.directory());
+            boolean isFollowed = follower != null && follower.address.equals(each.address()) && followers.remove(each.directory(), follower);
+            Import.Kind kind = isFollowed ? Import.Kind.FOLLOWER : each.kind() == Import.Kind.LOAD ? each.kind() : Import.Kind.IMPORT;
+            all.add(new Import(each.number(), each.directory(), each.address(), kind, each.startedAtMillis(), each.coverage()));
+        }
+        followers.forEach((directory, follower) -> {
+            long unknown = Import.Coverage.UNKNOWN;
+            all.add(new Import(0, directory, follower.address, Import.Kind.FOLLOWER,
+                    follower.comparedAtMillis == 0 ? follower.reportedAtMillis : follower.comparedAtMillis,
+                    new Import.Coverage(follower.comparedAtMillis, unknown, unknown, 0, List.of(), unknown, unknown, follower.health.accessTimes())));
+        });
+        return all.stream().filter(each -> OwnedInventory.isAtOrBelow(reads, each.directory(), Namespace.ROOT_INODE))
+                .sorted(Comparator.comparingLong(Import::directory).thenComparing(Import::address)).toList();
+    }
+
+    /** Runs the first step of a scan. Without a transaction, it only returns the result. */
+    ScanStatus.Owners begin(@Nullable Txn txn, ScanStep.Begin begin, long nowMillis) {
+        int length = begin.address().getBytes(UTF_8).length;
+        if (length == 0 || length > Source.MAX_TEXT_BYTES) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the address of a source must be 1 to " + Source.MAX_TEXT_BYTES + " bytes long, not " + length);
+        }
+        byte[] counter = reads.view.get(ImportRecord.lastNumberKey(reads.mount));
+        long last = counter == null ? 0 : NumberRecord.decode(counter, RowKind.SOURCE);
+        List<ImportRecord> others = rows(reads);
+        ImportRecord old = continued(others.stream().filter(row -> row.source().directory() == top).toList(), begin);
+        ImportRecord own = updated(old, begin, txn == null ? 0 : last + 1, nowMillis);
+        others.remove(old);
+        prefetch(reads, others);
+        Set<Long> separate = new HashSet<>();
+        Set<Long> joint = new HashSet<>();
+        for (ImportRecord other : others) {
+            Import source = other.source();
+            boolean isObsolete = reads.inode(source.directory()) == null || (begin.mirrors() && source.directory() == top);
+            if (isObsolete && txn != null) {
+                txn.delete(ImportRecord.key(reads.mount, source.number()));
+            } else if (!isObsolete) {
+                relate(own, begin.kind(), source, separate, joint);
+            }
+        }
+        last = Math.max(last, own.source().number());
+        if (txn != null) {
+            // Each new source writes the counter, so two of them cannot miss each other.
+            if (old == null) {
+                txn.put(ImportRecord.lastNumberKey(reads.mount), NumberRecord.encode(RowKind.SOURCE, last));
+            }
+            txn.put(ImportRecord.key(reads.mount, own.source().number()), own.encode());
+        }
+        return new ScanStatus.Owners(own.source().number(), last, separate, joint);
+    }
+
+    /** Returns the source that a scan continues, among those of its directory. */
+    private static @Nullable ImportRecord continued(List<ImportRecord> rows, ScanStep.Begin begin) {
+        boolean isLoad = begin.kind() == Import.Kind.LOAD;
+        List<Predicate<ImportRecord>> evidence = List.of(row -> row.source().address().equals(begin.address()),
+                row -> begin.top().birthNs() != 0 && row.top().equals(begin.top()),
+                row -> isLoad && row.source().kind() == Import.Kind.LOAD,
+                row -> rows.size() == 1 && (begin.deletes() || isLoad || row.source().kind() == Import.Kind.LOAD));
+        return evidence.stream().flatMap(test -> rows.stream().filter(test)).findFirst().orElse(null);
+    }
+
+    private ImportRecord updated(@Nullable ImportRecord old, ScanStep.Begin begin, long newNumber, long nowMillis) {
+        if (old == null) {
+            return new ImportRecord(new Import(newNumber, top, begin.address(), begin.kind(), nowMillis, Import.Coverage.NONE), begin.top(), begin.deletes());
+        }
+        // A list that only adds to an imported tree, such as a list of labels, says nothing about its source.
+        if (begin.kind() == Import.Kind.LOAD && old.source().kind() != Import.Kind.LOAD && !begin.deletes()) {
+            return old;
+        }
+        return new ImportRecord(new Import(old.source().number(), top, begin.address(), begin.kind(), nowMillis, old.source().coverage()), begin.top(), old.takesOver());
+    }
+
+    /** Adds a source to one of the sets, unless the scan takes over its entries. */
+    private void relate(ImportRecord own, Import.Kind kind, Import other, Set<Long> separate, Set<Long> joint) {
+        if (other.directory() == top) {
+            if (other.kind() != Import.Kind.LOAD) {
+                separate.add(other.number());
+            }
+        } else if (OwnedInventory.isAtOrBelow(reads, other.directory(), top)) {
+            (isPartOf(other, own.source()) ? joint : separate).add(other.number());
+        } else if (OwnedInventory.isAtOrBelow(reads, top, other.directory())) {
+            if (kind == Import.Kind.LOAD || other.kind() == Import.Kind.LOAD || isPartOf(own.source(), other)) {
+                joint.add(other.number());
+            } else if (!own.takesOver()) {
+                separate.add(other.number());
+            }
+        }
+    }
+
+    /** Returns whether the address of a nested source is that of its directory in the outer source. */
+    private boolean isPartOf(Import inner, Import outer) {
+        String below = SourceHealth.relativePath(reads.pathOf(outer.directory()), reads.pathOf(inner.directory()));
+        return inner.address().equals(outer.address() + below + "/");
+    }
+
+    /** Stores the coverage of a scan, unless its source has been dropped since. */
+    void finish(Txn txn, ScanStep.Finish finish) {
+        Import.Coverage coverage = finish.coverage();
+        validate(coverage);
+        byte[] key = ImportRecord.key(reads.mount, Math.max(0, finish.number()));
+        byte[] stored = txn.get(key);
+        ImportRecord row = stored == null ? null : NamespaceReads.decoded(key, stored, ImportRecord::decode);
+        if (row != null && row.source().directory() == top) {
+            txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())), row.top(), false).encode());
+        }
+    }
+
+    private static void validate(Import.Coverage coverage) {
+        List<String> paths = coverage.unreadPaths();
+        if (paths.size() > Math.min(Import.Coverage.MAX_PATHS, coverage.unreadDirectories())
+                || paths.stream().mapToLong(path -> path.getBytes(UTF_8).length).sum() > Import.Coverage.MAX_PATH_BYTES) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a scan can list at most " + Import.Coverage.MAX_PATHS
+                    + " unread directories of " + Import.Coverage.MAX_PATH_BYTES + " bytes, and no more than it has counted");
+        }
+        if (LongStream.of(coverage.entries(), coverage.staleEntries(), coverage.capacityBytes(), coverage.freeBytes()).anyMatch(value -> value < Import.Coverage.UNKNOWN)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the coverage of a scan has a count or a size below -1");
+        }
+        paths.stream().filter(path -> !path.isEmpty()).flatMap(path -> Stream.of(path.split("/", -1))).forEach(FileName::ofEscaped);
+    }
+}

@@ -1,0 +1,66 @@
+package io.nokv.fsmeta.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.Sources;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The row of a recorded source. Its key has the source's number, and one more row has the last number of the mount.
+ *
+ * @param top the identity of the top directory in the source
+ * @param takesOver whether the source replaces the entries of the sources above its directory, until its first scan has finished
+ */
+public record ImportRecord(Import source, Sources.Identity top, boolean takesOver) {
+    private static final List<Import.Kind> KINDS = List.of(Import.Kind.IMPORT, Import.Kind.LOAD, Import.Kind.FOLLOWER);
+    private static final List<SourceHealth.AccessTimes> ACCESS_TIMES = List.of(SourceHealth.AccessTimes.UNKNOWN,
+            SourceHealth.AccessTimes.MAINTAINED, SourceHealth.AccessTimes.NOT_MAINTAINED);
+
+    public static byte[] prefix(long mount) {
+        return SourceRecord.start(mount, SourceRecord.IMPORT).toBytes();
+    }
+
+    public static byte[] key(long mount, long number) {
+        return SourceRecord.start(mount, SourceRecord.IMPORT).orderedUnsigned(number).toBytes();
+    }
+
+    public static byte[] lastNumberKey(long mount) {
+        return SourceRecord.start(mount, SourceRecord.LAST_IMPORT).orderedUnsigned(0).toBytes();
+    }
+
+    public byte[] encode() {
+        Import.Coverage coverage = source.coverage();
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE).varint(source.number()).varint(source.directory())
+                .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind())).varint(source.startedAtMillis())
+                .varint(coverage.startedAtMillis()).signedVarint(coverage.entries()).signedVarint(coverage.staleEntries())
+                .varint(coverage.unreadDirectories()).varint(coverage.unreadPaths().size());
+        coverage.unreadPaths().forEach(path -> out.bytes(path.getBytes(UTF_8)));
+        return out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
+                .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0).toBytes();
+    }
+
+    public static ImportRecord decode(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        int version = ValueHeader.read(in, RowKind.SOURCE);
+        ImportRecord row = new ImportRecord(
+                new Import(in.varint(), in.varint(), new String(in.bytes(), UTF_8), KINDS.get(in.varint(KINDS.size() - 1)), in.varint(),
+                        new Import.Coverage(in.varint(), in.signedVarint(), in.signedVarint(), in.varint(), readPaths(in),
+                                in.signedVarint(), in.signedVarint(), ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
+                new Sources.Identity(in.u64(), in.u64()), in.u8() != 0);
+        ValueHeader.end(in, version);
+        return row;
+    }
+
+    private static List<String> readPaths(ByteReader in) {
+        List<String> paths = new ArrayList<>();
+        for (int left = in.varint(Import.Coverage.MAX_PATHS); left > 0; left--) {
+            paths.add(new String(in.bytes(), UTF_8));
+        }
+        return paths;
+    }
+}

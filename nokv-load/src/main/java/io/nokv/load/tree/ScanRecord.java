@@ -1,0 +1,227 @@
+package io.nokv.load.tree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.KeptAttributes;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStatus;
+import io.nokv.fsmeta.api.ScanStep;
+import io.nokv.fsmeta.api.Source;
+import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.Sources;
+import io.nokv.load.posix.FileSystems;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts that one import, load or follower records in the database: its source, the coverage of each scan, and the suspension of grants. From data
+ * format 8 on, each entry names the source that owns it. With an earlier format nothing is recorded, and only stored bytes are protected. Thread-safe.
+ */
+public final class ScanRecord {
+    /** The record of a writer that is no scan, such as a restore. It stores nothing and protects nothing. */
+    static final ScanRecord NONE = new ScanRecord(null, "", 0, new Settings("", Import.Kind.LOAD, LoadOptions.DEFAULTS.withMirror(true), false, _ -> {}));
+    /** The identity of a source without a top directory. */
+    public static final Sources.Identity NO_TOP = new Sources.Identity(0, 0);
+
+    /**
+     * The description of a scan.
+     *
+     * @param keepsAttributes false if the source owns all extended attributes
+     * @param notices receives a message for each suspended or resumed grant
+     */
+    public record Settings(String address, Import.Kind kind, LoadOptions options, boolean keepsAttributes, Consumer<String> notices) {}
+
+    private final @Nullable Namespace namespace;
+    private final String mount;
+    private final long top;
+    private final Settings settings;
+    private final KeptLabels kept = new KeptLabels(this);
+    private final ScanCoverage coverage = new ScanCoverage();
+    /** Null before data format 8. */
+    private volatile ScanStatus.@Nullable Owners owners;
+    private volatile boolean isRecorded;
+    private volatile boolean ownsRow;
+    /** The directories that suspended grants wait for, by their inode numbers in the source. */
+    private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
+    private final AtomicBoolean hasChanges = new AtomicBoolean();
+
+    ScanRecord(@Nullable Namespace namespace, String mount, long top, Settings settings) {
+        this.namespace = namespace;
+        this.mount = mount;
+        this.top = top;
+        this.settings = settings;
+    }
+
+    /** Returns the address of a local directory, from its absolute path. */
+    public static String addressOf(byte[] directory) {
+        return "file://" + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
+    }
+
+    /** Starts a scan of the whole source. A follower calls it for each comparison, and so notices a finalized upgrade. */
+    public void begin(Sources.Identity identity) {
+        coverage.reset();
+        if (top == 0) {
+            return;
+        }
+        LoadOptions options = settings.options;
+        String address = settings.address.substring(0, Math.min(settings.address.length(), Source.MAX_TEXT_BYTES / 3));
+        ScanStep.Begin begin = new ScanStep.Begin(settings.address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES ? address : settings.address,
+                settings.kind, identity, options.delete(), options.mirrors(), options.dryRun());
+        try {
+            owners = send(begin).owners();
+            isRecorded = !options.dryRun();
+            ownsRow = isRecorded;
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.UNSUPPORTED) {
+                return;
+            } else if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            // The user may only change parts of the directory.
+            owners = send(begin.asDryRun()).owners();
+            isRecorded = e.reason() == Reason.PERMISSION_DENIED;
+            ownsRow = false;
+        }
+        hasChanges.set(true);
+        kept.load();
+    }
+
+    /** Returns whether the database keeps the custom attributes of removed entries, and suspends grants. */
+    public boolean isRecorded() {
+        return isRecorded;
+    }
+
+    /** Returns whether the database records scans. Unlike {@link #isRecorded}, it also holds in a dry run. */
+    public boolean hasOwners() {
+        return owners != null;
+    }
+
+    public KeptLabels kept() {
+        return kept;
+    }
+
+    public ScanCoverage coverage() {
+        return coverage;
+    }
+
+    /** Returns whether the scan leaves stored bytes and the entries of other sources alone. */
+    boolean protectsEntries() {
+        return !settings.options.mirrors();
+    }
+
+    boolean keepsAttributes() {
+        return settings.keepsAttributes;
+    }
+
+    ScanStatus send(ScanStep step) {
+        ScanStatus status = TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().scan(mount, top, step));
+        if (!(step instanceof ScanStep.Finish || step instanceof ScanStep.Release)) {
+            awaited = status.awaited().stream().collect(Collectors.groupingBy(each -> each.identity().inode()));
+        }
+        status.suspended().forEach(path -> settings.notices.accept("the grants on " + path
+                + " are suspended, because the source has removed or replaced that directory; to give them to the directory at this path, run SELECT resume_grants('"
+                + path.replace("'", "''") + "') as an administrator"));
+        status.resumed().forEach(path -> settings.notices.accept("the grants on " + path + " are in force again"));
+        return status;
+    }
+
+    /** Passes the kept attributes of a selection to {@code visitor}. */
+    void query(KeptAttributes.Selection selection, List<Long> matches, Consumer<KeptAttributes> visitor) {
+        KeptAttributes.Query query = new KeptAttributes.Query(top, selection, matches, "", 0);
+        do {
+            KeptAttributes.Query current = query;
+            KeptAttributes.Page page = TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().kept(mount, current));
+            page.rows().forEach(visitor);
+            query = query.continuing(page);
+        } while (!query.after().isEmpty());
+    }
+
+    /** Prepares an entry of the source for its write. */
+    void observe(PathEntry entry) {
+        if (owners == null) {
+            return;
+        }
+        entry.scan = this;
+        coverage.add(entry);
+        // The server finds a directory that has returned through the identity map.
+        if (awaiting(entry).findAny().isPresent()) {
+            entry.set(EntryField.MAPPED, 1);
+        }
+    }
+
+    private Stream<ScanStatus.Awaited> awaiting(PathEntry entry) {
+        return awaited.isEmpty() || !entry.isDirectory()
+                ? Stream.empty()
+                : awaited.getOrDefault(entry.get(EntryField.SOURCE_INODE, 0), List.of()).stream()
+                        .filter(each -> each.identity().birthNs() == entry.get(EntryField.SOURCE_BIRTH, 0));
+    }
+
+    /** Returns whether a suspended grant waits for a directory whose stored entry has, or had, the files of another one. */
+    boolean needsNewEntry(PathEntry directory, Attributes stored) {
+        return awaiting(directory).anyMatch(each -> directory.hasOtherIdentityThan(stored) || each.reusedEntry() == stored.inode());
+    }
+
+    /** Returns whether another source owns an entry, so that this scan must not delete it. */
+    boolean isForeign(SourceFacts facts) {
+        ScanStatus.Owners known = owners;
+        return known != null && facts.source() != 0 && known.isSeparate(facts.source());
+    }
+
+    /** Returns whether a scan of this tree has written an entry. */
+    boolean isOwn(SourceFacts facts) {
+        return (facts.source() != 0 || facts.inode() != 0) && !isForeign(facts);
+    }
+
+    /** Returns the facts with the source that owns an entry once this scan has found it. A list takes no entry from another source. */
+    SourceFacts claim(SourceFacts facts, boolean isDirectory) {
+        ScanStatus.Owners known = owners;
+        if (known == null || known.own() == 0 || facts.source() == known.own() || known.joint().contains(facts.source())) {
+            return facts;
+        } else if (protectsEntries() && isForeign(facts)) {
+            return facts.withSource(settings.kind == Import.Kind.LOAD ? facts.source() : known.own(), isDirectory);
+        }
+        return facts.withSource(known.own(), facts.isShared());
+    }
+
+    /** Runs before each transaction of the scan. */
+    void beforeCommit() {
+        if (isRecorded) {
+            hasChanges.set(true);
+            kept.flush();
+        }
+    }
+
+    /** Suspends the grants of an entry before it stands for another directory. */
+    public void suspendGrants(Entry directory) {
+        send(new ScanStep.SuspendGrants(directory.inode()));
+    }
+
+    /** Resumes the grants whose directories the scan has found again, and moves those that are bound to paths. */
+    public void settleGrants() {
+        if (isRecorded && hasChanges.get()) {
+            send(new ScanStep.SettleGrants());
+            hasChanges.set(false);
+        }
+    }
+
+    /** Ends a scan of the whole source, and stores its coverage. */
+    public void finish(long entries, long staleEntries, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
+        settleGrants();
+        if (ownsRow) {
+            send(new ScanStep.Finish(requireNonNull(owners).own(), coverage.result(entries, staleEntries, space, accessTimes)));
+        }
+    }
+}
