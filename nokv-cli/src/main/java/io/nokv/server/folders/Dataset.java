@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +40,11 @@ public record Dataset(MountContents contents, EntryPath path) {
     /** Returns the fixed snapshots of the dataset, the newest first. */
     public List<SnapshotInfo> versions() {
         return versions(find(0));
+    }
+
+    public VersionHistory history() {
+        long directory = find(0);
+        return new VersionHistory(namespace(), mount(), directory, versions(directory));
     }
 
     /** Returns the size of the files of each version. */

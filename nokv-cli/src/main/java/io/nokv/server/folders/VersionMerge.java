@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.merge.MergePlan;
+import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -28,7 +29,7 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
 
     /** Merges two versions from their common ancestor in the history. */
     public SnapshotInfo fromHistory(SnapshotInfo ours, SnapshotInfo theirs, Options options) throws IOException {
-        return from(new VersionHistory(dataset).mergeBase(ours, theirs), ours, theirs, options);
+        return from(dataset.history().mergeBase(ours, theirs), ours, theirs, options);
     }
 
     /**
@@ -78,7 +79,7 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
 
     /** Returns whether the result has all changes of their version. That of a revert or a cherry-pick does not. */
     private boolean containsAllOf(@Nullable SnapshotInfo base, SnapshotInfo ours, SnapshotInfo theirs) {
-        VersionHistory history = new VersionHistory(dataset);
+        VersionHistory history = dataset.history();
         return base == null || Stream.of(ours, theirs)
                 .allMatch(side -> history.ancestry(List.of(side.readVersion())).contains(base.readVersion()));
     }

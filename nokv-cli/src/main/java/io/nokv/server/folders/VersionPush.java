@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
+import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +132,7 @@ final class VersionPush {
 
     private void archive(List<Long> versions) {
         try {
-            new VersionHistory(dataset).archive(versions);
+            dataset.history().archive(versions);
         } catch (NamespaceException e) {
             if (e.reason() != Reason.PERMISSION_DENIED && e.reason() != Reason.XATTR_NOT_FOUND) {
                 throw e;

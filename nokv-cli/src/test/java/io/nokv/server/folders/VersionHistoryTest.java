@@ -248,14 +248,14 @@ class VersionHistoryTest {
                 // Each byte of these names takes three in the archive.
                 SnapshotInfo label = dataset.label(new CommitLabel(i + "?".repeat(250), "", ""));
                 if (i % 100 == 99) {
-                    new VersionHistory(dataset).archive(List.of(label.readVersion()));
+                    dataset.history().archive(List.of(label.readVersion()));
                 }
             }
             List<Xattr> archive = namespace.listXattrs("default", dataset.find(0), 0);
             assertEquals(16, archive.size());
-            new VersionHistory(dataset).archive(List.of(dataset.versions().getFirst().readVersion()));
+            dataset.history().archive(List.of(dataset.versions().getFirst().readVersion()));
             assertEquals(archive, namespace.listXattrs("default", dataset.find(0), 0));
-            assertEquals(801, new VersionHistory(dataset).nodes().size());
+            assertEquals(801, dataset.history().nodes().size());
         }
     }
 

@@ -1,9 +1,11 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import java.util.Set;
 
 /**
  * The actions that one user may attempt, for a user interface that offers only those. Each method runs the privilege checks of its action without
@@ -35,9 +37,10 @@ public final class PermittedActions {
         return compareTrees() && write(mount, directory);
     }
 
-    /** Returns whether the mount has a directory in which the user may create a draft. */
-    public boolean createDraft(String mount) {
-        return compareTrees() && passes(() -> rights.requireWrite(mount));
+    /** Returns the directories at which the part of a mount starts that the user may change. */
+    public Set<Long> writableDirectories(String mount) {
+        Set<Long> directories = rights.changeable(mount);
+        return directories == null ? Set.of(Namespace.ROOT_INODE) : directories;
     }
 
     /** Returns whether the user may drop a draft and move its directory to the trash. */

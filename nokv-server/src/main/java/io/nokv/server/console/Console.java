@@ -66,7 +66,7 @@ public final class Console implements Pages, AutoCloseable {
             "sql.js", "results.js", "csv.js", "trash.js", "sessions.js", "query.js", "dialog.js", "snapshots.js",
             "search.js", "changes.js", "quotas.js", "users.js", "backups.js", "pipelines.js", "catalog.js",
             "completion.js", "recent.js", "signin.js", "versions.js", "review.js", "usage.js", "breakdown.js",
-            "growth.js");
+            "growth.js", "bytes.js", "preview.js", "gallery.js", "compare.js", "lines.js", "coverage.js", "sources.js");
 
     /** Sums of large trees at a time: people who look must not slow clients down. */
     private static final int SUMS = 2;
@@ -272,7 +272,8 @@ public final class Console implements Pages, AutoCloseable {
                     + ", which protects the console against cross-site request forgery");
         }
         if (DataPages.READS.contains(name) || DataPages.POSTS.contains(name)) {
-            return json(EXACT_JSON, dataPages.respond(name, request, host, visitor.known(), visitor.user));
+            Object response = dataPages.respond(name, request, host, visitor.known(), visitor.user);
+            return response instanceof HttpAnswer bytes ? bytes : json(EXACT_JSON, response);
         }
         return switch (name) {
             case SIGN_IN -> signIn(request, visitor);
@@ -294,6 +295,8 @@ public final class Console implements Pages, AutoCloseable {
             case "history-kept" -> json(historyKept(visitor));
             case "format" -> json(visitor.namespace().storageFormat());
             case "nodes" -> json(nodes(visitor));
+            case "sources" -> json(sources(request, visitor));
+            case "coverage" -> json(coverage(request, visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
             default -> HttpAnswer.text(404, "unknown console resource");
@@ -404,6 +407,25 @@ public final class Console implements Pages, AutoCloseable {
                 query.get("mount"),
                 host.config().mount(),
                 query.get("path"), query.get("next"));
+    }
+
+    /** Reports disabled data pages without an error, because every browser requests this to choose its first page. */
+    private SourcesPage sources(PageRequest request, Visitor visitor) {
+        String reason = DataPages.whyDisabled(request, host.config(), visitor.known());
+        return reason == null ? SourcesPage.of(visitor.namespace()) : SourcesPage.disabled(reason);
+    }
+
+    private Coverage coverage(PageRequest request, Visitor visitor) {
+        Map<String, String> query = request.query();
+        long version = DataPages.number(query, "at");
+        if (version != 0) {
+            DataPages.requireEnabled(request, host.config(), visitor.known());
+        }
+        LocalNamespace namespace = visitor.namespace();
+        String mount = MountChoice.of(namespace, query.get("mount"), host.config().mount()).mount();
+        Supplier<Coverage> read = () -> Coverage.of(namespace, mount, query.get("path"), version);
+        // Without recorded scans, the coverage needs a scan of the tree.
+        return VisibleSource.areScansRecorded(namespace) ? read.get() : summing(read);
     }
 
     private LargestFiles.Page files(Map<String, String> query, LocalNamespace namespace) {

@@ -3,12 +3,14 @@ package io.nokv.server.console;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.fsmeta.grpc.BlobService;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.server.database.HotDirectory;
 import io.nokv.server.metrics.Durations;
 import io.nokv.sql.api.SqlEngine;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +38,10 @@ public record ConsoleClients(AccessControl access, Authenticator logins, Stateme
      *
      * @param sql the engine of the client ports, which applies quotas and lists running statements
      * @param store for the checks of {@code nokv doctor}
+     * @param blobs the reads of blobs for a principal
      */
-    public record DataAccess(SqlEngine sql, Scheduler scheduler, Supplier<TxnRunner> store) {}
+    public record DataAccess(SqlEngine sql, Scheduler scheduler, Supplier<TxnRunner> store,
+            Function<String, BlobService> blobs) {}
 
     /**
      * @param statements of SQL

@@ -6,7 +6,9 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.BlobService;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.http.PageRequest;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataPages {
     static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions", "backups",
-            "versions", "snapshots", "consumers");
+            "versions", "snapshots", "consumers", "sizes", "content");
     static final Set<String> POSTS = Set.of("sql", "interrupt", "restore");
 
     private static final int MAX_SQL_BYTES = 1 << 20;
@@ -40,7 +43,7 @@ final class DataPages {
     private final RequestSlots readSlots = new RequestSlots(16);
 
     /**
-     * Returns the response to one of {@link #READS} or {@link #POSTS}.
+     * Returns the response to one of {@link #READS} or {@link #POSTS}: a finished {@code HttpAnswer} for the bytes of a file, and otherwise a value for JSON.
      *
      * @param principal the authenticated user; empty on a server without users
      */
@@ -62,29 +65,27 @@ final class DataPages {
         }
         return readSlots.run(principal, () -> onLongThread(data.scheduler(),
                 () -> call(name, query, host, clients.access().as(principal), clients.access().permitted(principal),
-                        data.scheduler())));
+                        data.scheduler(), data.blobs().apply(principal))));
     }
 
     /** Returns whether the sender of a request may use the data pages. */
     static boolean isEnabled(PageRequest request, NokvConfig config, ConsoleClients clients) {
-        return clients.data() != null && whyDisabled(request, config) == null;
+        return whyDisabled(request, config, clients) == null;
     }
 
-    private static ConsoleClients.DataAccess requireEnabled(PageRequest request, NokvConfig config,
-            ConsoleClients clients) {
-        ConsoleClients.DataAccess data = clients.data();
-        if (data == null) {
-            throw new NamespaceException(Reason.NOT_PERMITTED,
-                    "this node is a dedicated store and serves no clients; open the console of a gateway or a full node");
-        }
-        String reason = whyDisabled(request, config);
+    static ConsoleClients.DataAccess requireEnabled(PageRequest request, NokvConfig config, ConsoleClients clients) {
+        String reason = whyDisabled(request, config, clients);
         if (reason != null) {
             throw new NamespaceException(Reason.NOT_PERMITTED, reason);
         }
-        return data;
+        return Objects.requireNonNull(clients.data());
     }
 
-    private static @Nullable String whyDisabled(PageRequest request, NokvConfig config) {
+    /** Returns why the sender of a request may not use the data pages, or null if it may. */
+    static @Nullable String whyDisabled(PageRequest request, NokvConfig config, ConsoleClients clients) {
+        if (clients.data() == null) {
+            return "this node is a dedicated store and serves no clients; open the console of a gateway or a full node";
+        }
         String setting = config.http().dataPages();
         if (setting.equals("off")) {
             return "this page is disabled, because http.dataPages is \"off\" in the server's configuration";
@@ -97,7 +98,7 @@ final class DataPages {
     }
 
     private static Object call(String name, Map<String, String> query, ConsoleHost host, LocalNamespace namespace,
-            PermittedActions may, Scheduler scheduler) {
+            PermittedActions may, Scheduler scheduler, BlobService blobs) {
         if (name.equals("backups")) {
             return BackupsPage.of(namespace, host.backups());
         }
@@ -109,8 +110,19 @@ final class DataPages {
             case "mounts" -> choice;
             case "browse" ->
                 new FileBrowser(namespace, may, choice, version).list(query.containsKey("path") ? path : null,
-                        number(query, "inode"), fileName(query, "from"));
+                        number(query, "inode"), fileName(query, "from"), ListingOrder.of(query, scheduler::makeWay));
             case "entry" -> new FileBrowser(namespace, may, choice, version).details(path);
+            case "sizes" -> {
+                try (NamespaceView view = namespace.view(version)) {
+                    yield TreeSizes.of(view, choice.mount(), query.getOrDefault("inodes", ""), scheduler::makeWay);
+                }
+            }
+            case "content" -> {
+                try (NamespaceView view = namespace.view(version)) {
+                    yield FileBytes.read(view, blobs, choice.mount(), path, number(query, "offset"),
+                            query.containsKey("length") ? number(query, "length") : FileBytes.MAX_BYTES);
+                }
+            }
             case "diff" -> DiffPage.of(namespace, choice.mount(), path, number(query, "since"), version,
                     number(query, "skip"), scheduler::makeWay);
             case "trash" -> TrashPage.of(namespace, may, choice, config.trashMillis(), fileName(query, "after"));
@@ -138,7 +150,7 @@ final class DataPages {
     }
 
     /** Returns a parameter that is a version, an inode or an offset; 0 if it is absent. */
-    private static long number(Map<String, String> query, String name) {
+    static long number(Map<String, String> query, String name) {
         String text = query.getOrDefault(name, "0");
         long number;
         try {

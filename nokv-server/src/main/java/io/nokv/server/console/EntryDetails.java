@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SourceFacts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +23,16 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
     private static final int MAX_XATTRS = 100;
     private static final int MAX_PREVIEW_BYTES = 1_024;
 
-    /** The attributes of an inode, with unsigned owners. */
+    /** The attributes of an inode, with unsigned owners. The names of its owner and group are empty if they are unknown. */
     record Stat(long inode, FileType type, int mode, long uid, long gid, long links, long size, long rdev, long atimeNs,
             long mtimeNs, long ctimeNs, long createdNs, long version, @Nullable String target,
-            SourceFacts.ScanState scan, boolean mountPoint) {
+            SourceFacts.ScanState scan, boolean mountPoint, String ownerName, String groupName) {
         static Stat of(Attributes a) {
             return new Stat(a.inode(), a.type(), a.mode(), Integer.toUnsignedLong(a.uid()),
                     Integer.toUnsignedLong(a.gid()), a.linkCount(), a.size(), a.rdev(), a.atimeNs(), a.mtimeNs(),
                     a.ctimeNs(), a.createdNs(), a.version(),
                     a.target() == null ? null : NameEscapes.escape(a.target()), a.facts().scanState(),
-                    a.facts().isMountPoint());
+                    a.facts().isMountPoint(), a.facts().ownerName(), a.facts().groupName());
         }
     }
 
@@ -45,14 +46,15 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
 
     record ExtendedAttribute(String name, Preview value) {}
 
-    static EntryDetails of(NamespaceView view, String mount, String path, Attributes attributes) {
+    static EntryDetails of(NamespaceView view, String mount, String path, Attributes attributes,
+            BooleanSupplier servesBlobs) {
         List<ExtendedAttribute> xattrs = new ArrayList<>();
         try (Rows<InodeXattr> rows = view.scanXattrs(mount, attributes.inode(), attributes.inode() + 1)) {
             InodeXattr row = rows.next();
             for (; row != null && xattrs.size() < MAX_XATTRS; row = rows.next()) {
                 xattrs.add(new ExtendedAttribute(row.xattr().name().escaped(), Preview.of(row.xattr().value())));
             }
-            return new EntryDetails(path, Stat.of(attributes), ContentReference.of(view, mount, attributes), xattrs,
+            return new EntryDetails(path, Stat.of(attributes), ContentReference.of(view, mount, attributes, servesBlobs), xattrs,
                     row != null);
         }
     }

@@ -23,6 +23,11 @@ final class EscapedPaths {
         return name.isEmpty() ? directory : directory.equals("/") ? "/" + name : directory + "/" + name;
     }
 
+    /** Returns whether a normalized path is that of a directory, or is below it. */
+    static boolean isWithin(String path, String directory) {
+        return directory.equals("/") || path.equals(directory) || path.startsWith(directory + "/");
+    }
+
     /** Resolves a path without following a symlink at its end. */
     static Entry lookup(NamespaceView view, String mount, String path) {
         return view.lookupPath(mount, NameEscapes.unescape(path), false);

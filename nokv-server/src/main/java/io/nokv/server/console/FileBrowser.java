@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -34,15 +35,18 @@ final class FileBrowser {
      * One page of a directory.
      *
      * @param details the entry at the path; null for the list of directories that were granted to the user
+     * @param tree the path without symlinks, as the table {@code files} has it; null unless it names a directory
      * @param items empty unless the path names a directory
-     * @param next the first name of the next page; null on the last page
+     * @param next the position of the next page; null on the last page
      * @param snapshots those that contain the path, newest first
      */
     record Listing(String mount, List<String> mounts, List<Space.Step> way, @Nullable EntryDetails details,
-            List<Item> items, @Nullable String next, List<Snapshot> snapshots, Permitted may) {}
+            @Nullable String tree, List<Item> items, @Nullable String next, List<Snapshot> snapshots, Permitted may) {}
 
     /** The actions that the user may perform on the listed directory. */
     record Permitted(boolean snapshot, boolean restore, boolean compare) {}
+
+    private record Page(List<Entry> entries, @Nullable String next) {}
 
     private final LocalNamespace namespace;
     private final PermittedActions may;
@@ -61,8 +65,13 @@ final class FileBrowser {
 
     EntryDetails details(String path) {
         try (NamespaceView view = namespace.view(version)) {
-            return EntryDetails.of(view, mount, path, EscapedPaths.lookup(view, mount, path).attributes());
+            return details(view, path, EscapedPaths.lookup(view, mount, path).attributes());
         }
+    }
+
+    private EntryDetails details(NamespaceView view, String path, Attributes attributes) {
+        return EntryDetails.of(view, mount, path, attributes,
+                () -> namespace.mount(mount).has(MountOption.SERVE_BLOBS));
     }
 
     /**
@@ -71,22 +80,27 @@ final class FileBrowser {
      * @param path null for the top of what the user can see
      * @param inode the inode that the path names at another version, or 0. It finds an entry that was renamed in between
      * @param from the name at which the page starts; null for the first page
+     * @param order null for the stored order, to which {@code from} applies
      */
-    Listing list(@Nullable String path, long inode, @Nullable FileName from) {
+    Listing list(@Nullable String path, long inode, @Nullable FileName from, @Nullable ListingOrder order) {
         try (NamespaceView view = namespace.view(version)) {
             Set<Long> granted = path == null ? view.grantedDirectories(mount) : null;
             if (granted != null && !granted.contains(Namespace.ROOT_INODE)) {
-                return new Listing(mount, choice.mounts(), List.of(), null, grantedItems(view, granted), null,
+                return new Listing(mount, choice.mounts(), List.of(), null, null, grantedItems(view, granted), null,
                         List.of(), new Permitted(false, false, false));
             }
             String found = locate(view, path == null ? "/" : path, inode);
             Entry entry = EscapedPaths.lookup(view, mount, found);
-            List<Entry> entries = entry.attributes().isDirectory() ? read(view, entry.inode(), from) : List.of();
-            List<Item> items = entries.stream().limit(PAGE_SIZE).map(child -> new Item(child.name().escaped(),
+            boolean isDirectory = entry.attributes().isDirectory();
+            Page page = !isDirectory
+                    ? new Page(List.of(), null)
+                    : order == null ? read(view, entry.inode(), from) : sort(view, entry.inode(), order);
+            List<Item> items = page.entries.stream().map(child -> new Item(child.name().escaped(),
                     EscapedPaths.join(found, child.name().escaped()), Stat.of(child.attributes()))).toList();
             return new Listing(mount, choice.mounts(), Space.way(view, mount, found),
-                    EntryDetails.of(view, mount, found, entry.attributes()), items,
-                    entries.size() > PAGE_SIZE ? entries.get(PAGE_SIZE).name().escaped() : null,
+                    details(view, found, entry.attributes()),
+                    isDirectory ? Objects.requireNonNullElse(EscapedPaths.of(view, mount, entry.inode()), found) : null,
+                    items, page.next,
                     snapshots(namespace, view, mount,
                             entry.attributes().isDirectory() ? entry.inode() : entry.parent()),
                     new Permitted(may.write(mount, entry.inode()), may.replaceTree(mount, entry.inode()),
@@ -110,8 +124,8 @@ final class FileBrowser {
         }
     }
 
-    /** Reads more than a page if there is more. Unlike a scan, a listing fails if the mode of the directory forbids it. */
-    private List<Entry> read(NamespaceView view, long directory, @Nullable FileName from) {
+    /** Reads a page in the stored order. Unlike a scan, a listing fails if the mode of the directory forbids it. */
+    private Page read(NamespaceView view, long directory, @Nullable FileName from) {
         List<Entry> after = namespace.readDirPlus(mount, directory, from, PAGE_SIZE + 1, view.version()).entries();
         List<Entry> entries = new ArrayList<>();
         if (from != null) {
@@ -119,7 +133,19 @@ final class FileBrowser {
                     .filter(Objects::nonNull).forEach(entries::add);
         }
         entries.addAll(after);
-        return entries;
+        return entries.size() > PAGE_SIZE
+                ? new Page(entries.subList(0, PAGE_SIZE), entries.get(PAGE_SIZE).name().escaped())
+                : new Page(entries, null);
+    }
+
+    private Page sort(NamespaceView view, long directory, ListingOrder order) {
+        // The scan would return no entries instead of an error.
+        namespace.readDir(mount, directory, null, 1, view.version());
+        List<ListingOrder.Position> first = order.first(view, mount, directory, PAGE_SIZE + 1);
+        return new Page(view.batchLookup(mount,
+                first.stream().limit(PAGE_SIZE).map(one -> new NamespaceView.EntryKey(directory, one.name())).toList())
+                .stream().filter(Objects::nonNull).toList(),
+                first.size() > PAGE_SIZE ? first.get(PAGE_SIZE - 1).text() : null);
     }
 
     private List<Item> grantedItems(NamespaceView view, Set<Long> granted) {

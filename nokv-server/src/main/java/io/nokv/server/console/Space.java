@@ -51,9 +51,11 @@ final class Space {
      *
      * @param name in its directory, escaped as everywhere; the path when the directory above is not seen
      * @param directories itself included
-     * @param bytes -1 when it has more directories than can be summed for a page
+     * @param bytes -1 when it has more directories than can be summed for a page, or is denied
+     * @param scan whether the import has read the directory itself
+     * @param denied whether its mode or ACL forbids the user to list it
      */
-    record Part(String name, long files, long directories, long bytes) {}
+    record Part(String name, long files, long directories, long bytes, SourceFacts.ScanState scan, boolean denied) {}
 
     /**
      * Entries of the directory itself that are no directories.
@@ -151,7 +153,7 @@ final class Space {
                     if (!parts.isEmpty() && System.nanoTime() - began > PAGE_NANOS) {
                         goesOn = name;
                     } else {
-                        parts.add(part(view, mount, name, entry.inode()));
+                        parts.add(subdirectory(view, mount, name, entry.inode()));
                         left--;
                     }
                 }
@@ -175,7 +177,19 @@ final class Space {
         }
     }
 
+    private Part subdirectory(NamespaceView view, String mount, String name, long directory) {
+        try {
+            return part(view, mount, name, directory);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return new Part(name, 0, 0, -1, SourceFacts.ScanState.READ, true);
+        }
+    }
+
     private Part part(NamespaceView view, String mount, String name, long directory) {
+        SourceFacts.ScanState scan = view.getAttr(mount, directory).facts().scanState();
         long start = System.nanoTime();
         try {
             DiskUsage usage = view.du(mount, directory, () -> {
@@ -184,9 +198,9 @@ final class Space {
                 }
             });
             return new Part(name, usage.files(), usage.directories(),
-                    isAllocated ? usage.allocatedBytes() : usage.bytes());
+                    isAllocated ? usage.allocatedBytes() : usage.bytes(), scan, false);
         } catch (TooLong e) {
-            return new Part(name, 0, 0, -1);
+            return new Part(name, 0, 0, -1, scan, false);
         }
     }
 

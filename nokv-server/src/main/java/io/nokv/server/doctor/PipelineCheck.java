@@ -4,13 +4,17 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.server.metrics.MountMetrics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.function.DoublePredicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -62,22 +66,45 @@ public final class PipelineCheck {
 
     /** Returns the findings in the text of {@code /metrics}. */
     static List<Finding> metrics(String text) {
+        return metrics(text, (_, inode) -> inode);
+    }
+
+    /** Returns the same findings with the names of mounts and the paths of directories, which the metrics omit. Only for superusers. */
+    public static List<Finding> withNames(LocalNamespace namespace) {
+        try (NamespaceView view = namespace.view(0)) {
+            return metrics(MountMetrics.text(namespace, true), (mount, inode) -> pathOf(view, mount, inode));
+        } catch (NamespaceException _) {
+            // The other findings say why the database cannot be read.
+            return List.of();
+        }
+    }
+
+    private static String pathOf(NamespaceView view, String mount, String inode) {
+        try {
+            return NameEscapes.escape(view.pathOf(mount, Long.parseLong(inode)));
+        } catch (NamespaceException _) {
+            return inode;
+        }
+    }
+
+    /** Applies the rules. {@code directories} returns the text for a mount's label and an inode number. */
+    private static List<Finding> metrics(String text, BinaryOperator<String> directories) {
         List<Finding> found = new ArrayList<>();
         for (Rule rule : RULES) {
             rule.samples.matcher(text).results().filter(sample -> rule.fires.test(Double.parseDouble(sample.group(3))))
                     .forEach(sample -> found.add(Finding.warning(rule.check,
-                            subject(rule.check) + sample.group(2) + " of mount "
-                                    + sample.group(1) + " " + rule.message,
+                            subject(rule.check, sample, directories) + " of mount " + sample.group(1) + " "
+                                    + rule.message,
                             rule.advice)));
         }
         return found;
     }
 
-    private static String subject(String check) {
+    private static String subject(String check, MatchResult sample, BinaryOperator<String> directories) {
         return switch (check) {
-            case CONSUMERS -> "consumer ";
-            case DETACHED -> "a ";
-            default -> "directory ";
+            case CONSUMERS -> "consumer " + sample.group(2);
+            case DETACHED -> "a " + sample.group(2);
+            default -> "directory " + directories.apply(sample.group(1), sample.group(2));
         };
     }
 

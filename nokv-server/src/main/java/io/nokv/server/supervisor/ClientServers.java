@@ -178,7 +178,7 @@ public final class ClientServers {
         MetaOptions metaOptions = metaDefaults.withLimits(config.jdbc().maxConnections(),
                 metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
         SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
-        consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler(), database::store);
+        consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler(), database::store, blobs::as);
         jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logged("JDBC", logins, true),
                 database.ports().clock(),
                 database.ports().scheduler());

@@ -12,6 +12,7 @@ import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.database.ServerFile;
 import io.nokv.server.doctor.Doctor;
 import io.nokv.server.doctor.Finding;
+import io.nokv.server.doctor.PipelineCheck;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.metrics.ProcessMetrics;
 import io.nokv.server.tls.ServerTls;
@@ -59,7 +60,7 @@ final class DatabasePorts implements ConsoleHost {
 
     /** Returns the content of the HTTP port. */
     OperatorPort.Content content(Console console) {
-        return new OperatorPort.Content(this::statsGroups, this::metrics, this::reasonNotReady, clients::mayAdminister,
+        return new OperatorPort.Content(this::statsGroups, () -> metrics(true), this::reasonNotReady, clients::mayAdminister,
                 console);
     }
 
@@ -113,9 +114,10 @@ final class DatabasePorts implements ConsoleHost {
         return reason != null ? reason : database.reasonNotReady();
     }
 
-    private String metrics() {
+    private String metrics(boolean withMounts) {
         boolean isReady = reasonNotReady() == null;
-        return ProcessMetrics.text(isReady) + database.metrics() + clients.metrics(database.reportsMounts(isReady))
+        return ProcessMetrics.text(isReady) + database.metrics()
+                + clients.metrics(withMounts && database.reportsMounts(isReady))
                 + (backups == null ? "" : backups.metrics());
     }
 
@@ -145,7 +147,11 @@ final class DatabasePorts implements ConsoleHost {
 
     @Override
     public List<Finding> findings() {
-        return Doctor.examineSelf(config(), directory, statsGroups(), metrics());
+        return Stream.concat(Doctor.examineSelf(config(), directory, statsGroups(), metrics(false)).stream(),
+                database.reportsMounts(reasonNotReady() == null)
+                        ? PipelineCheck.withNames(database.served().namespace()).stream()
+                        : Stream.empty())
+                .toList();
     }
 
     @Override

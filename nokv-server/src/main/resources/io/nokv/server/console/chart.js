@@ -87,6 +87,14 @@ export class Chart {
     this.show();
   }
 
+  /** Calls `choose` with the index of the step that the user clicks, or on which the user presses Enter. */
+  onChoose(choose) {
+    const chosen = () => choose(this.at ?? this.history.at.length - 1);
+    this.plot.classList.add('linked');
+    this.plot.addEventListener('click', chosen);
+    this.plot.addEventListener('keydown', (event) => event.key === 'Enter' && chosen());
+  }
+
   x(step) {
     return WIDTH * (1 - (this.now - this.history.at[step]) / this.spanMillis);
   }

@@ -1,6 +1,6 @@
 // Shows the page that the address names.
 
-import { el, notice, secret, to, visitor } from './page.js';
+import { ask, el, notice, secret, to, visitor } from './page.js';
 import { backups } from './backups.js';
 import { files } from './files.js';
 import { hot } from './hot.js';
@@ -11,6 +11,7 @@ import { pipelines } from './pipelines.js';
 import { quotas } from './quotas.js';
 import { sessions } from './sessions.js';
 import { restart, signIn, signInForm, signOut } from './signin.js';
+import { sources } from './sources.js';
 import { space } from './space.js';
 import { sql } from './sql.js';
 import { statements } from './statements.js';
@@ -24,7 +25,8 @@ const withData = () => visitor.mayAct;
 /** For each group, its pages with their titles, the functions that draw them, and whether the user can use them. */
 const GROUPS = {
   Data: {
-    files: ['Files', files, withData], space: ['Space', space, always], versions: ['Versions', versions, withData], sql: ['SQL', sql, withData],
+    sources: ['Sources', sources, withData], files: ['Files', files, withData], space: ['Space', space, always],
+    versions: ['Versions', versions, withData], sql: ['SQL', sql, withData],
     pipelines: ['Pipelines', pipelines, withData], trash: ['Trash', trash, withData], quotas: ['Quotas', quotas, withData],
   },
   Operation: {
@@ -62,12 +64,21 @@ new ResizeObserver(revealCurrent).observe(menu);
 
 let leaving = new AbortController();
 
+/** Returns the page for an address that names none: the sources if the user sees any. The page that is then drawn reports a failure. */
+async function firstPage(signal) {
+  const answer = await ask('sources', {}, { signal }).catch(() => null);
+  return answer?.sources.length > 0 ? 'sources' : 'overview';
+}
+
 async function show(isFirst) {
   const [name, query] = location.hash.slice(1).split(/\?(.*)/s);
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
-  const known = Object.hasOwn(PAGES, name) ? name : 'overview';
+  const known = Object.hasOwn(PAGES, name) ? name : await firstPage(signal);
+  if (signal.aborted) {
+    return;
+  }
   const [title, draw] = PAGES[known];
   document.title = `${title} – NoKV`;
   links.forEach((link) => {
@@ -102,6 +113,8 @@ async function show(isFirst) {
       page.prepend(...(page.hasChildNodes() ? [] : [el('h1', {}, title)]), notice('problem', shown(error.message)));
     }
   }
+  // The figures that arrive after the page has appeared are now there too.
+  page.classList.add('complete');
 }
 
 const done = document.getElementById('done');

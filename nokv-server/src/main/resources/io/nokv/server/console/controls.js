@@ -74,9 +74,10 @@ export function offeredSql(mount, text) {
  * Returns a table that scrolls sideways. A column is a title and an optional class; a row is a list of cells. A column of actions is omitted if it has none.
  *
  * @param isStacked whether a phone shows each row as a block
+ * @param hasActions false if the titles come from users
  */
-export function grid(label, allColumns, allRows, isStacked = false) {
-  const width = allColumns.length - (allColumns.at(-1)[0] === 'Actions' && allRows.every((cells) => !cells.at(-1)?.hasChildNodes()) ? 1 : 0);
+export function grid(label, allColumns, allRows, isStacked = false, hasActions = true) {
+  const width = allColumns.length - (hasActions && allColumns.at(-1)[0] === 'Actions' && allRows.every((cells) => !cells.at(-1)?.hasChildNodes()) ? 1 : 0);
   const columns = allColumns.slice(0, width);
   const rows = allRows.map((cells) => cells.slice(0, width));
   return el('div', { class: 'scroll', role: 'region', 'aria-label': label, tabindex: 0 }, el('table', { class: isStacked ? 'grid-table stacked' : 'grid-table' },

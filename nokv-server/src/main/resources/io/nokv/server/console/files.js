@@ -1,13 +1,17 @@
-// The file browser: a directory at one version, or its differences between two.
+// The file browser: a directory or a file at one version, or its differences between two.
 
-import { changes } from './changes.js';
-import { crumbs, dropDown, icon, mountChoice, name, pager, relatedPages } from './controls.js';
-import { details, scanWarning } from './details.js';
+import { comparison } from './compare.js';
+import { crumbs, dropDown, icon, mountChoice, name, offeredSql, pager, relatedPages, segments } from './controls.js';
+import { Coverage, unknownSize } from './coverage.js';
+import { details, owner, scanWarning } from './details.js';
 import { differences } from './diff.js';
+import { gallery } from './gallery.js';
 import { ask, el, notice, to } from './page.js';
-import { computedPage, isComputed, viewOf } from './search.js';
+import { isImage } from './preview.js';
+import { integer } from './query.js';
+import { describeSearch, isSearch, NO_SEARCH, readSizes, searchForms, searchPage, viewOf } from './search.js';
 import { describeSnapshot, restoreVersion, takeSnapshot, versionOptions } from './snapshots.js';
-import { bytes, date, exact, permissions, shown } from './text.js';
+import { bytes, count, date, exact, permissions, shown } from './text.js';
 
 function versionChoices(listing, where) {
   if (listing.details === null) {
@@ -19,8 +23,8 @@ function versionChoices(listing, where) {
   return [
     dropDown('version', 'Version', [['', 'Latest'], ...versionOptions(listing.snapshots, where.at)], where.at ?? '',
       (at) => go({ at: at || null, inode: stat.inode })),
-    stat.type !== 'DIRECTORY' || others.length === 0 || !listing.may.compare ? null
-      : dropDown('since', 'Compare with', [['', 'No comparison'], ...others], where.since ?? '', (since) => go({ since: since || null }))];
+    others.length === 0 || (stat.type === 'DIRECTORY' && !listing.may.compare) ? null
+      : dropDown('since', 'Compare with', [['', 'No comparison'], ...others], where.since ?? '', (since) => go({ ...NO_SEARCH, since: since || null, old: null }))];
 }
 
 function jump(where) {
@@ -31,21 +35,7 @@ function jump(where) {
     onsubmit: (event) => {
       event.preventDefault();
       const place = input.value.startsWith('/') ? { path: input.value } : { from: input.value || null };
-      location.hash = to('files', { ...where, ...place, since: null, sort: null, order: null, search: null });
-    },
-  }, input);
-}
-
-function searchField(where) {
-  const input = el('input', {
-    id: 'search', type: 'search', placeholder: 'Search', 'aria-label': 'Search for names in this directory and below it', spellcheck: 'false',
-    autocomplete: 'off', value: where.search,
-  });
-  return el('form', {
-    role: 'search',
-    onsubmit: (event) => {
-      event.preventDefault();
-      location.hash = to('files', { ...where, since: null, search: input.value || null });
+      location.hash = to('files', { ...where, ...place, ...NO_SEARCH, since: null, sort: null, order: null });
     },
   }, input);
 }
@@ -83,12 +73,11 @@ function moveFocus(event) {
   }
 }
 
-function row(item, href, select) {
-  const { stat } = item;
-  const isDirectory = stat.type === 'DIRECTORY';
-  const link = el('a', { href }, icon(stat.type), name(item.name));
-  if (!isDirectory) {
-    link.addEventListener('click', (event) => {
+/** Returns the link to an item. A click on another entry than a directory selects it, and keeps the listing. */
+function link(item, href, select) {
+  const element = el('a', { href }, icon(item.stat.type), name(item.name));
+  if (item.stat.type !== 'DIRECTORY') {
+    element.addEventListener('click', (event) => {
       if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
         event.preventDefault();
         history.replaceState(null, '', href);
@@ -96,95 +85,160 @@ function row(item, href, select) {
       }
     });
   }
-  return el('tr', {}, el('th', { scope: 'row' }, link, stat.target === null ? null : el('span', { class: 'quiet' }, ' → ', name(stat.target))),
-    el('td', { title: isDirectory ? null : `${exact(stat.size)} bytes` }, isDirectory ? '' : bytes(Number(stat.size))),
-    el('td', { class: 'wide' }, el('code', {}, permissions(stat))), el('td', { class: 'wide' }, `${stat.uid}:${stat.gid}`),
-    el('td', { class: 'wide' }, date(Number(BigInt(stat.mtime_ns) / 1000000n))));
+  return element;
 }
 
-function directory(listing, where, query, signal) {
-  const position = isComputed(where) ? 'after' : 'from';
+function row({ stat }, anchor, time) {
+  const isDirectory = stat.type === 'DIRECTORY';
+  return el('tr', {}, el('th', { scope: 'row' }, anchor, stat.target === null ? null : el('span', { class: 'quiet' }, ' → ', name(stat.target))),
+    el('td', { class: 'size', title: isDirectory ? null : `${exact(stat.size)} bytes` }, isDirectory ? '…' : bytes(Number(stat.size))),
+    el('td', { class: 'wide' }, el('code', {}, permissions(stat))), el('td', { class: 'wide owner', title: `uid ${stat.uid}, gid ${stat.gid}` }, name(owner(stat))),
+    el('td', { class: 'wide' }, date(Number(BigInt(stat[`${time}_ns`]) / 1000000n))));
+}
+
+/** Adds the sizes of the directories to their rows, and marks those that are incomplete. */
+async function showSizes(listing, where, rows, signal) {
+  const directories = listing.items.filter((item) => item.stat.type === 'DIRECTORY' && rows.get(item.name)?.matches('tr'));
+  if (directories.length === 0) {
+    return;
+  }
+  const cell = (item) => rows.get(item.name).querySelector('.size');
+  const known = [];
+  const [coverage] = await Promise.all([Coverage.read(where, signal), readSizes(where, directories.map((item) => item.stat.inode), signal, (i, size) => {
+    const word = size === null ? 'unknown' : unknownSize(directories[i].stat.scan, Number(size.files), Number(size.directories));
+    cell(directories[i]).textContent = word ?? bytes(Number(size.bytes));
+    if (word === null) {
+      cell(directories[i]).title = `${exact(size.bytes)} bytes in ${count(Number(size.files), 'file', 'files')}`;
+      known.push(directories[i]);
+    }
+  })]);
+  known.forEach((item) => cell(item).prepend(coverage.mark(absolute(listing.tree, item.name), item.stat.scan) ?? ''));
+}
+
+function absolute(directory, itemName) {
+  return itemName.startsWith('/') ? itemName : `${directory === '/' ? '' : directory}/${itemName}`;
+}
+
+function emptyText(listing, where, from) {
+  if (where.view === 'images' && listing.items.length > 0) {
+    return 'There are no images among the entries of this page.';
+  }
+  return isSearch(where) ? 'Nothing was found.' : scanWarning(listing.way) !== null ? 'No entries are known.'
+    : from === null ? 'This directory is empty.' : 'There are no entries from this name on.';
+}
+
+/** Adds a page of a listing or of a search to `page`, and then the figures that take longer. */
+async function directory(page, listing, where, query, signal) {
+  const position = isSearch(where) || where.sort !== null || where.order !== null ? 'after' : 'from';
   const from = query.get(position);
-  const describe = (entry) => details(entry, changes(where, entry, signal));
   const panel = el('aside', { class: 'card details', 'aria-label': 'Attributes', 'aria-live': 'polite' },
-    ...(listing.details === null ? [el('p', { class: 'quiet' }, 'These are the directories that you have access to.')] : describe(listing.details)));
+    ...(listing.details === null ? [el('p', { class: 'quiet' }, isSearch(where) ? 'Select a file to see its attributes.' : 'These are the directories that you have access to.')]
+      : details(listing.details, where, true, signal)));
   const rows = new Map();
   let latest = null;
   const select = async (selected, reveal) => {
     latest = selected;
     rows.forEach((element, key) => element.classList.toggle('selected', key === selected));
-    const path = selected.startsWith('/') ? selected : `${where.path === '/' ? '' : where.path}/${selected}`;
-    const content = await ask('entry', { mount: where.mount, path, at: where.at }, { signal })
-      .then(describe, (error) => [notice('problem', error.message)]);
+    const entry = await ask('entry', { mount: where.mount, path: absolute(where.path, selected), at: where.at }, { signal }).catch((error) => error);
     if (latest === selected) {
-      panel.replaceChildren(...content);
+      panel.replaceChildren(...(entry instanceof Error ? [notice('problem', entry.message)] : details(entry, where, true, signal)));
       if (reveal && getComputedStyle(panel).position !== 'sticky') {
         panel.scrollIntoView({ block: 'nearest' });
       }
     }
   };
-  for (const item of listing.items) {
-    const place = item.stat.type === 'DIRECTORY' ? { path: item.path, search: null } : { [position]: from, select: item.name };
-    rows.set(item.name, row(item, to('files', { ...where, ...place }), select));
+  const linkTo = (item) => link(item, to('files', { ...where, ...(item.stat.type === 'DIRECTORY' ? { path: item.path, ...NO_SEARCH, view: null } : { [position]: from, select: item.name }) }), select);
+  const isByAccess = where.time === 'atime' && where.untimed === null && (where.older ?? where.newer) !== null;
+  let entries;
+  if (where.view === 'images') {
+    listing.items.filter(isShownImage).forEach((item) => rows.set(item.name, linkTo(item)));
+    entries = gallery([...rows].map(([key, anchor]) => [{ mount: where.mount, path: absolute(where.path, key), at: where.at, name: key }, anchor]), signal);
+  } else {
+    listing.items.forEach((item) => rows.set(item.name, row(item, linkTo(item), isByAccess ? 'atime' : 'mtime')));
+    const heading = (title, kind) => el('th', { scope: 'col', class: kind }, title);
+    const sorting = (title, sort, kind) => (listing.details === null && !isSearch(where) ? heading(title, kind) : sortHeading(where, title, sort, kind));
+    entries = el('table', { class: 'listing' }, el('thead', {}, el('tr', {}, sorting('Name', null), sorting('Size', 'size'), heading('Mode', 'wide'),
+      heading('Owner', 'wide'), isByAccess ? heading('Accessed', 'wide') : sorting('Modified', 'modified', 'wide'))), el('tbody', { onkeydown: moveFocus }, ...rows.values()));
   }
-  if (query.has('select') && listing.details !== null) {
-    select(query.get('select'), false);
-  }
-  const heading = (title, kind) => el('th', { scope: 'col', class: kind }, title);
-  const sorting = (title, sort, kind) => (listing.details === null ? heading(title, kind) : sortHeading(where, title, sort, kind));
-  return el('div', { class: 'split' }, el('section', { class: 'card', 'aria-label': 'Entries' }, scanWarning(listing.way),
-    where.search === null ? null : el('p', { class: 'found quiet' }, 'Names that contain “', name(where.search), '” in this directory and below it. ',
-      el('a', { href: to('files', { ...where, search: null }) }, 'Clear the search')),
-    rows.size === 0 ? el('p', { class: 'quiet' }, where.search !== null ? 'Nothing was found.' : scanWarning(listing.way) !== null ? 'No entries are known.'
-      : from === null ? 'This directory is empty.' : 'There are no entries from this name on.')
-      : el('table', { class: 'listing' }, el('thead', {}, el('tr', {}, sorting('Name', null), sorting('Size', 'size'), heading('Mode', 'wide'),
-        heading('Owner', 'wide'), sorting('Modified', 'modified', 'wide'))), el('tbody', { onkeydown: moveFocus }, ...rows.values())),
-    pager(from === null ? null : to('files', where), listing.next === null ? null : to('files', { ...where, [position]: listing.next }))), panel);
+  const total = el('b', { class: 'total', role: 'status' });
+  page.append(el('div', { class: 'split' }, el('section', { class: 'card', 'aria-label': 'Entries' }, scanWarning(listing.way),
+    !isSearch(where) ? null : el('p', { class: 'found quiet' }, total, ...describeSearch(where), el('a', { href: to('files', { ...where, ...NO_SEARCH }) }, 'Clear the search')),
+    rows.size === 0 ? el('p', { class: 'quiet' }, emptyText(listing, where, from)) : entries,
+    pager(from === null ? null : to('files', where), listing.next === null ? null : to('files', { ...where, [position]: listing.next }))), panel),
+  isSearch(where) ? offeredSql(where.mount, listing.sql) : '');
+  await Promise.all([query.has('select') ? select(query.get('select'), false) : null, showSizes(listing, where, rows, signal),
+    isSearch(where) && rows.size > 0 ? listing.total().then((text) => total.append(`${text} `, listing.coverage.markOfTotal() ?? '')) : null]);
+}
+
+function isShownImage(item) {
+  return item.stat.type === 'FILE' && isImage(item.name);
+}
+
+function compareFile(listing, where, signal) {
+  const title = (version) => (version === null ? 'Latest' : versionOptions(listing.snapshots, version).find(([one]) => one === version)[1]);
+  return comparison([[where.old ?? where.path, where.since], [where.path, where.at]]
+    .map(([path, at], i) => ({ file: { mount: where.mount, path, at }, title: `${i === 0 ? 'Before' : 'After'}: ${title(at)}` })), signal);
 }
 
 export async function files(page, query, signal) {
   const wanted = { mount: query.get('mount'), path: query.get('path'), at: query.get('at') };
+  const view = viewOf(query);
+  const order = isSearch(view) || query.has('since') ? {} : { sort: view.sort, order: view.order, after: query.get('after') };
+  if (order.after) {
+    integer(order.after.split(':')[0]);
+  }
   let listing;
   try {
-    listing = await ask('browse', { ...wanted, inode: query.get('inode'), from: query.get('from') }, { signal });
+    listing = await ask('browse', { ...wanted, inode: query.get('inode'), from: query.get('from'), ...order }, { signal });
   } catch (error) {
     if (error.status !== 400 && error.status !== 404) {
       throw error;
     }
     page.append(el('h1', {}, 'Files'), notice('problem', error.message, el('p', { class: 'links' },
       wanted.at === null ? null : el('a', { href: to('files', { ...wanted, at: null }) }, 'Show the latest version'),
+      order.sort || order.order ? el('a', { href: to('files', wanted) }, 'List the directory by name') : null,
       el('a', { href: to('files') }, 'Go to the top'))));
     return;
   }
   const isDirectory = listing.details === null || listing.details.stat.type === 'DIRECTORY';
   const where = {
-    mount: listing.mount, path: listing.details?.path ?? null, at: wanted.at, since: isDirectory && listing.details !== null ? query.get('since') : null,
-    ...viewOf(listing.details === null ? new URLSearchParams() : query),
+    mount: listing.mount, path: listing.details?.path ?? null, at: wanted.at, since: listing.details === null ? null : query.get('since'),
+    old: isDirectory ? null : query.get('old'), view: query.get('view') === 'images' ? 'images' : null, ...view,
   };
+  const isListed = isDirectory && where.since === null;
+  let warnings = [];
   let problem = null;
-  if (isDirectory && where.since === null && isComputed(where)) {
+  if (isListed && isSearch(where)) {
     try {
-      Object.assign(listing, await computedPage(where, query.get('after'), signal));
+      listing.coverage = await Coverage.read(where, signal);
+      Object.assign(listing, await searchPage(where, listing, listing.coverage, query.get('after'), signal));
+      warnings = [listing.coverage.warning(), ...(where.time === 'atime' ? listing.coverage.accessTimeWarnings() : [])].filter((one) => one !== null);
     } catch (error) {
       problem = notice('problem', shown(error.message), el('p', { class: 'links' },
-        el('a', { href: to('files', { ...where, sort: null, order: null, search: null }) }, 'List the directory by name')));
+        el('a', { href: to('files', { ...where, ...NO_SEARCH, sort: null, order: null }) }, 'List the directory by name')));
     }
   }
+  const search = searchForms(where);
   page.append(el('h1', { class: 'unseen' }, 'Files'),
-    el('div', { class: 'tools' }, crumbs(listing, (path) => to('files', { ...where, path, search: null })),
+    el('div', { class: 'tools' }, crumbs(listing, (path) => to('files', { ...where, ...NO_SEARCH, path, old: null, view: null })),
       isDirectory ? relatedPages('files', where.mount, where.path) : null, mountChoice('files', listing)),
     el('div', { class: 'tools' }, ...versionChoices(listing, where),
       where.at === null ? null : el('span', { class: 'badge past' }, 'Historical version'), el('span', { class: 'grow' }), directoryAction(listing, where)),
-    el('div', { class: 'tools finders' }, isDirectory && listing.details !== null ? searchField(where) : null, isDirectory ? jump(where) : null));
+    ...(isDirectory ? [el('div', { class: 'tools finders' }, search.field, search.toggle, jump(where),
+      isListed && (where.view !== null || listing.items.some(isShownImage))
+        ? segments('view', 'View', [['list', 'List'], ['images', 'Images']], where.view ?? 'list', (chosen) => {
+          location.hash = to('files', { ...where, from: query.get('from'), after: query.get('after'), view: chosen === 'list' ? null : chosen });
+        }) : null), search.filters] : []), ...warnings);
   if (problem !== null) {
     page.append(problem);
-  } else if (!isDirectory) {
-    page.append(el('section', { class: 'card details', 'aria-label': 'Attributes' }, ...details(listing.details, changes(where, listing.details, signal))));
+  } else if (isListed) {
+    await directory(page, listing, where, query, signal);
   } else if (where.since === null) {
-    page.append(directory(listing, where, query, signal));
+    page.append(el('section', { class: 'card details', 'aria-label': 'Attributes' }, ...details(listing.details, where, false, signal)));
   } else {
-    const card = el('section', { class: 'card differences', 'aria-label': 'Comparison' }, el('p', { class: 'quiet' }, 'Comparing…'));
-    page.append(card);
-    card.replaceChildren(...await differences(where, query.get('skip'), signal).catch((error) => [notice('problem', error.message)]));
+    const area = el('section', { class: isDirectory ? 'card differences' : 'stack', 'aria-label': 'Comparison' }, el('p', { class: 'quiet' }, 'Comparing…'));
+    page.append(area);
+    area.replaceChildren(...await (isDirectory ? differences(where, query.get('skip'), signal) : compareFile(listing, where, signal))
+      .catch((error) => [notice('problem', shown(error.message))]));
   }
 }

@@ -1,9 +1,11 @@
 // The growth of a directory over the snapshots of a schedule.
 
+import { linked } from './breakdown.js';
 import { Chart } from './chart.js';
 import { grid, name, offeredSql } from './controls.js';
 import { el, notice, to } from './page.js';
 import { read } from './query.js';
+import { filesLink } from './search.js';
 import { scheduledAt } from './snapshots.js';
 import { count, date } from './text.js';
 import { growthQuery, MEASURES, signed } from './usage.js';
@@ -32,10 +34,12 @@ export async function growth(area, view, snapshots, signal) {
     const total = known.length < 2 ? '' : `: ${signed(known.at(-1).value - known[0].value, format)} since the first`;
     const chart = new Chart(`${count(points.length, 'scheduled snapshot', 'scheduled snapshots')}${total}`, format, [{ name: heading, of: 'value' }], view.measure === 'files' ? 10 : 2);
     chart.updateRange({ at: points.map((point) => point.at), series: { value: points.map((point) => point.value) } });
+    const filesAt = (point) => filesLink({ mount: view.mount, path: view.path, at: point.version });
+    chart.onChoose((step) => { location.hash = filesAt(points[step]); });
     const change = (point, i) => (i === 0 || point.value === null || points[i - 1].value === null ? '' : signed(point.value - points[i - 1].value, format));
     parts = [chart.element, el('details', {}, el('summary', {}, 'Values'), grid('Scheduled snapshots', [['Snapshot'], ['Taken'], [heading, 'number'], ['Change', 'number']],
       points.map((point, i) => [el('a', { href: to('space', { ...view.address, since: point.version }), title: 'Compare with this snapshot' }, name(point.label)),
-        date(point.at), point.value === null ? 'unknown' : format(point.value), change(point, i)]).reverse()))];
+        date(point.at), point.value === null ? 'unknown' : linked(filesAt(point), format(point.value)), change(point, i)]).reverse()))];
   } catch (error) {
     parts = [notice('problem', name(error.message))];
   }

@@ -79,7 +79,8 @@ function address(name, query) {
   return url;
 }
 
-export async function ask(name, query = {}, options = {}) {
+/** Returns the response of a request, or throws the server's error. */
+export async function request(name, query = {}, options = {}) {
   let response;
   try {
     response = await fetch(address(name, query), { ...options, headers: { ...options.headers, 'X-NoKV-Secret': secret.get() ?? 'none' } });
@@ -102,7 +103,11 @@ export async function ask(name, query = {}, options = {}) {
   if (!response.ok) {
     throw new Refusal(response.status, (await response.text()).trim());
   }
-  return response.json();
+  return response;
+}
+
+export async function ask(name, query, options) {
+  return (await request(name, query, options)).json();
 }
 
 /** A box with a sentence. @param kind problem, warning or note */

@@ -1,5 +1,6 @@
 // The results and errors of the SQL page.
 
+import { save } from './bytes.js';
 import { name } from './controls.js';
 import { csv } from './csv.js';
 import { el, notice } from './page.js';
@@ -10,9 +11,7 @@ const MAX_CELL_CHARACTERS = 2000;
 const EXCERPT_CHARACTERS = 80;
 
 function download(result) {
-  const href = URL.createObjectURL(new Blob([csv(result)], { type: 'text/csv;charset=utf-8' }));
-  el('a', { href, download: 'result.csv' }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60000);
+  save(new Blob([csv(result)], { type: 'text/csv;charset=utf-8' }), 'result.csv');
 }
 
 function cell(value, column) {

@@ -1,7 +1,7 @@
 // The review of a draft. It shows one version of the draft and merges that version, so that later changes are not published unseen.
 
 import { crumbs, icon, incomplete, listCard, name, offeredSql } from './controls.js';
-import { action, choice } from './dialog.js';
+import { action, actions, choice } from './dialog.js';
 import { el, notice, to } from './page.js';
 import { integer, literal, pathOf, read, visibleLiteral, write } from './query.js';
 import { bytes, count } from './text.js';
@@ -52,9 +52,12 @@ function changesCard(draft, version, rows, total) {
   const size = (row, value) => (value === null || row.type === 'DIRECTORY' ? '' : bytes(Number(value)));
   const place = (row) => (row.kind === 'REMOVED' ? relative(row.relative_path)
     : el('a', { href: to('files', { mount: draft.mount, path: `${draft.path}/${row.relative_path}`, at: version }) }, relative(row.relative_path)));
+  const compare = (row) => (row.kind !== 'CHANGED' || row.type !== 'FILE' || draft.base_path === null ? null : actions(el('a', {
+    href: to('files', { mount: draft.mount, path: `${draft.path}/${row.relative_path}`, at: version, since: draft.base_version, old: `${draft.base_path}/${row.relative_path}` }),
+  }, 'Compare')));
   return listCard('Changes', 'The draft has no changes since it was created or last merged.',
-    [['Path', 'long'], ['Change'], ['Size before', 'number'], ['Size after', 'number'], ['Changed attributes']],
-    rows.map((row) => [el('span', {}, icon(row.type), place(row)), badge(row.kind), size(row, row.size_before), size(row, row.size_after), (row.changes ?? '').replaceAll(',', ', ')]),
+    [['Path', 'long'], ['Change'], ['Size before', 'number'], ['Size after', 'number'], ['Changed attributes'], ['Actions', 'number']],
+    rows.map((row) => [el('span', {}, icon(row.type), place(row)), badge(row.kind), size(row, row.size_before), size(row, row.size_after), (row.changes ?? '').replaceAll(',', ', '), compare(row)]),
     total > rows.length ? notice('warning', `Only the first ${count(rows.length)} of ${count(total)} changes are shown. The SQL below lists all of them.`) : null);
 }
 

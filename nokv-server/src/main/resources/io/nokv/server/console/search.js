@@ -1,45 +1,171 @@
-// Sorted listings and searches of the file browser. The server reads the whole directory or tree, and returns one page.
+// The search of the file browser, which is a query of the table files, and the sizes of directories.
 
-import { integer, literal, read } from './query.js';
+import { name } from './controls.js';
+import { ask, el, to } from './page.js';
+import { integer, literal, read, visibleLiteral } from './query.js';
+import { bytes, count } from './text.js';
+import { isOfAccount, totalsQuery } from './usage.js';
 
 const PAGE_SIZE = 100;
 const COLUMNS = { size: 'size', modified: 'mtime_ns' };
+const SIZE = '\\s*(\\d+(?:\\.\\d+)?)\\s*(?:([kKmMgGtTpP])i?)?[bB]?\\s*';
+/** The parameters of a search. `find` is `below` for all files of the tree, or `here` for those of the directory. `untimed` selects the files without an access time. */
+const FILTERS = ['search', 'find', 'larger', 'smaller', 'older', 'newer', 'time', 'untimed', 'owner', 'group', 'extension'];
+export const NO_SEARCH = Object.fromEntries(FILTERS.map((key) => [key, null]));
 
-/** Returns the order and the search text of an address. A null `sort` means by name. */
+/** Returns the order and the filters of an address. A null `sort` means by name, and an empty `extension` selects the files without one. */
 export function viewOf(query) {
   const sort = query.get('sort');
-  return { sort: Object.hasOwn(COLUMNS, sort) ? sort : null, order: query.get('order') === 'desc' ? 'desc' : null, search: query.get('search') || null };
+  return {
+    sort: Object.hasOwn(COLUMNS, sort) ? sort : null, order: query.get('order') === 'desc' ? 'desc' : null,
+    ...Object.fromEntries(FILTERS.map((key) => [key, query.get(key) || null])), extension: query.get('extension'), time: query.get('time') === 'atime' ? 'atime' : null,
+  };
 }
 
-/** Returns whether the view differs from the stored order of a directory. */
-export function isComputed({ sort, order, search }) {
-  return sort !== null || order !== null || search !== null;
+function hasFilters(view) {
+  return FILTERS.some((key) => key !== 'search' && key !== 'time' && view[key] !== null);
+}
+
+export function isSearch(view) {
+  return view.search !== null || hasFilters(view);
+}
+
+/** Returns the address of the files below a directory that pass some filters, the largest first. */
+export function filesLink(filters) {
+  return to('files', { find: 'below', ...filters, sort: 'size', order: 'desc' });
+}
+
+/** Passes the index and the size of each directory to `show` as the server sums them. A size is null if it is unknown. */
+export async function readSizes({ mount, at }, inodes, signal, show) {
+  for (let done = 0; done < inodes.length;) {
+    for (const size of await ask('sizes', { mount, at, inodes: inodes.slice(done, done + PAGE_SIZE).join(',') }, { signal })) {
+      show(done++, size);
+    }
+  }
+}
+
+function parseSize(text) {
+  const [, number, unit] = new RegExp(`^${SIZE}$`).exec(text) ?? [];
+  if (number === undefined) {
+    throw new Error(`“${text}” is not a size, such as 500M or 1.5 GiB.`);
+  }
+  return Math.round(Number(number) * 1024 ** (unit === undefined ? 0 : 'KMGTP'.indexOf(unit.toUpperCase()) + 1));
+}
+
+function isPattern(search) {
+  return /[*?]/.test(search);
+}
+
+function nameCondition(search) {
+  if (!isPattern(search)) {
+    return `strpos(lower(name), lower(${visibleLiteral(search)})) > 0`;
+  }
+  return search.includes('/') ? `path_matches(lower(path), lower(${visibleLiteral(search.startsWith('/') ? search : `**/${search}`)}))`
+    : `path_matches('/' || lower(name), lower(${visibleLiteral(`/${search}`)}))`;
+}
+
+/** Directories have no size or age of their own that a user would search for. */
+function isOfFiles(where) {
+  return hasFilters(where) || where.sort === 'size';
+}
+
+/** Returns the FROM and WHERE clauses of a search. */
+function clauses(where, { tree, details }, coverage) {
+  const { at, search, find, larger, smaller, older, newer, untimed, owner, group, extension } = where;
+  const time = where.time ?? 'mtime';
+  const isInTrash = `${tree}/`.startsWith('/.trash/');
+  const conditions = [
+    tree === null || tree === '/' || isInTrash ? null : `starts_with(path, ${visibleLiteral(`${tree}/`)})`,
+    find === 'here' && details !== null ? `parent = ${integer(details.stat.inode)}` : null,
+    isOfFiles(where) ? "type <> 'DIRECTORY'" : null,
+    larger === null ? null : `size >= ${integer(parseSize(larger))}`, smaller === null ? null : `size <= ${integer(parseSize(smaller))}`,
+    older === null ? null : `${time} <= now() - INTERVAL '${integer(older)} days'`, newer === null ? null : `${time} > now() - INTERVAL '${integer(newer)} days'`,
+    untimed !== null ? `NOT (${coverage.hasAccessTime()})` : time === 'atime' && (older ?? newer) !== null ? coverage.hasAccessTime() : null,
+    owner === null ? null : isOfAccount('owner', owner), group === null ? null : isOfAccount('group', group),
+    extension === null ? null : extension === '' ? 'extension IS NULL' : `extension = ${visibleLiteral(extension)}`,
+    search === null ? null : nameCondition(search)].filter((condition) => condition !== null);
+  // The table files omits the trash, and SUBTREE has no facts of the source.
+  return `FROM ${isInTrash ? `(SELECT *, CAST(NULL AS VARCHAR) AS owner_name, CAST(NULL AS VARCHAR) AS group_name, CAST(NULL AS BIGINT) AS allocated_bytes
+  FROM SUBTREE(${visibleLiteral(tree)}${at === null ? '' : `, snapshot => ${integer(at)}`})) t` : `files${at === null ? '' : ` FOR VERSION AS OF ${integer(at)}`}`}`
+    + `\nWHERE ${conditions.join('\n  AND ')}`;
 }
 
 /**
- * Returns one page of items, and the position of the next page or null.
+ * Returns one page of a search: its `items`, the position of the `next` page or null, the `sql` for all matches, and a function for their `total`.
  *
- * @param after the position that the previous page returned: the sorted value, a colon, and the name or path; null for the first page
+ * @param after the position that the previous page returned: the values of its last row's sort keys, separated by colons; null for the first page
+ * @param coverage needed only for a search by access time
  */
-export async function computedPage({ mount, path, at, sort, order, search }, after, signal) {
-  const key = search === null ? 'name' : 'path';
-  const column = sort === null ? null : COLUMNS[sort];
-  const [direction, beyond] = order === null ? ['ASC', '>'] : ['DESC', '<'];
-  const conditions = search === null ? [] : [`strpos(lower(name), lower(${literal(search)})) > 0`];
-  if (after !== null) {
-    const [value, last] = after.split(/:(.*)/s);
-    const later = `${key} ${beyond} ${literal(last ?? '')}`;
-    conditions.push(column === null ? later : `(${column} ${beyond} ${integer(value)} OR ${column} = ${integer(value)} AND ${later})`);
-  }
-  const [rows] = await read(mount, signal, `SELECT ${key}, type, size, mode, uid, gid, mtime_ns`
-    + ` FROM ${search === null ? 'READDIRPLUS' : 'SUBTREE'}(${literal(path)}${at === null ? '' : `, snapshot => ${integer(at)}`})`
-    + `${conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`}`
-    + ` ORDER BY ${column === null ? '' : `${column} ${direction}, `}${key} ${direction} LIMIT ${PAGE_SIZE + 1}`);
-  const prefix = path === '/' ? '/' : `${path}/`;
-  const items = rows.slice(0, PAGE_SIZE).map((row) => {
-    const full = search === null ? prefix + row.name : row.path;
-    return { name: full.startsWith(prefix) ? full.slice(prefix.length) : full, path: full, stat: { ...row, mode: Number(row.mode), target: null } };
-  });
+export async function searchPage(where, listing, coverage, after, signal) {
+  const [direction, beyond] = where.order === null ? ['ASC', '>'] : ['DESC', '<'];
+  const from = clauses(where, listing, coverage);
+  // A condition on the path would need a walk instead of a scan.
+  const keys = where.sort === null ? ['path'] : [COLUMNS[where.sort], 'parent', 'name'];
+  const order = `ORDER BY ${keys.map((key) => `${key} ${direction}`).join(', ')}`;
+  const values = after?.split(':') ?? [];
+  const later = (i) => (i === keys.length - 1 ? `${keys[i]} ${beyond} ${literal(values.slice(i).join(':'))}`
+    : `(${keys[i]} ${beyond} ${integer(values[i])} OR ${keys[i]} = ${integer(values[i])} AND ${later(i + 1)})`);
+  const [rows] = await read(where.mount, signal, `SELECT path, parent, name, inode, type, size, mode, uid, gid, owner_name, group_name, mtime_ns, atime_ns ${from}`
+    + `${after === null ? '' : ` AND ${later(0)}`} ${order} LIMIT ${PAGE_SIZE + 1}`);
+  const prefix = listing.tree === null ? '' : listing.tree === '/' ? '/' : `${listing.tree}/`;
   const last = rows[PAGE_SIZE - 1];
-  return { items, next: rows.length > PAGE_SIZE ? `${column === null ? '' : last[column]}:${last[key]}` : null };
+  return {
+    items: rows.slice(0, PAGE_SIZE).map((row) => ({
+      name: row.path.slice(prefix.length), path: row.path, stat: { ...row, mode: Number(row.mode), target: null, scan: 'READ' },
+    })),
+    next: rows.length > PAGE_SIZE ? keys.map((key) => last[key]).join(':') : null,
+    sql: `SELECT path, size, mtime, owner_name\n${from}\n${order}`,
+    total: async () => {
+      const sizes = [...new Map(rows.filter((row) => row.type !== 'DIRECTORY').map((row) => [row.inode, Number(row.size)])).values()];
+      // If the page has all matches, a second scan is not needed.
+      const [[{ files, bytes: size }]] = after === null && rows.length <= PAGE_SIZE ? [[{ files: sizes.length, bytes: sizes.reduce((all, one) => all + one, 0) }]]
+        : await read(where.mount, signal, totalsQuery(null, 'apparent', `${from}${isOfFiles(where) ? '' : " AND type <> 'DIRECTORY'"}`));
+      return `${bytes(Number(size))} in ${count(Number(files), 'file', 'files')}`;
+    },
+  };
+}
+
+/** Returns the parts of a sentence that describes a search. */
+export function describeSearch(where) {
+  const { search, find, larger, smaller, older, newer, untimed, owner, group, extension } = where;
+  const verb = where.time === 'atime' ? 'accessed' : 'modified';
+  const parts = [search === null ? null : [isPattern(search) ? 'matching “' : 'with “', name(search), isPattern(search) ? '”' : '” in the name'],
+    extension === null ? null : extension === '' ? ['without an extension'] : ['with the extension ', name(`.${extension}`)],
+    larger === null ? null : [`of at least ${bytes(parseSize(larger))}`], smaller === null ? null : [`of at most ${bytes(parseSize(smaller))}`],
+    older === null ? null : [`last ${verb} over ${count(Number(older), 'day', 'days')} ago`], newer === null ? null : [`${verb} within ${count(Number(newer), 'day', 'days')}`],
+    untimed === null ? null : ['whose last access is unknown'], owner === null ? null : ['of the owner ', name(owner)], group === null ? null : ['of the group ', name(group)]];
+  return [`${isOfFiles(where) ? 'Files' : 'Entries'} in ${where.path === null ? 'your directories' : find === 'here' ? 'this directory' : 'this directory and below it'}`,
+    ...parts.filter((part) => part !== null).flatMap((part) => [', ', ...part]), '. '];
+}
+
+/** Returns the search field, and the form with the other filters. Each submits both. */
+export function searchForms(where) {
+  const inputs = {};
+  const input = (key, attributes) => {
+    inputs[key] = el('input', { id: key, type: 'text', spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off', value: where[key], ...attributes });
+    return inputs[key];
+  };
+  const onsubmit = (event) => {
+    event.preventDefault();
+    location.hash = to('files', { ...where, since: null, untimed: null, ...Object.fromEntries(Object.entries(inputs).map(([key, { value }]) => [key, value || null])) });
+  };
+  const entry = (label, control) => el('label', { class: 'entry' }, label, control);
+  const [size, days] = [{ pattern: SIZE, title: 'A size, such as 500M or 1.5 GiB' }, { inputmode: 'numeric', pattern: '[0-9]{1,5}', title: 'A number of days' }];
+  inputs.time = el('select', { id: 'time' }, el('option', { value: '' }, 'last modified'), el('option', { value: 'atime', selected: where.time === 'atime' }, 'last accessed'));
+  const filters = el('form', { id: 'filters', class: 'card filters', 'aria-label': 'Filters', hidden: ['larger', 'smaller', 'older', 'newer', 'owner'].every((key) => where[key] === null), onsubmit },
+    entry('At least', input('larger', { ...size, placeholder: 'e.g. 1G' })), entry('At most', input('smaller', size)), entry('Age since', inputs.time),
+    entry('Over (days)', input('older', days)), entry('Under (days)', input('newer', days)), entry('Owner', input('owner', { placeholder: 'name or uid' })),
+    el('button', { type: 'submit', class: 'primary' }, 'Search'));
+  const toggle = el('button', {
+    type: 'button', class: 'plain', 'aria-controls': 'filters', 'aria-expanded': String(!filters.hidden),
+    onclick: () => {
+      filters.hidden = !filters.hidden;
+      toggle.setAttribute('aria-expanded', String(!filters.hidden));
+    },
+  }, 'Filters');
+  return {
+    filters, toggle,
+    field: el('form', { role: 'search', onsubmit },
+      input('search', { type: 'search', placeholder: 'Search, such as *.ckpt', 'aria-label': 'Search for a part of a name or a pattern, in this directory and below it' })),
+  };
 }

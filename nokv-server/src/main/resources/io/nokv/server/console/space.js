@@ -1,10 +1,12 @@
 // The Space page, and its view of directories as a treemap and a table.
 
 import { scanWarning } from './details.js';
-import { breakdown, unknownAllocation } from './breakdown.js';
+import { bar, breakdown, linked, unknownAllocation } from './breakdown.js';
 import { crumbs, dropDown, mountChoice, offeredSql, relatedPages, segments, showAll } from './controls.js';
+import { Coverage, incompleteMark, unknownSize } from './coverage.js';
 import { growth } from './growth.js';
 import { ask, el, to, visitor } from './page.js';
+import { filesLink } from './search.js';
 import { versionOptions } from './snapshots.js';
 import { bytes, count, percent, shown } from './text.js';
 import { squarify } from './treemap.js';
@@ -40,11 +42,14 @@ class Sum {
   }
 
   /** What there is to show, the largest first. */
-  items(key, address) {
-    const { path } = this.page;
+  items(key, { address, coverage }) {
+    const { mount, path } = this.page;
+    const join = (directory, name) => (directory === null ? name : `${directory === '/' ? '' : directory}/${name}`);
+    const list = (filters) => (visitor.mayAct ? filesLink({ mount, path, ...filters }) : null);
     const items = this.parts.map((part) => ({
-      ...part, kind: 'directory',
-      href: to('space', { ...address, path: path === null ? part.name : `${path === '/' ? '' : path}/${part.name}` }),
+      ...part, kind: 'directory', href: part.denied ? null : to('space', { ...address, path: join(path, part.name) }),
+      list: part.denied ? null : list({ path: join(path, part.name) }), isIncomplete: coverage.mark(join(coverage.path, part.name), part.scan) !== null,
+      unknown: part.denied ? 'no access' : part.bytes < 0 ? 'too large to sum' : unknownSize(part.scan, part.files, part.directories),
     }));
     if (this.own) {
       // The total of the root does not include the trash.
@@ -53,11 +58,13 @@ class Sum {
       const size = this.own.bytes >= 0 ? this.own.bytes : this.page.next !== null ? 0 : Math.max(0, this.own.total - this.total('bytes') + trash);
       const named = key === 'bytes' ? this.files.slice(0, this.own.files) : [];
       const others = Math.max(0, size - named.reduce((all, file) => all + file.bytes, 0));
-      items.push(...named.map((file) => ({ ...file, kind: 'file', files: 1, directories: 0 })));
+      items.push(...named.map((file) => ({
+        ...file, kind: 'file', files: 1, directories: 0, href: visitor.mayAct ? to('files', { mount, path: join(path, file.name) }) : null,
+      })));
       if (this.own.files > named.length) {
         items.push({
           kind: 'own', name: named.length > 0 ? 'Other files in this directory' : 'Files in this directory', files: this.own.files - named.length,
-          directories: 0, bytes: others,
+          directories: 0, bytes: others, href: list({ find: 'here' }), list: list({ find: 'here' }),
         });
       } else if (others > 0) {
         items.push({ kind: 'own', name: 'The directory itself', files: 0, directories: 0, bytes: others });
@@ -76,7 +83,7 @@ function label(item) {
 
 /** The largest ones; what is too small to be seen together. */
 function tiles(items, key) {
-  const some = items.filter((item) => item[key] > 0);
+  const some = items.filter((item) => item[key] > 0 && !item.unknown);
   const total = some.reduce((sum, item) => sum + item[key], 0);
   const large = some.filter((item, i) => i < MOST_TILES && item[key] > total / 2000);
   const small = some.slice(large.length);
@@ -94,7 +101,7 @@ function tiles(items, key) {
 function tile(item, place, box, share, amount) {
   const element = el(item.href ? 'a' : 'div', {
     class: `tile ${item.kind} ${share > 0.2 ? 'large' : share > 0.05 ? 'middle' : ''}`, href: item.href,
-    title: `${label(item)}: ${amount}, ${percent(share)}`,
+    title: `${label(item)}: ${amount}, ${percent(share)}${item.isIncomplete ? ', incomplete' : ''}`,
   });
   const style = element.style;
   style.left = `${place.x / box.width * 100}%`;
@@ -105,19 +112,17 @@ function tile(item, place, box, share, amount) {
   const isNamed = place.w > 44 && place.h > 26;
   element.classList.toggle('tiny', !isNamed);
   element.append(el('b', { class: isNamed ? null : 'unseen' }, el('bdi', {}, label(item))), ' ',
-    el('span', { class: place.w > 68 && place.h > 46 ? null : 'unseen' }, amount));
+    el('span', { class: place.w > 68 && place.h > 46 ? null : 'unseen' }, amount, item.isIncomplete ? ', incomplete' : null));
   return element;
 }
 
 function rows(items, key, total) {
   return items.slice(0, MOST_ROWS).map((item) => {
-    const share = el('i', {});
-    share.style.width = `${total > 0 ? item[key] / total * 100 : 0}%`;
     const name = el('bdi', {}, label(item));
-    return el('tr', { class: item.kind }, el('th', { scope: 'row' }, item.href ? el('a', { href: item.href }, name) : name),
-      el('td', {}, item.bytes < 0 ? 'too large to sum' : bytes(item.bytes)),
-      el('td', { class: 'share', 'aria-hidden': 'true' }, share),
-      el('td', {}, count(item.files)), el('td', { class: 'wide' }, count(item.directories)));
+    return el('tr', { class: item.kind }, el('th', { scope: 'row' }, item.href ? el('a', { href: item.href }, name) : name, item.isIncomplete && !item.unknown ? incompleteMark() : null),
+      el('td', {}, item.unknown ?? bytes(item.bytes)), bar(item.unknown ? 0 : item[key], total, item.list ?? item.href ?? null),
+      el('td', {}, item.unknown ? 'unknown' : linked(item.files > 0 ? item.list ?? null : null, count(item.files))),
+      el('td', { class: 'wide' }, item.unknown ? 'unknown' : count(item.directories)));
   });
 }
 
@@ -130,7 +135,7 @@ async function directories(area, view, sum, where, signal) {
   const amount = el('p', { class: 'big', role: 'status' });
   const more = el('p', { class: 'quiet' });
   const draw = () => {
-    const items = sum.items(key, view.address);
+    const items = sum.items(key, view);
     const chosen = tiles(items, key);
     const box = { width: map.clientWidth || 1, height: map.clientHeight || 1 };
     const places = squarify(chosen.shown.map((item) => item[key]), box.width, box.height);
@@ -151,13 +156,16 @@ async function directories(area, view, sum, where, signal) {
       ? [{ bytes: sum.own.total, files: sum.own.total_files }, ...sum.parts.filter((part) => sum.page.path === '/' && part.name === '.trash')] : items;
     const files = counted.reduce((all, item) => all + item.files, 0);
     amount.replaceChildren(bytes(counted.reduce((all, item) => all + Math.max(0, item.bytes), 0)),
-      el('small', {}, ` in ${count(files, 'file', 'files')}${sum.page.next === null || counted !== items ? '' : ' so far'}`));
+      el('small', {}, ' in ', linked(visitor.mayAct ? filesLink({ mount: view.mount, path: view.path }) : null, count(files, 'file', 'files')),
+        sum.page.next === null || counted !== items ? '' : ' so far'),
+      view.coverage.markOfTotal() ?? (scanWarning(sum.page.way) !== null || items.some((item) => item.isIncomplete) ? incompleteMark() : ''));
   };
   const query = view.path !== null ? viewQuery(view) : sum.parts.map((part) => viewQuery({ ...view, path: part.name })).join(';\n');
   area.append(amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
-    el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, key === 'files' ? MEASURES.apparent.heading : heading), el('td', { class: 'share' }),
+    el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, key === 'files' ? MEASURES.apparent.heading : heading), el('td', { class: 'share wide' }),
       el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), showAll(), more), offeredSql(view.mount, query));
   const resized = new ResizeObserver(() => requestAnimationFrame(draw));
+  draw();
   resized.observe(map);
   signal.addEventListener('abort', () => resized.disconnect());
   while (sum.page.next !== null) {
@@ -198,19 +206,20 @@ export async function space(page, query, signal) {
   // The other views are queries of the table files, which omits the trash.
   const hasQueries = visitor.mayAct && !`${path}/`.startsWith('/.trash/');
   const only = Object.keys(ACCOUNTS).filter((kind) => hasQueries && query.has(kind)).map((kind) => [kind, query.get(kind)]);
-  const covering = hasQueries && path !== null && only.length === 0 ? await ask('snapshots', { mount, path }, { signal }) : null;
+  const [coverage, covering] = await Promise.all([Coverage.read({ mount, path }, signal),
+    hasQueries && path !== null && only.length === 0 ? ask('snapshots', { mount, path }, { signal }) : null]);
   const address = {
     mount, path, measure, by: hasQueries ? known('by', GROUPINGS) : null, time: query.get('time') === 'atime' ? 'atime' : null,
     since: covering === null ? null : query.get('since'), ...Object.fromEntries(only),
   };
   const view = {
-    address, only, mount, path: covering?.path ?? path, measure: measure ?? 'apparent', by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
+    address, only, mount, coverage, path: coverage.path, measure: measure ?? 'apparent', by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
   };
   const area = el('div', { class: 'page usage' });
   const chart = covering === null ? null : el('section', { class: 'stack growth', 'aria-label': 'Growth' });
   page.append(el('h1', { class: 'unseen' }, 'Space'),
     el('div', { class: 'tools' }, crumbs(sum.page, (other) => to('space', { ...address, path: other })), relatedPages('space', mount, path), mountChoice('space', sum.page)),
-    controls(view, covering?.snapshots ?? [], hasQueries), scanWarning(sum.page.way) ?? '',
+    controls(view, covering?.snapshots ?? [], hasQueries), scanWarning(sum.page.way) ?? '', coverage.warning() ?? '',
     ...only.map(([kind, value]) => el('p', { class: 'only quiet' }, `Only the files of the ${kind} `, el('bdi', {}, shown(value)), '. ',
       el('a', { href: to('space', { ...address, [kind]: null }) }, 'Show all files'))), area, chart ?? '');
   await Promise.all([view.by === 'directory' && view.since === null && only.length === 0 ? directories(area, view, sum, where, signal) : breakdown(area, view, signal),

@@ -12,22 +12,53 @@ export const MEASURES = {
 
 /** The upper limits of the age groups in days, with their names. */
 const AGES = [[7, 'Under 7 days'], [30, '7 to 30 days'], [90, '30 to 90 days'], [365, '90 days to 1 year'], [1095, '1 to 3 years']];
-export const AGE_NAMES = [...AGES.map(([, name]) => name), 'Over 3 years'];
+export const UNKNOWN_AGE = 'Unknown';
+export const AGE_NAMES = [...AGES.map(([, name]) => name), 'Over 3 years', UNKNOWN_AGE];
+
+/** Returns the filters of a search for the files of an age group. */
+export function ageFilters(name) {
+  const i = AGE_NAMES.indexOf(name);
+  return name === UNKNOWN_AGE ? { untimed: 1 } : { older: AGES[i - 1]?.[0], newer: AGES[i]?.[0] };
+}
 
 export const GROUPINGS = { directory: 'Directory', owner: 'Owner', group: 'Group', extension: 'Extension', age: 'Age' };
 
 /** The groupings whose rows open a view of their own files. */
 export const ACCOUNTS = { owner: "coalesce(owner_name, 'uid ' || CAST(uid AS VARCHAR))", group: "coalesce(group_name, 'gid ' || CAST(gid AS VARCHAR))" };
 
-function key({ by, time, path }) {
+/** Returns the condition for the files of an owner or a group. `value` is a name, a number, or the label of a row such as `uid 7`. */
+export function isOfAccount(kind, value) {
+  const column = kind === 'owner' ? 'uid' : 'gid';
+  const [, prefix, id] = new RegExp(`^(${column} )?(\\d{1,10})$`).exec(value) ?? [];
+  const byName = `${kind}_name = ${visibleLiteral(value)}`;
+  return id === undefined ? byName : `(${byName} OR ${column} = ${integer(id)}${prefix === undefined ? '' : ` AND ${kind}_name IS NULL`})`;
+}
+
+function key({ by, time, path, coverage }) {
   const top = path === null || path === '/' ? '/' : `${path}/`;
   const depth = top.split('/').length - 1;
   return {
     ...ACCOUNTS,
     directory: `CASE WHEN depth > ${depth} THEN ${visibleLiteral(top)} || split_part(path, '/', ${depth + 1}) ELSE '' END`,
     extension: "coalesce(extension, '')",
-    age: `CASE\n${AGES.map(([days, name]) => `    WHEN ${time} > now() - INTERVAL '${days} days' THEN '${name}'\n`).join('')}    ELSE '${AGE_NAMES.at(-1)}' END`,
+    age: `CASE\n${time === 'atime' ? `    WHEN NOT (${coverage.hasAccessTime()}) THEN '${UNKNOWN_AGE}'\n` : ''}`
+      + `${AGES.map(([days, name]) => `    WHEN ${time} > now() - INTERVAL '${days} days' THEN '${name}'\n`).join('')}    ELSE '${AGE_NAMES.at(-2)}' END`,
   }[by];
+}
+
+/**
+ * Returns a query for the column `files` and a measure, in which a file with several names counts once. Only those files need the slower WITHIN DISTINCT.
+ *
+ * @param group an expression and the name of its column; null for one total
+ * @param from the clauses FROM and WHERE
+ */
+export function totalsQuery(group, measure, from) {
+  const { column, ofFile } = MEASURES[measure];
+  const grouping = group === null ? '' : '\nGROUP BY 1';
+  const part = (links, once) => `SELECT ${group === null ? '' : `${group.join(' AS ')},\n  `}count(*)${once} AS files${ofFile === null ? '' : `, sum(${ofFile})${once} AS ${column}`}\n`
+    + `${from} AND link_count ${links}${grouping}`;
+  return `SELECT ${group === null ? '' : `${group[1]}, `}sum(files) AS files${ofFile === null ? '' : `, sum(${column}) AS ${column}`} FROM (\n`
+    + `${`${part('<= 1', '')}\nUNION ALL\n${part('> 1', ' WITHIN DISTINCT (inode)')}`.replace(/^/gm, '  ')}\n) parts${grouping}`;
 }
 
 /** Returns the query for the groups of a view at a version, or at the latest one for null. Its columns are the grouping, `files` and the measure. */
@@ -37,12 +68,9 @@ function groups(view, version) {
     return `SELECT path AS directory, files${ofFile === null ? '' : `, ${column}`}\n`
       + `FROM DU(${visibleLiteral(view.path)}, 1${version === null ? '' : `, snapshot => ${integer(version)}`})`;
   }
-  // WITHIN DISTINCT counts a hard-linked file once.
-  return `SELECT ${key(view)} AS "${view.by}",\n  count(*) WITHIN DISTINCT (inode) AS files`
-    + `${ofFile === null ? '' : `,\n  sum(${ofFile}) WITHIN DISTINCT (inode) AS ${column}`}\n`
-    + `FROM files${version === null ? '' : ` FOR VERSION AS OF ${integer(version)}`}\n`
+  return totalsQuery([key(view), `"${view.by}"`], view.measure, `FROM files${version === null ? '' : ` FOR VERSION AS OF ${integer(version)}`}\n`
     + `WHERE type <> 'DIRECTORY'${view.path === null || view.path === '/' ? '' : ` AND starts_with(path, ${visibleLiteral(`${view.path}/`)})`}`
-    + `${view.only.map(([kind, value]) => `\n  AND ${ACCOUNTS[kind]} = ${visibleLiteral(value)}`).join('')}\nGROUP BY 1`;
+    + view.only.map(([kind, value]) => `\n  AND ${isOfAccount(kind, value)}`).join(''));
 }
 
 /** Returns the query of a view. A comparison has the columns `latest`, `earlier` and `growth` after the grouping. */

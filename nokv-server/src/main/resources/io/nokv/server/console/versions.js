@@ -14,6 +14,26 @@ function quiet(...text) {
   return el('p', { class: 'quiet' }, ...text);
 }
 
+/** Returns the parents of a version. Each kept one links to what the version has changed since. */
+function parents({ mount, path, may_compare: mayCompare }, one, isKept) {
+  return el('div', {}, ...one.parents.map((parent) => el('p', {}, isKept && parent.kept && mayCompare
+    ? el('a', { href: to('files', { mount, path, at: one.at, since: parent.at }), title: 'Show the changes from this parent' }, name(parent.label)) : name(parent.label))));
+}
+
+function retiredRow(directory, one) {
+  return [el('div', {}, name(one.label), ' ', el('span', { class: 'badge past' }, 'retired')), parents(directory, one, false), '', '', '', null];
+}
+
+/** Returns the table of the snapshots, and of the retired versions between them. It has a column of parents only if a version has one. */
+function snapshotsCard(directory, answer, held) {
+  const all = [...answer.snapshots, ...answer.retired].sort((a, b) => Number(BigInt(b.at) - BigInt(a.at)));
+  const hasParents = all.some((one) => one.parents.length > 0);
+  const shownOf = (cells) => cells.filter((_, i) => hasParents || i !== 1);
+  return listCard('Snapshots', 'This directory has no snapshots of its own.',
+    shownOf([['Label', 'long'], ['Parents', 'parents'], ['Created'], ['Size', 'number'], ['Expires'], ['Actions', 'number']]),
+    all.map((one) => shownOf(answer.retired.includes(one) ? retiredRow(directory, one) : snapshotRow(directory, one, held.get(`${one.root} ${one.at}`)))));
+}
+
 function snapshotRow(directory, one, held) {
   const { mount, path } = directory;
   const isOwn = one.root === directory.inode;
@@ -22,6 +42,7 @@ function snapshotRow(directory, one, held) {
     el('div', {}, el('a', { href: to('files', { mount, path, at: one.at, inode }) }, one.label === '' ? el('i', {}, 'Unlabeled') : name(one.label)), ' ',
       one.fixed ? el('span', { class: 'badge' }, 'fixed') : null, one.message === '' ? null : el('p', { class: 'message' }, name(one.message)),
       isOwn ? null : quiet('Taken of an earlier directory at this path.')),
+    parents(directory, one, true),
     el('div', {}, date(Number(one.created_millis)), one.author === '' ? null : quiet('by ', name(one.author))),
     el('div', {}, one.usage === null ? 'not summed' : bytes(Number(one.usage.bytes)), one.usage === null ? null : quiet(count(Number(one.usage.files), 'file', 'files')), held),
     one.expires_millis !== '0' ? date(Number(one.expires_millis)) : !Number.isNaN(scheduledAt(one.label)) && directory.isScheduled && !one.fixed ? 'By schedule' : 'Never',
@@ -87,7 +108,7 @@ function createDraft(directory) {
   return action('Create draft', null, () => ({
     title: 'Create a draft',
     text: ['A draft is a copy of ', el('b', {}, name(directory.path)), ' that you can change, review and merge back. No file contents are copied.'],
-    fields: [field('path', 'Path of the draft', { required: true, pattern: '/.+', title: 'An absolute path', value: `${editable(directory.path)}-draft` },
+    fields: [field('path', 'Path of the draft', { required: true, pattern: '/.+', title: 'An absolute path', value: editable(directory.draft_path) },
       'It must be new and outside the directory, and you must be allowed to write to its parent.')],
     confirm: 'Create draft',
     act: async ({ path }) => `Created the draft ${(await write(directory.mount, `SELECT draft_path FROM CREATE_DRAFT(${pathOf(directory)}, ${literal(path)})`))[0].draft_path}.`,
@@ -134,11 +155,12 @@ export async function versions(page, query, signal) {
   const directory = { ...answer.directory, mount, isScheduled: answer.schedule !== null };
   const { path } = directory;
   const held = new Map(answer.snapshots.map((one) => [`${one.root} ${one.at}`, el('div', {})]));
-  const snapshots = withAction(listCard('Snapshots', 'This directory has no snapshots of its own.', [['Label', 'long'], ['Created'], ['Size', 'number'], ['Expires'], ['Actions', 'number']],
-    answer.snapshots.map((one) => snapshotRow(directory, one, held.get(`${one.root} ${one.at}`)))), directory.may_snapshot ? takeSnapshot(directory) : null);
+  const snapshots = withAction(snapshotsCard(directory, answer, held), directory.may_snapshot ? takeSnapshot(directory) : null);
   snapshots.append(pager(query.has('before') ? to('versions', { mount, path }) : null, answer.next === null ? null : to('versions', { mount, path, before: answer.next })) ?? '');
   const drafts = withAction(listCard('Drafts', 'This directory has no drafts.', [['Draft', 'long'], ['Merges into', 'long'], ['Created'], ['Actions', 'number']],
-    answer.drafts.map((draft) => draftRow(mount, draft))), directory.may_draft ? createDraft(directory) : null);
+    answer.drafts.map((draft) => draftRow(mount, draft)),
+    directory.draft_path === null && directory.may_restore ? quiet('A draft must be outside this directory, where you may not write. Ask an administrator for a grant on another directory.') : null),
+  directory.draft_path === null ? null : createDraft(directory));
   // The root can have no drafts, and its page is mostly used to find the other directories.
   const cards = path === '/' ? [snapshots, scheduleCard(directory, answer.schedule)] : [drafts, snapshots, scheduleCard(directory, answer.schedule)];
   const below = answer.below.length === 0 ? [] : [belowCard(answer)];

@@ -9,7 +9,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import io.nokv.server.folders.Pointer;
 import io.nokv.server.folders.TrackedPath;
-import io.nokv.server.folders.VersionHistory;
+import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class LogCommand implements Callable<Integer> {
         try (TrackedSession session = new TrackedSession(where, terminal, S3Settings.DEFAULT)) {
             for (TrackedPath path : TrackedSession.require(argument, terminal.environment())) {
                 Pointer pointer = Pointer.read(path.pointerFile());
-                VersionHistory history = new VersionHistory(session.open(path, pointer));
+                VersionHistory history = session.open(path, pointer).history();
                 for (VersionHistory.Node node : history.nodes()) {
                     List<String> parents = node.parents().stream().map(history::nameOf).toList();
                     SnapshotInfo kept = node.snapshot();

@@ -11,7 +11,6 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import io.nokv.server.folders.Dataset;
 import io.nokv.server.folders.GitReferences;
-import io.nokv.server.folders.VersionHistory;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -99,7 +98,7 @@ public final class PruneCommand implements Callable<Integer> {
             // A pointer to another database says nothing about the same path in this one.
             if (dataset != null
                     && dataset.versions().stream().anyMatch(one -> named.getValue().contains(one.readVersion()))) {
-                List<SnapshotInfo> labels = new VersionHistory(dataset).unneeded(references.versions);
+                List<SnapshotInfo> labels = dataset.history().unneeded(references.versions);
                 List<Long> sizes = dataset.sizes(labels);
                 HeldSpace held = HeldSpace.ofBlobs(session.namespace(), place.mount());
                 for (int i = 0; i < labels.size(); i++) {

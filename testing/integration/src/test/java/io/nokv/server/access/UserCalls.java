@@ -233,7 +233,8 @@ final class UserCalls {
             "/debug/vars", "/debug/vars?names=true");
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
             "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt", "acls",
-            "unconfirmed", "source-problems", "backups", "restore", "versions", "snapshots", "consumers", "format");
+            "unconfirmed", "source-problems", "backups", "restore", "versions", "snapshots", "consumers", "format",
+            "sizes", "content", "sources", "coverage");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 

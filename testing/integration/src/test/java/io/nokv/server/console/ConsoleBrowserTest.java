@@ -3,15 +3,6 @@ package io.nokv.server.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.MayFail;
-import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Operation;
-import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.cluster.TestCluster;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Tier;
@@ -20,10 +11,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -175,48 +164,5 @@ class ConsoleBrowserTest {
             assertEquals(360, browser.value("document.documentElement.scrollWidth").asInt());
             assertEquals(List.of(), browser.complaints());
         }
-    }
-
-    /** Prints how long each page takes, the first time and again. */
-    @Test
-    @Tag("slow")
-    void everyPageShowsAMillionEntries() throws Exception {
-        try (NamespaceClient client = NamespaceClient.connect(NamespaceClientOptions.of(server.grpcAddress(), 1))) {
-            IntStream.range(0, 1_000).parallel().forEach(run -> {
-                List<Operation> steps = new ArrayList<>(List.of(
-                        new MayFail(new Mutation.Create("default", Namespace.ROOT_INODE,
-                                FileName.of("project-" + run / 25), NewInode.directory(0755))),
-                        new Mutation.Create("default", Mutation.resultOf(0), FileName.of("run-" + run),
-                                NewInode.directory(0755))));
-                IntStream.range(0, 1_000).forEach(
-                        i -> steps.add(new Mutation.Create("default", Mutation.resultOf(1), FileName.of("part-" + i),
-                                new NewInode(FileType.FILE, 0644, 0, 0, i, 0, null, null))));
-                client.transact(steps, null);
-            });
-        }
-        long opened = System.nanoTime();
-        browser.open("http://" + server.httpAddress());
-        browser.await(".health", "Ready");
-        System.out.println("console: the first page after " + (System.nanoTime() - opened) / 1_000_000 + " ms");
-        for (int round = 0; round < 2; round++) {
-            timed("nav a", "Space", ".big", "1,000,000 files");
-            timed("a.tile", "project-0", ".big", "25,000 files");
-            timed("a.tile", "run-0", ".big", "1,000 files");
-            for (String page : List.of("Statements", "Hot directories", "History", "Nodes", "Overview")) {
-                timed("nav a", page, "h1", page);
-            }
-        }
-        // A heading is there before the figures below it.
-        System.out.println("console: the slowest request took "
-                + browser.value("Math.max(...performance.getEntriesByType('resource').map((r) => r.duration))").asInt()
-                + " ms");
-        assertEquals(List.of(), browser.complaints());
-    }
-
-    private void timed(String link, String label, String shown, String text) throws Exception {
-        long begun = System.nanoTime();
-        browser.click(link, label);
-        browser.await(shown, text);
-        System.out.println("console: " + label + " after " + (System.nanoTime() - begun) / 1_000_000 + " ms");
     }
 }

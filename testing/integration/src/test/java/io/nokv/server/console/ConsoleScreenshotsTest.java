@@ -9,17 +9,22 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.cli.UserShell;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +48,7 @@ class ConsoleScreenshotsTest {
     private static final String RUN = "/checkpoints/llm-7b";
     private static final String EVALS = "/datasets/evals";
     private static final Set<String> IN_MANUAL = Set.of("files", "space", "space-comparison", "versions", "review",
-            "pipelines", "sql", "users");
+            "pipelines", "sql", "users", "sources", "search", "images", "compare");
 
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();
@@ -163,15 +168,88 @@ class ConsoleScreenshotsTest {
                         SourceHealth.Answers.NONE)));
     }
 
+    private LocalServer startProject() throws IOException {
+        UserShell admin = UserShell.at(directory.resolve("home")).cd("server");
+        admin.ok("init");
+        return LocalServer.start(admin.file("nokv-data"));
+    }
+
+    /** Loads a listing, and records it as the import of a file system with an unreadable directory. Also records the import of a bucket. */
+    private void addImports(LocalServer server) throws IOException {
+        List<String> owners = List.of("ada", "grace", "linus", "barbara");
+        List<String> projects = List.of("speech", "vision", "translation", "robotics", "ranking");
+        StringBuilder list = new StringBuilder("path,size,allocated_bytes,uid,owner_name,group_name,mtime\n");
+        for (int n = 0; n < 400; n++) {
+            long size = (n * 7919L % 1009 + 9) * (n % 5 + 1) * 4096 * 2000;
+            list.append("projects/%s/run-%d/step-%d.%s,%d,%d,%d,%s,ml,2026-%02d-%02dT08:00:00Z\n".formatted(
+                    projects.get(n % 5), n % 7, n * 100, n % 3 == 0 ? "ckpt" : "tar", size, size, 1000 + n % 4,
+                    owners.get(n % 4), n % 11 + 1, n % 27 + 1));
+        }
+        CapturedRun.of("load", Files.writeString(directory.resolve("nfs.csv"), list).toString(), "--path", "/nfs",
+                "--addr", server.grpcAddress()).expect(0);
+        new ConsoleRequests(server.httpAddress(), null).write("INSERT INTO files (path, type) VALUES"
+                + " ('/nfs/projects/vision/licensed', 'DIRECTORY'), ('/nfs/projects/payroll', 'DIRECTORY');"
+                + files("/s3/lidar/sweep-#.bin", 800, 34));
+        LocalNamespace namespace = server.database().namespace();
+        List<String> unread = List.of("projects/payroll", "projects/vision/licensed");
+        unread.forEach(path -> namespace.apply(Mutation.SetAttr.refresh("default", inode(namespace, "/nfs/" + path),
+                null, SourceFacts.NONE.withScanState(SourceFacts.ScanState.UNREAD)), null));
+        recordScan(namespace, "/nfs", "file:///mnt/nfs", new Import.Coverage(0, 443, 0, unread.size(), unread, 8L << 40,
+                1_900L << 30, SourceHealth.AccessTimes.MAINTAINED));
+        recordScan(namespace, "/s3/lidar", "s3://fleet-logs/lidar/", new Import.Coverage(0, 786, 14, 0, List.of(),
+                Import.Coverage.UNKNOWN, Import.Coverage.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED));
+    }
+
+    private static void recordScan(LocalNamespace namespace, String path, String address, Import.Coverage coverage) {
+        long number = namespace.sources().scan("default", inode(namespace, path),
+                new ScanStep.Begin(address, Import.Kind.IMPORT, new Sources.Identity(0, 0), true, true, false)).owners()
+                .own();
+        namespace.sources().scan("default", inode(namespace, path), new ScanStep.Finish(number, coverage));
+    }
+
+    /** Pushes two versions of a dataset with images and labels. */
+    private void pushSamples(LocalServer server) throws IOException {
+        UserShell work = UserShell.at(directory.resolve("home")).cd("work");
+        work.ok("init --url nokv://" + server.grpcAddress());
+        Path images = work.cd("horizons/images").directory();
+        StringBuilder labels = new StringBuilder("file,time_of_day,split\n");
+        for (int n = 1; n <= 16; n++) {
+            Files.write(images.resolve("scene-%02d.png".formatted(n)), horizon(n));
+            labels.append("scene-%02d.png,%s,%s\n".formatted(n, List.of("day", "dusk", "night").get(n % 3),
+                    n % 4 == 0 ? "test" : "train"));
+        }
+        Files.writeString(work.file("horizons/labels.csv"), labels);
+        work.run("track", "horizons", "/shared/horizons", "--label", "v1", "-m", "As delivered").expect(0);
+        Files.writeString(work.file("horizons/labels.csv"),
+                labels.toString().replace("07.png,dusk", "07.png,night") + "scene-17.png,night,train\n");
+        Files.write(images.resolve("scene-17.png"), horizon(17));
+        Files.write(images.resolve("scene-03.png"), horizon(21));
+        work.run("push", "--label", "v2", "-m", "Correct 07, add 17").expect(0);
+    }
+
+    /** Draws hills under the sky of a day, a dusk or a night. */
+    private static byte[] horizon(int n) throws IOException {
+        int[] colors = List.of(new int[]{0x9ccdf2, 0xfff3b0, 0x7fb069, 0x4f8a4b},
+                new int[]{0xf2a977, 0xffe0a3, 0x8a5a6b, 0x533a56}, new int[]{0x1d2a52, 0xe8ecf5, 0x27405c, 0x14233a})
+                .get(n % 3);
+        return Pictures.of(480, 360, (x, y) -> y > 280 + 25 * Math.sin(x / 70.0 + n * 2)
+                ? colors[3]
+                : y > 215 + 35 * Math.sin(x / 95.0 + n)
+                        ? colors[2]
+                        : Math.hypot(x - 60 - n * 97 % 360, y - 60 - n * 31 % 70) < 32 ? colors[1] : colors[0]);
+    }
+
     @Test
     void screenshots() throws Exception {
         Browser browser = BROWSER.get();
         Files.createDirectories(ALL);
-        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
+        try (LocalServer server = startProject()) {
             LocalNamespace namespace = server.database().namespace();
             ConsoleRequests anonymous = new ConsoleRequests(server.httpAddress(), null);
             createExampleData(anonymous, namespace);
             addFactsAndGrowth(anonymous, namespace);
+            addImports(server);
+            pushSamples(server);
             String tree = System.getProperty("nokv.tree");
             if (tree != null) {
                 CapturedRun.of("import", tree, "--addr", server.grpcAddress(), "--mount", "archive").expect(0);
@@ -206,6 +284,24 @@ class ConsoleScreenshotsTest {
     }
 
     private void shootDataPages(Browser browser) throws Exception {
+        show("sources", "sources", ".complete .source");
+        show("search", "files?path=/nfs&search=*.ckpt&larger=10G&older=90&owner=grace&sort=size&order=desc",
+                ".complete .found");
+        show("sizes", "files?path=/nfs/projects&sort=size&order=desc", ".complete .listing");
+        show("incomplete", "space?path=/nfs/projects", ".complete .tile");
+        show("access", "space?by=age&time=atime", ".complete .parts");
+        browser.look(1280, 840, "light");
+        show("images", "files?path=/shared/horizons/images&view=images&select=scene-07.png",
+                ".split:has(.preview canvas) .gallery:not(:has(.frame:empty))");
+        show("csv", "files?path=/shared/horizons&select=labels.csv", ".preview table");
+        show("parents", "versions?path=/shared/horizons", ".complete td.parents");
+        browser.click("td.parents a", "v1");
+        shoot("pushed", ".differences td");
+        browser.click(".differences tr:has([href*='labels.csv']) a", "Compare");
+        shoot("compare", ".lines");
+        browser.value("history.back()");
+        browser.click(".differences tr:has([href*='scene']) a", "Compare");
+        shoot("compare-images", ".sides:not(:has(.loading))");
         show("files", "files?path=" + RUN + "&select=model-00002.safetensors", ".xattrs");
         browser.choose("#since", "step-40000");
         shoot("differences", ".differences h2");

@@ -95,6 +95,9 @@ class FindingBrowserTest {
         assertPages(bySize);
         open(page + "&search=':");
         assertPages(names);
+        open(page + "&search=*':*&sort=size&order=desc");
+        assertPages(bySize.reversed());
+        browser.await(".total", "250 B in 250 files");
 
         requests.write("INSERT INTO files (path, mtime) VALUES (" + literal(path + "/sub/A%" + TEXT)
                 + ", TIMESTAMP '2001-01-01 00:00:00'), (" + literal(path + "/sub/a%" + TEXT + "2")

@@ -81,7 +81,7 @@ class SignInBrowserTest {
         browser.await(".sign-in .problem", "authentication failed");
         signIn("ada", PASSWORD);
         browser.await(".listing", "report");
-        List<String> data = List.of("Files", "Space", "Versions", "SQL", "Pipelines", "Trash", "Quotas");
+        List<String> data = List.of("Sources", "Files", "Space", "Versions", "SQL", "Pipelines", "Trash", "Quotas");
         assertEquals(data, browser.texts("[aria-labelledby=group-Data] li:not([hidden])"));
         assertEquals(List.of("Overview", "Users", "History", "Sessions", "Statements", "Hot directories", "Nodes"),
                 browser.texts("[aria-labelledby=group-Operation] li:not([hidden])"));

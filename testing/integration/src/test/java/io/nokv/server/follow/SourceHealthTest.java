@@ -171,7 +171,7 @@ class SourceHealthTest {
             assertTrue(doctor.matches("(?s).*warning  sources: [^\n]*" + line + ".*"), doctor);
         }
         String overview = new ConsoleRequests(server.httpAddress(), null).get("overview").body();
-        assertTrue(overview.matches("(?s).*" + dead + ".*"), overview);
+        assertTrue(overview.contains("directory /dead of mount default has no active follower"), overview);
     }
 
     @Test

@@ -1,9 +1,10 @@
-package io.nokv.server.folders;
+package io.nokv.server.versions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -52,19 +53,26 @@ public final class VersionHistory {
      */
     public record Node(long version, String label, List<Long> parents, @Nullable SnapshotInfo snapshot) {}
 
-    private final Dataset dataset;
+    private final Namespace namespace;
+    private final String mount;
     private final long directory;
     private final NavigableMap<Long, Node> nodes = new TreeMap<>();
     /** The segments of the live directory by their numbers, and the versions in them. */
     private final NavigableMap<Integer, String> segments;
     private final NavigableSet<Long> archived;
 
-    public VersionHistory(Dataset dataset) {
-        this.dataset = dataset;
-        this.directory = dataset.find(0);
+    /**
+     * Reads the history of a dataset.
+     *
+     * @param directory the live directory, or 0 if there is none
+     * @param labels the fixed snapshots of the dataset, the newest first
+     */
+    public VersionHistory(Namespace namespace, String mount, long directory, List<SnapshotInfo> labels) {
+        this.namespace = namespace;
+        this.mount = mount;
+        this.directory = directory;
         this.segments = directory == 0 ? new TreeMap<>() : readArchive(directory, 0);
         this.archived = new TreeSet<>(nodes.keySet());
-        List<SnapshotInfo> labels = dataset.versions(directory);
         labels.reversed().forEach(this::add);
         // A rollback or the removal of the dataset may have taken records from the live directory.
         for (SnapshotInfo label : labels) {
@@ -76,7 +84,7 @@ public final class VersionHistory {
 
     private NavigableMap<Integer, String> readArchive(long inode, long version) {
         NavigableMap<Integer, String> found = new TreeMap<>();
-        for (Xattr xattr : dataset.namespace().listXattrs(dataset.mount(), inode, version)) {
+        for (Xattr xattr : namespace.listXattrs(mount, inode, version)) {
             Matcher name = SEGMENT_NAME.matcher(xattr.name().toString());
             if (name.matches()) {
                 found.put(Integer.valueOf(name.group(1)), new String(xattr.value(), UTF_8));
@@ -110,7 +118,7 @@ public final class VersionHistory {
     }
 
     /** Returns the label to commit, whose message names the parents. */
-    static CommitLabel withParents(CommitLabel label, List<Long> parents) {
+    public static CommitLabel withParents(CommitLabel label, List<Long> parents) {
         return new CommitLabel(label.name(), (label.message().isEmpty() ? "" : label.message() + "\n\n") + "Parents: "
                 + (parents.isEmpty() ? "none" : parents.stream().map(String::valueOf).collect(Collectors.joining(" "))),
                 label.author());
@@ -132,7 +140,7 @@ public final class VersionHistory {
     }
 
     /** Returns these versions with all their ancestors. */
-    NavigableSet<Long> ancestry(Collection<Long> versions) {
+    public NavigableSet<Long> ancestry(Collection<Long> versions) {
         NavigableSet<Long> found = new TreeSet<>(versions);
         for (Long at = found.floor(Long.MAX_VALUE); at != null; at = found.lower(at)) {
             found.addAll(nodes.containsKey(at) ? node(at).parents : List.of());
@@ -145,8 +153,7 @@ public final class VersionHistory {
      *
      * @throws IOException if there are several, or it is retired. Another base could bring back removed files
      */
-    @Nullable
-    SnapshotInfo mergeBase(SnapshotInfo a, SnapshotInfo b) throws IOException {
+    public @Nullable SnapshotInfo mergeBase(SnapshotInfo a, SnapshotInfo b) throws IOException {
         NavigableSet<Long> common = ancestry(List.of(a.readVersion()));
         common.retainAll(ancestry(List.of(b.readVersion())));
         String both = a.label() + " and " + b.label();
@@ -203,7 +210,7 @@ public final class VersionHistory {
     }
 
     /** Adds these versions and their ancestors to the archive of the live directory. */
-    void archive(List<Long> versions) {
+    public void archive(List<Long> versions) {
         long floor = segments.isEmpty() || segments.firstKey() == 0 || archived.isEmpty() ? 0 : archived.first();
         NavigableMap<Integer, StringBuilder> changed = new TreeMap<>();
         int number = segments.isEmpty() ? 0 : segments.lastKey();
@@ -224,11 +231,11 @@ public final class VersionHistory {
             }
         }
         for (int old : segments.headMap(number - MAX_SEGMENTS, true).keySet()) {
-            dataset.namespace().apply(new Mutation.RemoveXattr(dataset.mount(), directory, XattrName.of(SEGMENT + old)),
+            namespace.apply(new Mutation.RemoveXattr(mount, directory, XattrName.of(SEGMENT + old)),
                     null);
         }
-        changed.tailMap(number - MAX_SEGMENTS, false).forEach((at, lines) -> dataset.namespace()
-                .apply(new Mutation.SetXattr(dataset.mount(), directory, XattrName.of(SEGMENT + at),
+        changed.tailMap(number - MAX_SEGMENTS, false).forEach((at, lines) -> namespace
+                .apply(new Mutation.SetXattr(mount, directory, XattrName.of(SEGMENT + at),
                         lines.toString().getBytes(UTF_8), Mutation.XattrMode.ANY), null));
     }
 }

@@ -1,0 +1,67 @@
+package io.nokv.server.console;
+
+import io.nokv.base.format.FormatFeature;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Source;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A source as one user sees it.
+ *
+ * @param path the escaped path of its directory
+ * @param follower null unless it is followed
+ */
+record VisibleSource(String path, Import scans, @Nullable Source follower) {
+    /** Returns the sources of a mount in the order of their paths, except those in the trash. */
+    static List<VisibleSource> list(LocalNamespace namespace, NamespaceView view, String mount) {
+        Map<Long, Source> followers = new HashMap<>();
+        namespace.sources().list(mount, view.version()).forEach(source -> followers.put(source.directory(), source));
+        List<Import> all = new ArrayList<>(namespace.sources().imports(mount, view.version()));
+        Map<Long, Source> unrecorded = new HashMap<>(followers);
+        all.stream().filter(one -> one.kind() == Import.Kind.FOLLOWER).forEach(one -> unrecorded.remove(one.directory()));
+        unrecorded.values().forEach(source -> all.add(ofFollower(source)));
+        List<VisibleSource> visible = new ArrayList<>();
+        for (Import one : all) {
+            String path = EscapedPaths.of(view, mount, one.directory());
+            if (path != null && !EscapedPaths.isWithin(path, "/.trash")) {
+                visible.add(new VisibleSource(path, one,
+                        one.kind() == Import.Kind.FOLLOWER ? followers.get(one.directory()) : null));
+            }
+        }
+        visible.sort(Comparator.comparing(VisibleSource::path));
+        return visible;
+    }
+
+    private static Import ofFollower(Source source) {
+        long unknown = Import.Coverage.UNKNOWN;
+        return new Import(0, source.directory(), source.address(), Import.Kind.FOLLOWER, source.comparedAtMillis(),
+                new Import.Coverage(source.comparedAtMillis(), unknown, unknown, 0, List.of(), unknown, unknown,
+                        source.health().accessTimes()));
+    }
+
+    static boolean areScansRecorded(LocalNamespace namespace) {
+        return namespace.storageFormat().active() >= FormatFeature.RECORDED_SCANS.format();
+    }
+
+    /** Returns the absolute paths of the unread directories that the source lists. */
+    List<String> unreadPaths() {
+        return scans.coverage().unreadPaths().stream().map(relative -> EscapedPaths.join(path, relative)).toList();
+    }
+
+    /** Returns whether the source records reads, or null if that is unknown. */
+    @Nullable
+    Boolean maintainsAtime() {
+        return switch (scans.coverage().accessTimes()) {
+            case MAINTAINED -> true;
+            case NOT_MAINTAINED -> false;
+            case UNKNOWN -> null;
+        };
+    }
+}
