@@ -38,7 +38,7 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
         UNCHECKED
     }
 
-    /** A cause of wrong totals. {@code count} is the number of unlisted directories or of stale entries. */
+    /** A cause of wrong totals. {@code count} is the number of stale entries, and otherwise 0. */
     record Gap(Kind kind, String path, long count) {}
 
     /** Whether a source records reads; null if that is unknown. {@code isList} marks a load. */
@@ -71,9 +71,8 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
         List<String> unread = source.unreadPaths().stream().filter(path -> EscapedPaths.isWithin(path, top)).toList();
         int listed = Math.clamp(MAX_UNREAD - gaps.size(), 0, unread.size());
         unread.subList(0, listed).forEach(path -> gaps.add(new Gap(Kind.UNREAD, path, 0)));
-        long unlisted = scan.unreadDirectories() - scan.unreadPaths().size() + unread.size() - listed;
-        if (unlisted > 0) {
-            gaps.add(new Gap(Kind.UNLISTED, source.path(), unlisted));
+        if (scan.unreadDirectories() > scan.unreadPaths().size() || unread.size() > listed) {
+            gaps.add(new Gap(Kind.UNLISTED, source.path(), 0));
         }
         if (scan.startedAtMillis() == 0) {
             gaps.add(new Gap(Kind.UNFINISHED, source.path(), 0));

@@ -25,10 +25,11 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
      * One source.
      *
      * @param inode as text, which JavaScript does not round
+     * @param unreadDirectories null for a follower that does not record its scans
      * @param unread the first paths of the unread directories
      */
     record Card(String mount, String path, String inode, Import.Kind kind, String address, @Nullable Long startedMillis,
-            @Nullable Long scannedMillis, @Nullable Long staleEntries, long unreadDirectories, List<String> unread,
+            @Nullable Long scannedMillis, @Nullable Long staleEntries, @Nullable Long unreadDirectories, List<String> unread,
             @Nullable Long capacityBytes, @Nullable Long freeBytes, @Nullable Boolean maintainsAtime,
             @Nullable Follower follower) {}
 
@@ -57,7 +58,7 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
         Import.Coverage coverage = scans.coverage();
         return new Card(mount, source.path(), Long.toString(scans.directory()), scans.kind(), scans.address(),
                 time(scans.startedAtMillis()), time(coverage.startedAtMillis()), known(coverage.staleEntries()),
-                coverage.unreadDirectories(), source.unreadPaths().stream().limit(MAX_UNREAD).toList(),
+                scans.number() == 0 ? null : coverage.unreadDirectories(), source.unreadPaths().stream().limit(MAX_UNREAD).toList(),
                 known(coverage.capacityBytes()), known(coverage.freeBytes()), source.maintainsAtime(),
                 source.follower() == null
                         ? null

@@ -23,12 +23,8 @@ record VisibleSource(String path, Import scans, @Nullable Source follower) {
     static List<VisibleSource> list(LocalNamespace namespace, NamespaceView view, String mount) {
         Map<Long, Source> followers = new HashMap<>();
         namespace.sources().list(mount, view.version()).forEach(source -> followers.put(source.directory(), source));
-        List<Import> all = new ArrayList<>(namespace.sources().imports(mount, view.version()));
-        Map<Long, Source> unrecorded = new HashMap<>(followers);
-        all.stream().filter(one -> one.kind() == Import.Kind.FOLLOWER).forEach(one -> unrecorded.remove(one.directory()));
-        unrecorded.values().forEach(source -> all.add(ofFollower(source)));
         List<VisibleSource> visible = new ArrayList<>();
-        for (Import one : all) {
+        for (Import one : namespace.sources().imports(mount, view.version())) {
             String path = EscapedPaths.of(view, mount, one.directory());
             if (path != null && !EscapedPaths.isWithin(path, "/.trash")) {
                 visible.add(new VisibleSource(path, one,
@@ -37,13 +33,6 @@ record VisibleSource(String path, Import scans, @Nullable Source follower) {
         }
         visible.sort(Comparator.comparing(VisibleSource::path));
         return visible;
-    }
-
-    private static Import ofFollower(Source source) {
-        long unknown = Import.Coverage.UNKNOWN;
-        return new Import(0, source.directory(), source.address(), Import.Kind.FOLLOWER, source.comparedAtMillis(),
-                new Import.Coverage(source.comparedAtMillis(), unknown, unknown, 0, List.of(), unknown, unknown,
-                        source.health().accessTimes()));
     }
 
     static boolean areScansRecorded(LocalNamespace namespace) {

@@ -115,7 +115,7 @@ export async function breakdown(area, view, signal) {
   let parts;
   try {
     const [rows] = await read(view.mount, signal, query);
-    parts = [...(isOfReads ? view.coverage.accessTimeWarnings() : []), incomplete(rows), ...(view.since === null ? groups : comparison)(view, rows)];
+    parts = [isOfReads ? view.coverage.accessTimeWarning() : null, incomplete(rows), ...(view.since === null ? groups : comparison)(view, rows)];
   } catch (error) {
     parts = [notice('problem', name(error.message))];
   }

@@ -25,8 +25,8 @@ export function unknownSize(scan, files, directories) {
 function sentence({ kind, path, count: number }) {
   return {
     UNFINISHED: ['No scan of ', name(path), ' has finished yet.'],
-    UNLISTED: [`The last scan could not read ${count(number, 'more directory', 'more directories')} somewhere below `, name(path), '.'],
-    STALE: [`${count(number, 'entry', 'entries')} below `, name(path), ` no longer ${number === 1 ? 'exists' : 'exist'} in the source. Import it with --delete.`],
+    UNLISTED: ['The source of ', name(path), ' has more unreadable directories than are listed. Any total below it may miss entries.'],
+    STALE: [`${count(number, 'entry', 'entries')} below `, name(path), ` no longer ${number === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.'],
     UNCHECKED: ['The console has run out of time to search ', name(path), ' for unreadable directories.'],
   }[kind];
 }
@@ -73,13 +73,12 @@ export class Coverage {
       : `CASE${below.map((source) => ` WHEN starts_with(path, ${visibleLiteral(`${source.path}/`)}) THEN ${condition(source)}`).join('')} ELSE ${rest} END`;
   }
 
-  /** Returns the warnings for a view that uses access times. */
-  accessTimeWarnings() {
-    const listed = (sources, text) => sources.slice(0, MAX_NAMED).map(({ path }) => el('p', {}, 'The source behind ', name(path), text));
-    const [ignoring, doubtful] = [false, null].map((value) => this.access_times.filter((source) => source.maintained === value));
-    return [ignoring.length === 0 ? null : notice('warning', 'The last access of some files is unknown.', ...listed(ignoring, ' does not maintain access times.')),
-      doubtful.length === 0 && this.access_times.length > 0 ? null : notice('warning', 'These times may not show which files are unused.',
-        ...listed(doubtful, ' may have the mount option noatime, which NoKV cannot check.'),
-        doubtful.length > 0 ? null : el('p', {}, 'No source is recorded here, so NoKV cannot check for the mount option noatime.'))];
+  /** Returns the warning for a view that uses access times, or null if all sources maintain them. */
+  accessTimeWarning() {
+    const causes = this.access_times.length === 0 ? [['No source is recorded here, so NoKV cannot tell whether reads update these times.']]
+      : this.access_times.filter((source) => source.maintained !== true).slice(0, MAX_NAMED).map(({ path, maintained }) => (maintained === false
+        ? ['The source of ', name(path), ' does not maintain access times, so the last access of its files is unknown.']
+        : ['NoKV cannot tell whether the source of ', name(path), ' maintains access times.']));
+    return causes.length === 0 ? null : notice('warning', 'These times may not show which files are unused.', ...causes.map((parts) => el('p', {}, ...parts)));
   }
 }

@@ -92,7 +92,7 @@ function row({ stat }, anchor, time) {
   const isDirectory = stat.type === 'DIRECTORY';
   return el('tr', {}, el('th', { scope: 'row' }, anchor, stat.target === null ? null : el('span', { class: 'quiet' }, ' → ', name(stat.target))),
     el('td', { class: 'size', title: isDirectory ? null : `${exact(stat.size)} bytes` }, isDirectory ? '…' : bytes(Number(stat.size))),
-    el('td', { class: 'wide' }, el('code', {}, permissions(stat))), el('td', { class: 'wide owner', title: `uid ${stat.uid}, gid ${stat.gid}` }, name(owner(stat))),
+    el('td', { class: 'wide mode' }, el('code', {}, permissions(stat))), el('td', { class: 'wide owner', title: `uid ${stat.uid}, gid ${stat.gid}` }, name(owner(stat))),
     el('td', { class: 'wide' }, date(Number(BigInt(stat[`${time}_ns`]) / 1000000n))));
 }
 
@@ -157,7 +157,7 @@ async function directory(page, listing, where, query, signal) {
     listing.items.forEach((item) => rows.set(item.name, row(item, linkTo(item), isByAccess ? 'atime' : 'mtime')));
     const heading = (title, kind) => el('th', { scope: 'col', class: kind }, title);
     const sorting = (title, sort, kind) => (listing.details === null && !isSearch(where) ? heading(title, kind) : sortHeading(where, title, sort, kind));
-    entries = el('table', { class: 'listing' }, el('thead', {}, el('tr', {}, sorting('Name', null), sorting('Size', 'size'), heading('Mode', 'wide'),
+    entries = el('table', { class: 'listing' }, el('thead', {}, el('tr', {}, sorting('Name', null), sorting('Size', 'size'), heading('Mode', 'wide mode'),
       heading('Owner', 'wide'), isByAccess ? heading('Accessed', 'wide') : sorting('Modified', 'modified', 'wide'))), el('tbody', { onkeydown: moveFocus }, ...rows.values()));
   }
   const total = el('b', { class: 'total', role: 'status' });
@@ -212,7 +212,7 @@ export async function files(page, query, signal) {
     try {
       listing.coverage = await Coverage.read(where, signal);
       Object.assign(listing, await searchPage(where, listing, listing.coverage, query.get('after'), signal));
-      warnings = [listing.coverage.warning(), ...(where.time === 'atime' ? listing.coverage.accessTimeWarnings() : [])].filter((one) => one !== null);
+      warnings = [listing.coverage.warning(), where.time === 'atime' ? listing.coverage.accessTimeWarning() : null].filter((one) => one !== null);
     } catch (error) {
       problem = notice('problem', shown(error.message), el('p', { class: 'links' },
         el('a', { href: to('files', { ...where, ...NO_SEARCH, sort: null, order: null }) }, 'List the directory by name')));

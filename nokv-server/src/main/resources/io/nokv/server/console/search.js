@@ -153,7 +153,7 @@ export function searchForms(where) {
   const [size, days] = [{ pattern: SIZE, title: 'A size, such as 500M or 1.5 GiB' }, { inputmode: 'numeric', pattern: '[0-9]{1,5}', title: 'A number of days' }];
   inputs.time = el('select', { id: 'time' }, el('option', { value: '' }, 'last modified'), el('option', { value: 'atime', selected: where.time === 'atime' }, 'last accessed'));
   const filters = el('form', { id: 'filters', class: 'card filters', 'aria-label': 'Filters', hidden: ['larger', 'smaller', 'older', 'newer', 'owner'].every((key) => where[key] === null), onsubmit },
-    entry('At least', input('larger', { ...size, placeholder: 'e.g. 1G' })), entry('At most', input('smaller', size)), entry('Age since', inputs.time),
+    entry('Size at least', input('larger', { ...size, placeholder: 'e.g. 1G' })), entry('Size at most', input('smaller', size)), entry('Age since', inputs.time),
     entry('Over (days)', input('older', days)), entry('Under (days)', input('newer', days)), entry('Owner', input('owner', { placeholder: 'name or uid' })),
     el('button', { type: 'submit', class: 'primary' }, 'Search'));
   const toggle = el('button', {

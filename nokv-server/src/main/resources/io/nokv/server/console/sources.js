@@ -20,7 +20,7 @@ function badge(kind, text) {
 /** Returns the capacity. `indexed` are the allocated bytes of the source's entries, or null if they are unknown. */
 function capacity({ capacity_bytes: size, free_bytes: free }, indexed) {
   if (size === null || free === null) {
-    return [quiet('Unknown')];
+    return [el('p', {}, 'Unknown')];
   }
   const used = size - free;
   const own = Math.min(used, indexed ?? 0);
@@ -32,11 +32,11 @@ function capacity({ capacity_bytes: size, free_bytes: free }, indexed) {
 
 function coverage(source) {
   const { mount, unread, unread_directories: missed, stale_entries: stale } = source;
-  return [el('p', {}, source.scanned_millis === null ? 'No scan has finished yet.' : missed === 0 ? 'The last scan read all directories.'
+  return [el('p', {}, source.scanned_millis === null ? 'No scan has finished yet.' : missed === null ? 'Unknown' : missed === 0 ? 'The last scan read all directories.'
     : `The last scan could not read ${count(missed, 'directory', 'directories')}${unread.length === 0 ? '.' : ':'}`),
   unread.length === 0 ? null : el('ul', {}, ...unread.map((path) => el('li', {}, el('a', { href: to('files', { mount, path }) }, name(path)))),
     missed > unread.length ? el('li', { class: 'quiet' }, `and ${count(missed - unread.length)} more`) : null),
-  stale > 0 ? el('p', {}, `${count(stale, 'entry', 'entries')} no longer ${stale === 1 ? 'exists' : 'exist'} in the source. Import it with --delete.`) : null,
+  stale > 0 ? el('p', {}, `${count(stale, 'entry', 'entries')} no longer ${stale === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.') : null,
   source.maintains_atime === false ? quiet('The source has no access times.') : null];
 }
 

@@ -122,11 +122,11 @@ class ConsoleScreenshotsTest {
                     + "SELECT * FROM SNAPSHOT_SUBTREE('/datasets', label => 'auto-2026-06-%02d-0000')".formatted(day));
         }
         List<String> owners = List.of("ada", "grace", "linus", "barbara");
-        requests.write("SELECT inode, size, stable_hash(split_part(path, '/', 3)) % 4 FROM files WHERE type = 'FILE'")
+        requests.write("SELECT inode, size, stable_hash(split_part(path, '/', 3)) % 4 FROM files")
                 .at("/results/0/rows").valueStream().gather(Gatherers.windowFixed(500))
                 .forEach(rows -> namespace.transact(rows.stream()
                         .<Operation>map(row -> Mutation.SetAttr.refresh("default", row.get(0).asLong(), null,
-                                new SourceFacts(row.get(1).asLong() / 5120 * 4096, owners.get(row.get(2).asInt()), "",
+                                new SourceFacts(row.get(1).asLong() / 5120 * 4096, owners.get(row.get(2).asInt()), "ml",
                                         0, 0)))
                         .toList(), null));
     }
@@ -285,7 +285,7 @@ class ConsoleScreenshotsTest {
 
     private void shootDataPages(Browser browser) throws Exception {
         show("sources", "sources", ".complete .source");
-        show("search", "files?path=/nfs&search=*.ckpt&larger=10G&older=90&owner=grace&sort=size&order=desc",
+        show("search", "files?path=/nfs&search=*.ckpt&larger=20G&older=90&owner=grace&sort=size&order=desc",
                 ".complete .found");
         show("sizes", "files?path=/nfs/projects&sort=size&order=desc", ".complete .listing");
         show("incomplete", "space?path=/nfs/projects", ".complete .tile");
@@ -352,7 +352,7 @@ class ConsoleScreenshotsTest {
         browser.look(360, 740, "dark");
         browser.shoot(ALL.resolve("phone-" + name + ".png"));
         assertEquals(360, browser.value("document.documentElement.scrollWidth").asInt(), name);
-        browser.look(1280, name.equals("files") ? 840 : 620, "light");
+        browser.look(1280, Set.of("files", "images").contains(name) ? 880 : 660, "light");
         browser.value("scrollTo(0, 0)");
         Path file = ALL.resolve("console-" + name + ".png");
         browser.shoot(file);

@@ -222,6 +222,11 @@ class DataPagesBrowserTest {
         browser.assertFitsAPhone();
         browser.click(".trash a", "/" + MARKUP);
         browser.await(".listing tr", "2 KiB");
+        browser.click("th button", "Size");
+        browser.await(".listing tr:first-child", "2 KiB");
+        browser.fill("#search", "a*");
+        browser.press("Enter");
+        browser.await(".complete .total", "1 KiB in 1 file");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleRequests.Response;
@@ -22,6 +23,7 @@ import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -236,6 +238,21 @@ class DataPagesTest {
     }
 
     @Test
+    void aReplacedDirectoryIsComparedByPath() {
+        String create = "INSERT INTO files (path, size, mtime) VALUES ('/top/d/same', 1, TIMESTAMP '2020-01-01 00:00:00'),"
+                + " ('/top/d/grown', %d, TIMESTAMP '2020-01-01 00:00:00')";
+        root.write(create.formatted(1));
+        long since = namespace.snapshotSubtree("default", inode("/top"), "first").readVersion();
+        namespace.apply(new Mutation.RemoveSubtree("default", inode("/top"), FileName.of("d")), null);
+        root.write(create.formatted(2));
+        for (String path : List.of("/top", "/top/d")) {
+            JsonNode changes = root.get("diff?path=" + path + "&since=" + since).json().get("changes");
+            assertEquals(List.of("/top/d/grown"), texts(changes, "/after/path"));
+            assertEquals(List.of("CHANGED"), texts(changes, "/kind"));
+        }
+    }
+
+    @Test
     void anotherSiteCannotRunAStatement() {
         String post = "POST /console/api/sql?mode=write HTTP/1.1";
         String sql = "INSERT INTO files (path) VALUES ('/forged')";
@@ -281,8 +298,10 @@ class DataPagesTest {
     @Test
     void byDefaultOnlyALocalBrowserGetsTheDataPages() {
         String host = "Host: " + server.httpAddress();
+        root.write("INSERT INTO files (path) VALUES ('/empty')");
+        Map<String, String> required = Map.of("content", "?path=/empty", "sizes", "?inodes=1");
         for (String name : DataPages.READS) {
-            String get = "GET /console/api/" + name + " HTTP/1.1";
+            String get = "GET /console/api/" + name + required.getOrDefault(name, "") + " HTTP/1.1";
             assertEquals(200, root.send(get, "", "Host: localhost:1").status(), name);
             assertEquals(403, root.send(get, "", "Host: metrics").status(), name);
             assertEquals(403, root.send(get, "", host, "X-Forwarded-For: 192.0.2.1").status(), name);
@@ -291,6 +310,11 @@ class DataPagesTest {
         assertEquals(403,
                 root.send("POST /console/api/sql HTTP/1.1", "SELECT 1", "Host: metrics", "X-NoKV-Console: 1").status());
         assertEquals(200, root.send("GET /console/api/space HTTP/1.1", "", "Host: metrics").status());
+        assertEquals(200, root.send("GET /console/api/coverage HTTP/1.1", "", "Host: metrics").status());
+        assertEquals(403, root.send("GET /console/api/coverage?at=1 HTTP/1.1", "", "Host: metrics").status());
+        namespace.sources().change("default", inode("/"), new SourceChange.Claim("s3://b/", "none", "host", 60_000));
+        assertEquals(1, root.get("sources").json().get("sources").size());
+        assertEquals(0, root.send("GET /console/api/sources HTTP/1.1", "", "Host: metrics").json().get("sources").size());
     }
 
     @Test

@@ -93,11 +93,11 @@ class FindingBrowserTest {
         assertPages(bySize.reversed());
         browser.click("[aria-sort=descending] button", "Size");
         assertPages(bySize);
-        open(page + "&search=':");
-        assertPages(names);
         open(page + "&search=*':*&sort=size&order=desc");
         assertPages(bySize.reversed());
         browser.await(".total", "250 B in 250 files");
+        open(page + "&search=':");
+        assertPages(names);
 
         requests.write("INSERT INTO files (path, mtime) VALUES (" + literal(path + "/sub/A%" + TEXT)
                 + ", TIMESTAMP '2001-01-01 00:00:00'), (" + literal(path + "/sub/a%" + TEXT + "2")

@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
@@ -283,6 +287,33 @@ class StorageBrowserTest {
         browser.click(".complete .growth .plot", "");
         assertFound("in 3 files", "runs/Model.CKPT", "runs/old.ckpt", "ckpt.txt");
         browser.await("#version :checked", "auto-2026-06-01");
+    }
+
+    @Test
+    void staleEntriesAndUnfinishedScansAreReported() throws Exception {
+        LocalNamespace namespace = server.database().namespace();
+        namespace.registerMount("scans");
+        Path tree = Files.createDirectory(directory.resolve("renamed"));
+        String[] command = {"import", tree.toString(), "--mount", "scans", "--path", "/stale", "--addr",
+                server.grpcAddress(), "--user", "root", "--password-file",
+                Files.writeString(directory.resolve("password"), "p").toString()};
+        try {
+            Files.writeString(tree.resolve("a"), "1");
+            CapturedRun.of(command).expect(0);
+            Files.move(tree.resolve("a"), tree.resolve("b"));
+            CapturedRun.of(command).expect(0);
+            open("root", "space?mount=scans");
+            browser.await(".complete .warning", "may be too high.1 entry below /stale no longer exists");
+            assertEquals(List.of(), browser.texts(".incomplete"));
+            namespace.sources().scan("scans", Namespace.ROOT_INODE,
+                    new ScanStep.Begin("s3://b/", Import.Kind.IMPORT, new Sources.Identity(0, 0), false, false, false));
+            open("root", "space?mount=scans&path=/stale");
+            browser.await(".complete:has(.big .incomplete) .warning", "No scan of / has finished yet");
+            open("root", "sources");
+            browser.await(".complete .source:has(.incomplete)", "is running, or was interrupted");
+        } finally {
+            namespace.retireMount("scans");
+        }
     }
 
     @Test
