@@ -48,7 +48,9 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
     static Coverage of(LocalNamespace namespace, String mount, @Nullable String wanted, long version) {
         try (NamespaceView view = namespace.view(version)) {
             long directory = wanted == null ? Namespace.ROOT_INODE : EscapedPaths.directory(view, mount, wanted);
-            String top = wanted == null ? "/" : Objects.requireNonNullElse(EscapedPaths.of(view, mount, directory), wanted);
+            String top = wanted == null
+                    ? "/"
+                    : Objects.requireNonNullElse(EscapedPaths.of(view, mount, directory), wanted);
             List<Gap> gaps = new ArrayList<>();
             List<AccessTimes> times = new ArrayList<>();
             for (VisibleSource source : VisibleSource.list(namespace, view, mount)) {

@@ -54,7 +54,8 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
             for (; row != null && xattrs.size() < MAX_XATTRS; row = rows.next()) {
                 xattrs.add(new ExtendedAttribute(row.xattr().name().escaped(), Preview.of(row.xattr().value())));
             }
-            return new EntryDetails(path, Stat.of(attributes), ContentReference.of(view, mount, attributes, servesBlobs), xattrs,
+            return new EntryDetails(path, Stat.of(attributes),
+                    ContentReference.of(view, mount, attributes, servesBlobs), xattrs,
                     row != null);
         }
     }

@@ -29,7 +29,8 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
      * @param unread the first paths of the unread directories
      */
     record Card(String mount, String path, String inode, Import.Kind kind, String address, @Nullable Long startedMillis,
-            @Nullable Long scannedMillis, @Nullable Long staleEntries, @Nullable Long unreadDirectories, List<String> unread,
+            @Nullable Long scannedMillis, @Nullable Long staleEntries, @Nullable Long unreadDirectories,
+            List<String> unread,
             @Nullable Long capacityBytes, @Nullable Long freeBytes, @Nullable Boolean maintainsAtime,
             @Nullable Follower follower) {}
 
@@ -45,7 +46,8 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
             List<Mount> mounts = view.mounts().stream().filter(mount -> mount.state() == Mount.State.ACTIVE).toList();
             for (Mount mount : mounts) {
                 if (cards.size() <= MAX_SOURCES) {
-                    VisibleSource.list(namespace, view, mount.name()).forEach(one -> cards.add(card(mount.name(), one)));
+                    VisibleSource.list(namespace, view, mount.name())
+                            .forEach(one -> cards.add(card(mount.name(), one)));
                 }
             }
             return new SourcesPage(null, VisibleSource.areScansRecorded(namespace), System.currentTimeMillis(),
@@ -58,7 +60,8 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
         Import.Coverage coverage = scans.coverage();
         return new Card(mount, source.path(), Long.toString(scans.directory()), scans.kind(), scans.address(),
                 time(scans.startedAtMillis()), time(coverage.startedAtMillis()), known(coverage.staleEntries()),
-                scans.number() == 0 ? null : coverage.unreadDirectories(), source.unreadPaths().stream().limit(MAX_UNREAD).toList(),
+                scans.number() == 0 ? null : coverage.unreadDirectories(),
+                source.unreadPaths().stream().limit(MAX_UNREAD).toList(),
                 known(coverage.capacityBytes()), known(coverage.freeBytes()), source.maintainsAtime(),
                 source.follower() == null
                         ? null

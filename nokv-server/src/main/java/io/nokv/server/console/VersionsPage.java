@@ -83,7 +83,8 @@ final class VersionsPage {
      * @param drafts the drafts of the directory, and the directory itself if it is a draft
      */
     record Page(String mount, List<String> mounts, long version, List<Space.Step> way, @Nullable Directory directory,
-            List<Snapshot> snapshots, List<Retired> retired, @Nullable Long next, @Nullable Schedule schedule, List<Draft> drafts,
+            List<Snapshot> snapshots, List<Retired> retired, @Nullable Long next, @Nullable Schedule schedule,
+            List<Draft> drafts,
             List<Place> below, boolean moreBelow) {}
 
     private final LocalNamespace namespace;
@@ -128,7 +129,8 @@ final class VersionsPage {
         Set<Long> granted = wanted == null ? view.grantedDirectories(mount) : null;
         if (granted != null && !granted.contains(Namespace.ROOT_INODE)) {
             granted.forEach(directory -> add(places, directory, 0, 0, 0));
-            return new Page(mount, choice.mounts(), view.version(), List.of(), null, List.of(), List.of(), null, null, List.of(),
+            return new Page(mount, choice.mounts(), view.version(), List.of(), null, List.of(), List.of(), null, null,
+                    List.of(),
                     places.values().stream().limit(MAX_PLACES).toList(), places.size() > MAX_PLACES);
         }
         String requested = wanted == null ? "/" : wanted;
@@ -153,7 +155,8 @@ final class VersionsPage {
                 history.values().stream()
                         .filter(node -> node.snapshot() == null && (before == 0 || node.version() < before)
                                 && (next == null || node.version() > next))
-                        .limit(PAGE_SIZE).map(node -> new Retired(node.version(), node.label(), parents(node.version())))
+                        .limit(PAGE_SIZE)
+                        .map(node -> new Retired(node.version(), node.label(), parents(node.version())))
                         .toList(),
                 next,
                 schedules.stream().filter(one -> one.rootInode() == inode).map(one -> new Schedule(one.hourly(),

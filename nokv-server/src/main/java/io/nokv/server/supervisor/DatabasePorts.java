@@ -60,7 +60,8 @@ final class DatabasePorts implements ConsoleHost {
 
     /** Returns the content of the HTTP port. */
     OperatorPort.Content content(Console console) {
-        return new OperatorPort.Content(this::statsGroups, () -> metrics(true), this::reasonNotReady, clients::mayAdminister,
+        return new OperatorPort.Content(this::statsGroups, () -> metrics(true), this::reasonNotReady,
+                clients::mayAdminister,
                 console);
     }
 

@@ -314,7 +314,8 @@ class DataPagesTest {
         assertEquals(403, root.send("GET /console/api/coverage?at=1 HTTP/1.1", "", "Host: metrics").status());
         namespace.sources().change("default", inode("/"), new SourceChange.Claim("s3://b/", "none", "host", 60_000));
         assertEquals(1, root.get("sources").json().get("sources").size());
-        assertEquals(0, root.send("GET /console/api/sources HTTP/1.1", "", "Host: metrics").json().get("sources").size());
+        assertEquals(0,
+                root.send("GET /console/api/sources HTTP/1.1", "", "Host: metrics").json().get("sources").size());
     }
 
     @Test

@@ -90,12 +90,13 @@ class DatasetBrowserTest {
         work.ok("merge v2 --label merged");
         new ConsoleRequests(server.httpAddress(), null).write("CREATE USER root SUPERUSER PASSWORD 'p'");
         root = new ConsoleRequests(server.httpAddress(), "root:p");
-        root.write("""
-                INSERT INTO files (path, type) VALUES ('/home/ben', 'DIRECTORY'), ('/home/ben/samples-draft', 'DIRECTORY');
-                CREATE USER ada PASSWORD 'p'; GRANT ALL ON DIRECTORY '@' TO ada;
-                CREATE USER ben PASSWORD 'p'; GRANT ALL ON DIRECTORY '@' TO ben; GRANT ALL ON DIRECTORY '/home/ben' TO ben;
-                CREATE USER uma PASSWORD 'p' UID 1000 GID 1000; GRANT SELECT ON MOUNT "default" TO uma"""
-                .replace("@", DATASET));
+        root.write(
+                """
+                        INSERT INTO files (path, type) VALUES ('/home/ben', 'DIRECTORY'), ('/home/ben/samples-draft', 'DIRECTORY');
+                        CREATE USER ada PASSWORD 'p'; GRANT ALL ON DIRECTORY '@' TO ada;
+                        CREATE USER ben PASSWORD 'p'; GRANT ALL ON DIRECTORY '@' TO ben; GRANT ALL ON DIRECTORY '/home/ben' TO ben;
+                        CREATE USER uma PASSWORD 'p' UID 1000 GID 1000; GRANT SELECT ON MOUNT "default" TO uma"""
+                        .replace("@", DATASET));
     }
 
     private static String lines(int count) {
@@ -121,8 +122,10 @@ class DatasetBrowserTest {
 
     /** Returns the width, the height and the blue value of each canvas. */
     private static String canvases(String selector) throws Exception {
-        return browser.value("[...document.querySelectorAll('" + selector + " canvas')].map((c) => `${c.width}x${c.height}"
-                + " ${c.getContext('2d').getImageData(0, 0, 1, 1).data[2]}`).join()").asText();
+        return browser
+                .value("[...document.querySelectorAll('" + selector + " canvas')].map((c) => `${c.width}x${c.height}"
+                        + " ${c.getContext('2d').getImageData(0, 0, 1, 1).data[2]}`).join()")
+                .asText();
     }
 
     private static long inode(String path) {
@@ -203,7 +206,7 @@ class DatasetBrowserTest {
         open("ada", "files?path=" + DATASET);
         browser.choose("#since", "v1");
         browser.await(".differences h2", "differences");
-        assertEquals(List.of("Changed", "Changed", "Created"), 
+        assertEquals(List.of("Changed", "Changed", "Created"),
                 browser.texts(".differences tr:has([aria-label=file]) .badge"));
     }
 
@@ -237,24 +240,27 @@ class DatasetBrowserTest {
     @Test
     void theComparisonOfLinesIsMinimal() throws Exception {
         open("ada", "overview");
-        assertEquals("", browser.value("""
-                import('./lines.js').then(({ alignLines }) => {
-                  let seed = 1;
-                  const next = (bound) => (seed = seed * 48271 % 2147483647) % bound;
-                  const text = () => Array.from({ length: next(14) }, () => next(3));
-                  for (let round = 0; round < 2000; round++) {
-                    const [a, b] = [text(), text()];
-                    const longest = a.reduce((above, x) => b.reduce((row, y, j) =>
-                      [...row, x === y ? above[j] + 1 : Math.max(row[j], above[j + 1])], [0]), [0, ...b.map(() => 0)]).at(-1);
-                    const rows = alignLines(a, b);
-                    const indexes = (side) => rows.map((row) => row[side]).filter((i) => i !== null).join();
-                    if (indexes('before') !== [...a.keys()].join() || indexes('after') !== [...b.keys()].join()
-                      || rows.filter((row) => row.isSame && a[row.before] === b[row.after]).length !== longest) {
-                      return `${a} and ${b}`;
-                    }
-                  }
-                  return '';
-                })""").asText());
+        assertEquals("",
+                browser.value(
+                        """
+                                import('./lines.js').then(({ alignLines }) => {
+                                  let seed = 1;
+                                  const next = (bound) => (seed = seed * 48271 % 2147483647) % bound;
+                                  const text = () => Array.from({ length: next(14) }, () => next(3));
+                                  for (let round = 0; round < 2000; round++) {
+                                    const [a, b] = [text(), text()];
+                                    const longest = a.reduce((above, x) => b.reduce((row, y, j) =>
+                                      [...row, x === y ? above[j] + 1 : Math.max(row[j], above[j + 1])], [0]), [0, ...b.map(() => 0)]).at(-1);
+                                    const rows = alignLines(a, b);
+                                    const indexes = (side) => rows.map((row) => row[side]).filter((i) => i !== null).join();
+                                    if (indexes('before') !== [...a.keys()].join() || indexes('after') !== [...b.keys()].join()
+                                      || rows.filter((row) => row.isSame && a[row.before] === b[row.after]).length !== longest) {
+                                      return `${a} and ${b}`;
+                                    }
+                                  }
+                                  return '';
+                                })""")
+                        .asText());
     }
 
     private static HttpResponse<byte[]> content(HttpClient client, String user, String query) throws Exception {
