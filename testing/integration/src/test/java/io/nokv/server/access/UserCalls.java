@@ -424,6 +424,7 @@ final class UserCalls {
 
     private static Call console(String name, Arguments arguments) {
         String query = "?id=" + arguments.random.nextInt(10) + "&mount=" + arguments.mount()
+                + (name.equals("sizes") ? "&inodes=" + arguments.directory() : "")
                 + (arguments.oneIn(4)
                         ? ""
                         : "&path=" + URLEncoder.encode(arguments.directoryPath(), StandardCharsets.UTF_8));
