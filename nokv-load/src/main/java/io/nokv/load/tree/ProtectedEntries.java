@@ -4,7 +4,6 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,7 +47,12 @@ record ProtectedEntries(WriteContext context) {
         visitor.accept(deletable);
         while (!mixed.isEmpty()) {
             Map.Entry<String, Entry> directory = mixed.pop();
-            for (DirPage page = read(directory.getValue().inode(), null); page != null; page = page.next() == null ? null : read(directory.getValue().inode(), page.next())) {
+            // A directory with a grant or a quota may have moved, and then takes its protected entries along.
+            if (isOwn(directory.getValue()) && context.defers(BytePaths.bytes(directory.getKey()), directory.getValue())) {
+                continue;
+            }
+            long inode = directory.getValue().inode();
+            for (DirPage page = context.readIfPresent(inode, null); page != null; page = page.next() == null ? null : context.readIfPresent(inode, page.next())) {
                 Map<String, Entry> scanned = new LinkedHashMap<>();
                 page.entries().stream().filter(entry -> isOwn(entry) || entry.attributes().facts().isShared())
                         .forEach(entry -> scanned.put(BytePaths.join(directory.getKey(), entry.name().bytes()), entry));
@@ -108,7 +112,5 @@ record ProtectedEntries(WriteContext context) {
         return kept;
     }
 
-    private @Nullable DirPage read(long directory, @Nullable FileName after) {
-        return context.readIfPresent(directory, after);
-    }
+    
 }

@@ -185,7 +185,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         return batch.isEmpty() || visitor.test(batch);
     }
 
-    /** Returns whether a stored directory whose path a file has taken must stay until the search for it has ended. */
+    /** Returns whether a stored directory that has left its path must stay until the search for it has ended. */
     boolean defers(byte[] path, Entry stored) {
         return !source.defer(Map.of(BytePaths.of(path), stored), true).isEmpty();
     }

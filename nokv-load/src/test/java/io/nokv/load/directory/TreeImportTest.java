@@ -288,7 +288,7 @@ class TreeImportTest {
         assertEquals(before, tree().keySet());
     }
 
-    /** Somebody puts a file into a directory just before it is deleted. After such a failure no more entries will be deleted. */
+    /** Somebody puts a file into a directory just before it is deleted. The other deletions go on. */
     @Test
     @Tag(Tier.SYSTEM)
     void whatOthersBringMeanwhileStays() throws Exception {
@@ -316,9 +316,7 @@ class TreeImportTest {
         ImportReport report = new TreeImport(busy, options).run();
         assertFalse(report.complete());
         assertTrue(report.warnings().getFirst().contains("changed concurrently"), report.warnings().toString());
-        assertTrue(report.warnings().getLast().contains("no more entries will be deleted"),
-                report.warnings().toString());
-        assertEquals(Set.of("gone", "gone/below", "gone/below/new", "keep", "keep/lost"), tree().keySet());
+        assertEquals(Set.of("gone", "gone/below", "gone/below/new", "keep"), tree().keySet());
         assertTrue(new TreeImport(busy, options).run().complete());
         assertEquals(Set.of("keep"), tree().keySet());
     }

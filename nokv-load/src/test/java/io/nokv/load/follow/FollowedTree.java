@@ -7,9 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Source;
@@ -19,6 +24,7 @@ import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.ImportReport;
@@ -52,6 +58,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A real tree, a namespace in memory, and a follower between them that a test starts and stops. */
 final class FollowedTree implements AutoCloseable {
@@ -104,8 +111,22 @@ final class FollowedTree implements AutoCloseable {
         output = directory.resolve("output");
     }
 
+    /** Opens a tree whose database cannot record scans, as before its upgrade is finalized. */
+    static FollowedTree beforeFormat8(Path directory, BooleanSupplier isFinalized) throws IOException {
+        return new FollowedTree(directory, NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
+            @Override
+            public @Nullable String pendingUpgrade(int format) {
+                return (format < 8 || isFinalized.getAsBoolean()) ? null : "node 2 runs an earlier release";
+            }
+        }));
+    }
+
     private ImportOptions options() {
-        return new ImportOptions(top.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, excluded, 50, 2, true,
+        return options(top);
+    }
+
+    private ImportOptions options(Path source) {
+        return new ImportOptions(source.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, excluded, 50, 2, true,
                 false, false, storesLocations);
     }
 
@@ -114,8 +135,13 @@ final class FollowedTree implements AutoCloseable {
     }
 
     ImportReport runImport(boolean deletes) {
+        return runImport(top, deletes);
+    }
+
+    /** Imports any tree into the root of the mount. */
+    ImportReport runImport(Path source, boolean deletes) {
         database.clock.passMillis(10);
-        return new TreeImport(interruptible(), options().withDelete(deletes), LocalFile.temporarySpace(),
+        return new TreeImport(interruptible(), options(source).withDelete(deletes), LocalFile.temporarySpace(),
                 this::openPosix)
                 .run();
     }
@@ -311,6 +337,13 @@ final class FollowedTree implements AutoCloseable {
         return stat(path).inode();
     }
 
+    /** Creates a file whose bytes NoKV stores, and returns its inode. */
+    long push(long parent, String name) {
+        return namespace.transact(List.of(new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.file(0644)),
+                new Mutation.WriteContent(MOUNT, Mutation.resultOf(0), new ContentChange.Replace(Content.inline(new byte[]{1})), null)), null)
+                .getFirst().entry().inode();
+    }
+
     /** Labels each entry with its path. */
     void labelAll(String... paths) {
         List.of(paths).forEach(path -> label(path, path));
@@ -330,6 +363,30 @@ final class FollowedTree implements AutoCloseable {
         Map<String, TreePage.Item> byPath = new TreeMap<>();
         items.forEach(item -> byPath.put(BytePaths.of(item.key()).replaceFirst("/$", ""), item));
         return byPath;
+    }
+
+    /** Returns the labels that the database keeps for removed entries, by their former paths. */
+    Map<String, String> keptLabels() {
+        Map<String, String> labels = new TreeMap<>();
+        kept(KeptAttributes.Selection.LOST).forEach(row -> row.xattrs().stream().filter(xattr -> xattr.name().equals(LABEL))
+                .forEach(xattr -> labels.put(row.relativePath(), new String(xattr.value(), UTF_8))));
+        return labels;
+    }
+
+    List<KeptAttributes> kept(KeptAttributes.Selection selection) {
+        List<KeptAttributes> rows = new ArrayList<>();
+        KeptAttributes.Query query = new KeptAttributes.Query(ROOT, selection, List.of(), "", 0);
+        do {
+            KeptAttributes.Page page = namespace.sources().kept(MOUNT, query);
+            rows.addAll(page.rows());
+            query = query.continuing(page);
+        } while (!query.after().isEmpty());
+        return rows;
+    }
+
+    /** Returns the directories that the user of {@link #grant} may read. */
+    Set<Long> granted() {
+        return database.namespace().users().find("ada").directories(MOUNT, Privilege.READ);
     }
 
     Map<String, String> labels() {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InterruptedLabelsTest {
     @TempDir
     private Path directory;
+    private boolean isFinalized = true;
+
+    @Test
+    void beforeFormat8ALogInTheTreeCarriesTheLabels() throws IOException {
+        isFinalized = false;
+        interruptEverywhere(false, "touch f g", "mv f a; mkdir f; mv g b; touch g", List.of(), Map.of("a", "f", "b", "g"));
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -69,8 +77,8 @@ class InterruptedLabelsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anEntryWhoseLabelsCannotBeLoggedIsKept(boolean follows) throws IOException {
-        try (FollowedTree tree = new FollowedTree(directory)) {
+    void beforeFormat8AnEntryWhoseLabelsCannotBeLoggedIsKept(boolean follows) throws IOException {
+        try (FollowedTree tree = FollowedTree.beforeFormat8(directory, () -> false)) {
             tree.shell("mkdir d; touch .nokv-displaced other d/{1..20}");
             tree.runImport();
             IntStream.rangeClosed(1, 20).forEach(i -> tree.label("d/" + i, "x".repeat(60_000)));
@@ -110,7 +118,7 @@ class InterruptedLabelsTest {
             Map<String, String> expected, Consumer<FollowedTree> beforeChange) throws IOException {
         boolean isInterrupted = true;
         for (int commits = 0; isInterrupted; commits++) {
-            try (FollowedTree tree = new FollowedTree(Files.createDirectory(directory.resolve("run" + commits)))) {
+            try (FollowedTree tree = FollowedTree.beforeFormat8(Files.createDirectory(directory.resolve("run" + commits)), () -> isFinalized)) {
                 assumeTrue(!tree.shell(setUp + "; stat -c %W .").strip().equals("0"),
                         "the file system has no birth times");
                 compare(tree, follows);

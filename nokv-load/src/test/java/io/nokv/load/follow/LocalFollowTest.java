@@ -453,7 +453,7 @@ class LocalFollowTest {
         shell("mv from/big from/tiny small; touch small/fits other/new");
         assertTrue(obstacle(false, "").contains("quota"));
         assertTrue(obstacle(true, "small").contains("quota"));
-        assertEquals(List.of("from/", "from/big", "other/", "other/new", "small/", "small/fits", "small/tiny"), keys());
+        assertEquals(List.of("from/", "other/", "other/new", "small/", "small/fits", "small/tiny"), keys());
 
         if (deletes) {
             shell("rm small/big");

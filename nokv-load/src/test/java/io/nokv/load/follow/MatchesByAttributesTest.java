@@ -108,8 +108,11 @@ class MatchesByAttributesTest {
         assertEquals(Map.of("a", "kept", "b", "kept"), tree.labels());
     }
 
-    @Test
-    void aLoadGivesNoGrantToAnotherDirectory() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoadGivesNoGrantToAnotherDirectory(boolean isFinalized) throws IOException {
+        tree.close();
+        tree = FollowedTree.beforeFormat8(tree.top.getParent(), () -> isFinalized);
         Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
         for (int bits = 0; bits < 16; bits++) {
             boolean isGranted = (bits & 1) != 0;
@@ -124,13 +127,15 @@ class MatchesByAttributesTest {
             String next = path + ",d," + (hasOtherOwner ? 2 : 1) + "," + (hasOtherMtime ? 8 : 7) + ",22\n" + path
                     + "/secret,f,1,7,33\n"
                     + (hasMoved ? "old,d,1,7,11\n" : "");
-            boolean fails = isGranted && (hasOtherOwner || (hasOtherMtime && hasMoved));
+            boolean isOther = isGranted && (hasOtherOwner || (hasOtherMtime && hasMoved));
+            boolean fails = isOther && !isFinalized;
             if (fails) {
                 assertThrows(InputException.class, () -> load(next, format), next);
             } else {
                 load(next, format);
             }
             assertEquals(!fails, tree.items().containsKey(path + "/secret"), next);
+            assertEquals(isGranted && (fails || !isOther), isGranted && tree.granted().contains(tree.stat(path).inode()), next);
         }
     }
 

@@ -55,6 +55,11 @@ class SharedRulesTest {
         tree.close();
     }
 
+    private void useFormat7() throws IOException {
+        tree.close();
+        tree = FollowedTree.beforeFormat8(directory, () -> false);
+    }
+
     private void index(Way way, String script) {
         tree.shell(script);
         if (way == Way.IMPORT) {
@@ -136,7 +141,29 @@ class SharedRulesTest {
     }
 
     @Test
-    void anImportThatMayNotDeleteLeavesAMovedGrantAlone() {
+    void anImportThatMayNotDeleteGivesAMovedGrantToTheNewEntry() {
+        index(Way.IMPORT, "mkdir current");
+        tree.grant("current");
+        tree.shell(ARCHIVE);
+        assertTrue(tree.runImport(false).complete());
+        assertTrue(tree.items().containsKey("current/secret"));
+        assertEquals(Set.of(tree.stat("archive/2027/q1/ada").inode()), tree.granted());
+    }
+
+    @Test
+    void aGrantedDirectoryThatMovesTakesItsStoredBytesAlong() {
+        index(Way.IMPORT, "mkdir current; touch current/f");
+        long granted = tree.grant("current");
+        tree.push(granted, "pushed");
+        tree.shell("mv current new");
+        tree.runImport();
+        assertEquals(Set.of("new", "new/f", "new/pushed"), tree.items().keySet());
+        assertEquals(granted, tree.stat("new").inode());
+    }
+
+    @Test
+    void beforeFormat8AnImportThatMayNotDeleteLeavesAMovedGrantAlone() throws IOException {
+        useFormat7();
         index(Way.IMPORT, "mkdir current");
         tree.grant("current");
         tree.shell(ARCHIVE);
@@ -197,12 +224,9 @@ class SharedRulesTest {
             index(way, "true");
             long granted = tree.grant("disk");
             change(way, "umount -l disk; mount --bind ../b disk");
-            tree.shell("umount -l disk; mount --bind ../c disk");
-            String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
-            assertFalse(tree.items().containsKey("disk/secret"));
-            assertTrue(String.valueOf(failure).contains("revoke"), failure);
-            tree.database.namespace().users().grant("ada", MOUNT, granted, null);
-            change(way, "true");
+            assertEquals(Set.of(granted), tree.granted());
+            change(way, "umount -l disk; mount --bind ../c disk");
+            assertEquals(Set.of(), tree.granted());
         } finally {
             tree.stop();
             tree.shell("umount -l disk");
@@ -266,13 +290,12 @@ class SharedRulesTest {
         long granted = tree.grant("home");
         tree.namespace.setQuota(MOUNT, tree.stat("limited").inode(), 0, 100);
         change(way, "mv limited ..; cp -a ../next limited");
-        tree.shell("mv home ..; mv ../next home");
-        String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
-        assertFalse(tree.items().containsKey("home/secret"));
-        assertTrue(String.valueOf(failure).contains("uid 4711"), failure);
+        change(way, "mv home ..; mv ../next home");
+        assertEquals(Set.of(), tree.granted());
         // A restore sets the owner last.
         change(way, "chown --reference ../home home");
         assertEquals(granted, tree.stat("home").inode());
+        assertEquals(Set.of(granted), tree.granted());
     }
 
     @ParameterizedTest
@@ -305,8 +328,12 @@ class SharedRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"IMPORT, root", "IMPORT, writer", "IMPORT, posix", "COMPARISON, root", "COMPARISON, writer"})
-    void aGrantDoesNotPassToANewDirectoryOfTheSameOwner(Way way, String user) {
+    @CsvSource({"IMPORT, root, false", "IMPORT, writer, false", "IMPORT, posix, false", "COMPARISON, root, false", "COMPARISON, writer, false",
+            "IMPORT, posix, true", "COMPARISON, writer, true"})
+    void aGrantDoesNotPassToANewDirectoryOfTheSameOwner(Way way, String user, boolean isFinalized) throws IOException {
+        if (!isFinalized) {
+            useFormat7();
+        }
         // The importer with a uid must own the entries.
         assumeTrue(tree.run("mkdir current limited; chown -R 4711:4711 .") == 0, "needs root");
         tree.runImport();
@@ -323,6 +350,11 @@ class SharedRulesTest {
         change(way, "mv limited ..; mkdir limited; touch limited/f; chown -R 4711:4711 limited");
 
         tree.shell("mv current ..; mkdir current; touch current/secret; chown -R 4711:4711 current");
+        if (isFinalized) {
+            change(way, "true");
+            assertEquals(Set.of(), tree.granted());
+            return;
+        }
         String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
         assertFalse(tree.items().containsKey("current/secret"));
         assertTrue(String.valueOf(failure).contains("revoke"), failure);

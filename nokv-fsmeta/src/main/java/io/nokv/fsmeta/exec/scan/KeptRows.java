@@ -75,8 +75,8 @@ record KeptRows(NamespaceReads reads, long top) {
         String relative = path.substring(top == Namespace.ROOT_INODE ? 1 : reads.pathOf(top).length + 1);
         KeptAttributes.Id id = KeptAttributes.Id.of(relative, entry.attributes());
         if (departure.fate() == KeptAttributes.Fate.DISCARDED) {
-            // One entry can lose attributes any number of times.
-            id = new KeptAttributes.Id(id.match(), reads.view.version(), id.inode());
+            // One entry can lose some attributes any number of times. A removal that is announced twice gets one row.
+            id = new KeptAttributes.Id(id.match(), departure.names().isEmpty() ? entry.attributes().version() : reads.view.version(), id.inode());
         }
         return new KeptAttributes(id, departure.fate(), NameEscapes.escape(path.getBytes(ISO_8859_1)), relative,
                 entry.attributes(), departure.heir(), departure.notBeforeMillis(), nowMillis, kept,

@@ -1,0 +1,278 @@
+package io.nokv.load.follow;
+
+import static io.nokv.load.follow.FollowedTree.MOUNT;
+import static io.nokv.load.follow.FollowedTree.ROOT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.BoundGrant;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.KeptAttributes;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.load.follow.FollowedFactsTest.Way;
+import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.load.directory.ImportReport;
+import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The facts that scans store from format 8 on: suspended grants, kept attributes and the owners of entries. */
+@Tag(Tier.SYSTEM)
+class RecordedScansTest {
+    /** An ACL that lets uid 1001 read. */
+    private static final byte[] ACL = HexFormat.of().parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
+
+    @TempDir
+    private Path directory;
+    private FollowedTree tree;
+
+    private void open(FollowedTree opened) {
+        tree = opened;
+        assumeTrue(!tree.shell("stat -c %W .").strip().equals("0"), "the file system has no birth times");
+    }
+
+    @AfterEach
+    void close() {
+        if (tree != null) {
+            tree.close();
+        }
+    }
+
+    private void change(Way way, String script) {
+        tree.shell(script);
+        if (way == Way.IMPORT) {
+            ImportReport report = tree.runImport();
+            assertTrue(report.complete(), report::toString);
+        } else {
+            tree.catchUp(way == Way.COMPARISON);
+        }
+        assertEquals(tree.shell("find . -mindepth 1 -printf '%P\\n'").lines().sorted().toList(), List.copyOf(tree.items().keySet()), script);
+    }
+
+    private void index(Way way, String script) throws IOException {
+        open(new FollowedTree(directory));
+        if (way != Way.IMPORT) {
+            tree.follow(way == Way.EVENTS ? Watching.INOTIFY : Watching.NONE);
+        }
+        change(way, script);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGrantIsSuspendedBeforeAnyNewEntryAndReturnsWithItsDirectory(Way way) throws IOException {
+        index(way, "mkdir out; touch out/old");
+        long first = tree.grant("out");
+        tree.namespace.setQuota(MOUNT, first, 0, 100);
+        tree.labelAll("out/old");
+        AtomicBoolean wasExposed = new AtomicBoolean();
+        tree.afterEachTransaction = () -> wasExposed.compareAndSet(false, tree.granted().contains(first)
+                && tree.namespace.batchLookup(MOUNT, first, List.of(FileName.of("secret")), 0).getFirst() != null);
+        change(way, "mkdir ../new; touch ../new/secret; mv out ../away; mv ../new out");
+        assertEquals(List.of(true), tree.database.namespace().users().boundGrants().stream().map(BoundGrant::isSuspended).toList());
+
+        change(way, "mkdir ../gone; mv out ../gone; mv ../away out");
+        assertFalse(wasExposed.get());
+        assertEquals(Set.of(tree.stat("out").inode()), tree.granted());
+        assertEquals(100, tree.namespace.quota(MOUNT, tree.stat("out").inode()).limitInodes());
+        assertEquals(Map.of("out/old", "out/old"), tree.labels());
+        assertEquals(List.of(), tree.database.namespace().users().boundGrants());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGrantReturnsOnceARestoreIsComplete(Way way) throws IOException {
+        index(way, "mkdir out; touch out/f; touch -d 2020-01-01 out");
+        tree.grant("out");
+        change(way, "rm -r out");
+        change(way, "mkdir out; touch out/f");
+        assertFalse(tree.granted().contains(tree.stat("out").inode()));
+        change(way, "touch -d 2020-01-01 out");
+        assertEquals(Set.of(tree.stat("out").inode()), tree.granted());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void attributesReturnWithTheirFileButNoAclDoes(Way way) throws IOException {
+        index(way, "mkdir d; touch d/f d/g winner loser");
+        tree.labelAll("d", "d/f", "d/g", "winner", "loser");
+        tree.namespace.apply(new Mutation.SetXattr(MOUNT, tree.stat("d/f").inode(), PosixAcl.ACCESS, ACL, Mutation.XattrMode.ANY), null);
+        change(way, "mv d/f ..; rm d/g; mv d ..; mv winner loser");
+        assertEquals(Map.of("d", "d", "d/f", "d/f", "d/g", "d/g", "loser", "loser"), tree.keptLabels());
+        change(way, "mv ../f back; mv ../d e; touch e/new");
+        assertEquals(Map.of("back", "d/f", "e", "d", "loser", "winner"), tree.labels());
+        assertEquals(List.of(FollowedTree.LABEL), tree.namespace.listXattrs(MOUNT, tree.stat("back").inode(), 0).stream().map(Xattr::name).toList());
+        assertEquals(Set.of("d/g", "loser"), Set.copyOf(tree.keptLabels().values()));
+
+        // A row that has returned does not undo a later change.
+        tree.namespace.apply(new Mutation.RemoveXattr(MOUNT, tree.stat("back").inode(), FollowedTree.LABEL), null);
+        change(way == Way.IMPORT ? way : Way.COMPARISON, "true");
+        assertFalse(tree.labels().containsKey("back"));
+        assertEquals(List.of(), tree.kept(KeptAttributes.Selection.PENDING));
+    }
+
+    @Test
+    void attributesWaitInNoVisibleDirectoryForAFileThatIsUnreadable() throws IOException {
+        index(Way.COMPARISON, "mkdir private; touch f");
+        tree.labelAll("f");
+        tree.deniedName = "hidden";
+        tree.shell("mv f private/hidden");
+        tree.catchUp(true);
+        assertEquals(Set.of("private"), tree.items().keySet());
+        tree.deniedName = "";
+        tree.catchUp(true);
+        assertEquals(Map.of("private/hidden", "f"), tree.labels());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server", "cluster", "postgres"})
+    void theFactsSurviveARestartAndExpireWithTheTrash(String store) throws IOException {
+        open(new FollowedTree(directory, switch (store) {
+            case "cluster" -> NamespaceUnderTest.spread(TestStore.KV::open, 3);
+            case "postgres" -> TestStore.POSTGRES.namespace();
+            default -> TestStore.KV.namespace();
+        }));
+        tree.shell("mkdir out ../second; touch f ../second/other");
+        tree.runImport(false);
+        tree.runImport(directory.resolve("second"), false);
+        tree.grant("out");
+        tree.labelAll("f");
+        tree.shell("rm f; mv out ..; mkdir out");
+        tree.runImport();
+        assertEquals(Set.of("other", "out"), tree.items().keySet());
+        assertEquals(List.of(), Fsck.findings(tree.database.runner.latest(), 10));
+
+        LocalNamespace reopened = store.equals("cluster") ? tree.database.node(1) : tree.database.reopen();
+        KeptAttributes.Query lost = new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0);
+        assertEquals(2, reopened.sources().imports(MOUNT, 0).size());
+        assertEquals(List.of(false), reopened.users().boundGrants().stream().map(BoundGrant::isInForce).toList());
+        assertEquals(List.of("/f"), reopened.sources().kept(MOUNT, lost).rows().stream().map(KeptAttributes::path).toList());
+        if (store.equals("server")) {
+            long lifetime = Math.max(ExecutorOptions.DEFAULT.trashMillis(), TimeUnit.DAYS.toMillis(1));
+            for (long millis : new long[]{lifetime - 60_000, 120_000}) {
+                assertEquals(1, tree.database.namespace().sources().kept(MOUNT, lost).rows().size());
+                tree.database.clock.passMillis(millis);
+                tree.database.reopen();
+                tree.database.awaitBackground();
+            }
+            assertEquals(List.of(), tree.database.namespace().sources().kept(MOUNT, lost).rows());
+        }
+    }
+
+    @Test
+    void aUserWithAUidKeepsAttributesThatSheCannotReadOrClaim() throws IOException {
+        open(new FollowedTree(directory));
+        assumeTrue(tree.run("touch own secret; chown 4711 . own; chmod 600 secret") == 0, "needs root");
+        tree.runImport();
+        tree.labelAll("own", "secret");
+        Users users = tree.database.namespace().users();
+        users.create("root", null, true);
+        users.create("posix", null, false);
+        users.grant("posix", MOUNT, ROOT, Privilege.WRITE);
+        users.setIdentity("posix", new Identity(4711, 0, Set.of(), 0));
+        tree.importer = new AccessControl(tree.database.namespace(), false).as("posix");
+        tree.shell("rm own secret");
+        tree.runImport();
+        assertEquals(Set.of("own", "secret"), tree.keptLabels().keySet());
+        assertEquals(List.of("/own DISCARDED"), tree.importer.sources().kept(MOUNT, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0))
+                .rows().stream().map(row -> row.path() + " " + row.fate()).toList());
+    }
+
+    @Test
+    void aFollowerStartsToRecordOnceTheUpgradeIsFinalized() throws IOException {
+        AtomicBoolean isFinalized = new AtomicBoolean();
+        open(FollowedTree.beforeFormat8(directory, isFinalized::get));
+        tree.shell("mkdir out");
+        tree.follow(Watching.NONE);
+        tree.grant("out");
+        tree.shell("mv out ..; mkdir out; touch out/new");
+        assertTrue(tree.obstacle(true).contains("revoke"));
+        assertEquals(0, tree.stat("out").facts().source());
+        isFinalized.set(true);
+        Await.until("a complete comparison", () -> tree.obstacle(true) == null);
+        assertEquals(Set.of("out", "out/new"), tree.items().keySet());
+        assertEquals(Set.of(), tree.granted());
+    }
+
+    @Test
+    void beforeFormat8ALabelledEntryStaysUntilItsNewNameFitsAndStoredBytesStay() throws IOException {
+        open(FollowedTree.beforeFormat8(directory, () -> false));
+        tree.shell("mkdir small; head -c 60000 /dev/zero > big");
+        tree.follow(Watching.INOTIFY);
+        tree.push(ROOT, "pushed");
+        tree.labelAll("big");
+        tree.namespace.setQuota(MOUNT, tree.stat("small").inode(), 50_000, 0);
+        tree.shell("mv big small");
+        assertTrue(tree.obstacle(true).contains("quota"));
+        assertEquals(Map.of("big", "big"), tree.labels());
+        tree.namespace.setQuota(MOUNT, tree.stat("small").inode(), 100_000, 0);
+        tree.catchUp(false);
+        assertEquals(Map.of("small/big", "big"), tree.labels());
+        assertEquals(Set.of("pushed", "small", "small/big"), tree.items().keySet());
+    }
+
+    /** Recording costs a constant number of calls, and one byte for each entry. */
+    @Test
+    void aRecordedImportCostsNoMoreThanAnUnrecordedOne() throws IOException {
+        List<List<Long>> costs = new ArrayList<>();
+        for (boolean isRecorded : new boolean[]{false, true}) {
+            try (FollowedTree each = FollowedTree.beforeFormat8(directory, () -> isRecorded)) {
+                each.shell("test -d big || { mkdir -p big d{1..20}; touch big/{1..500} d{1..20}/{1..25}; }");
+                AtomicLong calls = new AtomicLong();
+                each.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class}, (_, method, arguments) -> {
+                    calls.incrementAndGet();
+                    try {
+                        return method.invoke(each.namespace, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+                costs.add(List.of(each.runImport(false).transactions(), calls.getAndSet(0), each.runImport(false).transactions(), calls.getAndSet(0),
+                        factBytes(each.stat("big/1").facts())));
+            }
+        }
+        System.out.println("transactions and calls of a first and a repeated import, and bytes of facts, unrecorded and recorded: " + costs);
+        List<Long> allowed = List.of(0L, 4L, 0L, 4L, 1L);
+        IntStream.range(0, allowed.size()).forEach(i -> assertTrue(costs.get(1).get(i) <= costs.get(0).get(i) + allowed.get(i), costs::toString));
+    }
+
+    private static long factBytes(SourceFacts facts) {
+        ByteWriter out = new ByteWriter();
+        facts.write(out, 0);
+        return out.size();
+    }
+}
