@@ -6,4 +6,5 @@ package io.nokv.fsmeta.api;
  * @param path the escaped path to which it is bound, or at which it was suspended
  * @param isInForce whether it is among the grantee's {@link User#grants}. A suspended one is only if its directory was removed.
  */
-public record BoundGrant(String grantee, Grant grant, String path, boolean followsPath, boolean isSuspended, boolean isInForce) {}
+public record BoundGrant(String grantee, Grant grant, String path, boolean followsPath, boolean isSuspended,
+        boolean isInForce) {}

@@ -16,7 +16,8 @@ public record FormerDirectory(long inode, long birthNs, long handle, int uid, lo
 
     /** Returns whether an entry is proven to stand for this directory. */
     public boolean is(SourceFacts facts) {
-        return isIdentified() && inode == facts.inode() && (birthNs != 0 ? birthNs == facts.birthNs() : handle == facts.handle());
+        return isIdentified() && inode == facts.inode()
+                && (birthNs != 0 ? birthNs == facts.birthNs() : handle == facts.handle());
     }
 
     /**

@@ -34,11 +34,13 @@ public record Import(long number, long directory, String address, Kind kind, lon
         }
 
         public Coverage withStart(long millis) {
-            return new Coverage(millis, entries, staleEntries, unreadDirectories, unreadPaths, capacityBytes, freeBytes, accessTimes);
+            return new Coverage(millis, entries, staleEntries, unreadDirectories, unreadPaths, capacityBytes, freeBytes,
+                    accessTimes);
         }
 
         public Coverage withUnread(long count, List<String> paths) {
-            return new Coverage(startedAtMillis, entries, staleEntries, count, paths, capacityBytes, freeBytes, accessTimes);
+            return new Coverage(startedAtMillis, entries, staleEntries, count, paths, capacityBytes, freeBytes,
+                    accessTimes);
         }
     }
 

@@ -15,7 +15,8 @@ public record JournalInfo(String mount, long retentionMillis, long maxBytes, lon
     public static final long DEFAULT_RETENTION_MILLIS = 7 * 24 * 3_600_000L;
     public static final long DEFAULT_MAX_BYTES = 1L << 30;
 
-    public JournalInfo(String mount, long retentionMillis, long maxBytes, long changes, long bytes, long completeAfter) {
+    public JournalInfo(String mount, long retentionMillis, long maxBytes, long changes, long bytes,
+            long completeAfter) {
         this(mount, retentionMillis, maxBytes, changes, bytes, completeAfter, false);
     }
 }

@@ -91,7 +91,8 @@ public record KeptAttributes(Id id, Fate fate, String path, String relativePath,
     }
 
     public KeptAttributes with(Fate otherFate, List<Xattr> otherXattrs) {
-        return new KeptAttributes(id, otherFate, path, relativePath, entry, heir, notBeforeMillis, keptAtMillis, otherXattrs, ancestors);
+        return new KeptAttributes(id, otherFate, path, relativePath, entry, heir, notBeforeMillis, keptAtMillis,
+                otherXattrs, ancestors);
     }
 
     /** Returns the line of {@link #IMPORTED} for an attribute. */
@@ -103,6 +104,7 @@ public record KeptAttributes(Id id, Fate fate, String path, String relativePath,
     public static List<Xattr> custom(List<Xattr> stored) {
         List<String> imported = stored.stream().filter(xattr -> xattr.name().equals(IMPORTED))
                 .flatMap(list -> List.of(new String(list.value(), UTF_8).split("\n", -1)).stream()).toList();
-        return stored.stream().filter(xattr -> !xattr.name().equals(IMPORTED) && !imported.contains(lineOf(xattr.name()))).toList();
+        return stored.stream()
+                .filter(xattr -> !xattr.name().equals(IMPORTED) && !imported.contains(lineOf(xattr.name()))).toList();
     }
 }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param isShared whether a directory may contain the entries of other sources
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
-        boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source, boolean isShared) {
+        boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
+        boolean isShared) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
@@ -81,7 +82,8 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     /** Creates facts without the fields of data format 8. */
     public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
             boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped) {
-        this(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped, 0, false);
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
+                0, false);
     }
 
     /** Creates facts without the fields of data format 6. */
@@ -97,13 +99,15 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     }
 
     public SourceFacts withScanState(ScanState state) {
-        return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state, handle, isMapped, source, isShared);
+        return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
+                handle, isMapped, source, isShared);
     }
 
     public SourceFacts withSource(long number, boolean shared) {
         return number == source && shared == isShared
                 ? this
-                : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped, number, shared);
+                : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
+                        scanState, handle, isMapped, number, shared);
     }
 
     /** Returns the facts that data format 7 and the clients of release 0.7.0 can read. */
@@ -148,7 +152,8 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return isEmpty() || !(sizeChanges || uidChanges || gidChanges)
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
-                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped, source, isShared);
+                        gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
+                        source, isShared);
     }
 
     /**

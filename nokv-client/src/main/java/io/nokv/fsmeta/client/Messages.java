@@ -54,7 +54,8 @@ final class Messages {
 
     static ReadDirRequest readDir(String mount, long directory, FileName after, int limit,
             long version) {
-        return ReadDirRequest.newBuilder().setAcceptsPacked(true).setAcceptsAllFacts(true).setAcceptsSources(true).setMount(mount)
+        return ReadDirRequest.newBuilder().setAcceptsPacked(true).setAcceptsAllFacts(true).setAcceptsSources(true)
+                .setMount(mount)
                 .setDirectory(directory)
                 .setAfter(WireValues.name(after)).setLimit(limit).setVersion(version).build();
     }

@@ -36,7 +36,8 @@ record RemoteSources(ClientConnection connection) implements Sources {
 
     @Override
     public List<Import> imports(String mount, long version) {
-        return WireScans.imports(connection.call(Rpc.LIST_IMPORTS, ListSourcesRequest.newBuilder().setMount(mount).setVersion(version).build()));
+        return WireScans.imports(connection.call(Rpc.LIST_IMPORTS,
+                ListSourcesRequest.newBuilder().setMount(mount).setVersion(version).build()));
     }
 
     @Override
@@ -46,6 +47,7 @@ record RemoteSources(ClientConnection connection) implements Sources {
 
     @Override
     public KeptAttributes.Page kept(String mount, KeptAttributes.Query query) {
-        return WireKeptAttributes.page(connection.call(Rpc.LIST_KEPT_ATTRIBUTES, WireKeptAttributes.request(mount, query)));
+        return WireKeptAttributes
+                .page(connection.call(Rpc.LIST_KEPT_ATTRIBUTES, WireKeptAttributes.request(mount, query)));
     }
 }

@@ -62,7 +62,8 @@ final class GuardedJournalView implements JournalView {
         JournalInfo info = all.info(mount);
         return info == null || isWhole
                 ? info
-                : new JournalInfo(mount, info.retentionMillis(), info.maxBytes(), 0, 0, info.completeAfter(), info.omitsLinkChanges());
+                : new JournalInfo(mount, info.retentionMillis(), info.maxBytes(), 0, 0, info.completeAfter(),
+                        info.omitsLinkChanges());
     }
 
     @Override

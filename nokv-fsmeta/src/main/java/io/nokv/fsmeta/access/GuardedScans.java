@@ -37,15 +37,19 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             List<Import> shown = new ArrayList<>();
             for (Import source : all.sources().imports(mount, view.version())) {
                 if (part.has(source.directory())) {
-                    shown.add(part.showsWholeTrees() ? source : part(List.of(source), source.directory(), source.address(), view, part));
+                    shown.add(part.showsWholeTrees()
+                            ? source
+                            : part(List.of(source), source.directory(), source.address(), view, part));
                 } else {
                     hidden.computeIfAbsent(source.directory(), _ -> new ArrayList<>()).add(source);
                 }
             }
             for (long granted : hidden.isEmpty() ? Set.<Long>of() : directories) {
-                List<Import> above = part.exists(granted) && view.parentsOf(mount, granted).stream().noneMatch(part::lists)
-                        ? hidden.get(GuardedSources.ancestors(view, mount).nearestOrRoot(granted, hidden::containsKey))
-                        : null;
+                List<Import> above = part.exists(granted)
+                        && view.parentsOf(mount, granted).stream().noneMatch(part::lists)
+                                ? hidden.get(GuardedSources.ancestors(view, mount).nearestOrRoot(granted,
+                                        hidden::containsKey))
+                                : null;
                 if (above != null) {
                     shown.add(part(above, granted, GuardedSources.HIDDEN, view, part));
                 }
@@ -57,7 +61,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
 
     /** Returns what the sources of one directory say about the visible part of {@code directory}. The oldest scan stands for all of them. */
     private Import part(List<Import> sources, long directory, String address, NamespaceView view, SubtreeView part) {
-        Import oldest = Collections.min(sources, Comparator.comparingLong(source -> source.coverage().startedAtMillis()));
+        Import oldest = Collections.min(sources,
+                Comparator.comparingLong(source -> source.coverage().startedAtMillis()));
         byte[] target = view.pathOf(mount, oldest.directory());
         byte[] own = view.pathOf(mount, directory);
         String below = SourceHealth.relativePath(target, own);
@@ -76,21 +81,27 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
         long unknown = Import.Coverage.UNKNOWN;
         Import.Coverage coverage = oldest.coverage();
         boolean isWhole = directory == oldest.directory();
-        SourceHealth.AccessTimes accessTimes = sources.stream().anyMatch(source -> source.coverage().accessTimes() == SourceHealth.AccessTimes.NOT_MAINTAINED)
-                ? SourceHealth.AccessTimes.NOT_MAINTAINED
-                : coverage.accessTimes();
+        SourceHealth.AccessTimes accessTimes = sources.stream()
+                .anyMatch(source -> source.coverage().accessTimes() == SourceHealth.AccessTimes.NOT_MAINTAINED)
+                        ? SourceHealth.AccessTimes.NOT_MAINTAINED
+                        : coverage.accessTimes();
         // One more than the paths shows that further unread directories may be in the user's part.
         return new Import(oldest.number(), directory, address, oldest.kind(), oldest.startedAtMillis(),
-                new Import.Coverage(coverage.startedAtMillis(), unknown, unknown, unread.size() + (hasUnlisted ? 1L : 0L), List.copyOf(unread),
-                        isWhole ? coverage.capacityBytes() : unknown, isWhole ? coverage.freeBytes() : unknown, accessTimes));
+                new Import.Coverage(coverage.startedAtMillis(), unknown, unknown,
+                        unread.size() + (hasUnlisted ? 1L : 0L), List.copyOf(unread),
+                        isWhole ? coverage.capacityBytes() : unknown, isWhole ? coverage.freeBytes() : unknown,
+                        accessTimes));
     }
 
     private static boolean isVisible(SubtreeView part, byte[] target, String path) {
         try {
-            return part.has(part.lookupPath(Bytes.concat(target, NameEscapes.unescape("/" + path)), false, (_, _) -> true).inode());
+            return part.has(part
+                    .lookupPath(Bytes.concat(target, NameEscapes.unescape("/" + path)), false, (_, _) -> true).inode());
         } catch (NamespaceException e) {
             return switch (e.reason()) {
-                case NOT_FOUND, NOT_A_DIRECTORY, PERMISSION_DENIED, TOO_MANY_SYMLINKS, INVALID_NAME, INVALID_ARGUMENT, TOO_LARGE -> false;
+                case NOT_FOUND, NOT_A_DIRECTORY, PERMISSION_DENIED, TOO_MANY_SYMLINKS, INVALID_NAME, INVALID_ARGUMENT,
+                        TOO_LARGE ->
+                    false;
                 default -> throw e;
             };
         }
@@ -108,7 +119,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
         // The paths and identities of other directories may be hidden from a user with a uid.
         return rights.identity() == null
                 ? status
-                : new ScanStatus(status.owners(), List.of(), List.of(), step instanceof ScanStep.SettleGrants ? List.of() : status.suspended(), List.of());
+                : new ScanStatus(status.owners(), List.of(), List.of(),
+                        step instanceof ScanStep.SettleGrants ? List.of() : status.suspended(), List.of());
     }
 
     private ScanStep permitted(NamespaceView view, long directory, ScanStep step) {
@@ -120,13 +132,16 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
         switch (step) {
             case ScanStep.Keep keep -> {
                 // The user may be unable to read the attributes, and so must not decide which entry gets them.
-                return new ScanStep.Keep(keep.departures().stream().filter(each -> steps.mayLock(view, mount, each.inode()))
-                        .map(each -> new ScanStep.Departure(each.path(), each.inode(), KeptAttributes.Fate.DISCARDED, List.of(), 0, 0)).toList(),
+                return new ScanStep.Keep(
+                        keep.departures().stream().filter(each -> steps.mayLock(view, mount, each.inode()))
+                                .map(each -> new ScanStep.Departure(each.path(), each.inode(),
+                                        KeptAttributes.Fate.DISCARDED, List.of(), 0, 0))
+                                .toList(),
                         keep.imported(), keep.onlyGrants());
             }
             case ScanStep.SuspendGrants suspend -> steps.requireLock(view, mount, suspend.directory());
             case ScanStep.Release _ -> rights.requireWholeTrees("releasing kept attributes");
-            case ScanStep.Begin _, ScanStep.Finish _ -> steps.requireLock(view, mount, directory);
+            case ScanStep.Begin _,ScanStep.Finish _ -> steps.requireLock(view, mount, directory);
             case ScanStep.SettleGrants _ -> {}
         }
         return step;
@@ -148,7 +163,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             for (KeptAttributes row : page.rows()) {
                 if (who == null && row.ancestors().stream().anyMatch(directories::contains)) {
                     rows.add(row);
-                } else if (who != null && part.exists(row.ancestors().getFirst()) && part.lists(row.ancestors().getFirst())) {
+                } else if (who != null && part.exists(row.ancestors().getFirst())
+                        && part.lists(row.ancestors().getFirst())) {
                     rows.add(row.with(row.fate(), readable(row, who)));
                 }
             }
@@ -162,6 +178,9 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
         boolean mayRead = Permissions.permits(who, row.entry(), Permissions.READ, _ -> row.xattrs().stream()
                 .filter(xattr -> xattr.name().equals(PosixAcl.ACCESS)).map(Xattr::value).findFirst().orElse(null));
         return row.xattrs().stream().filter(xattr -> !PosixAcl.isAcl(xattr.name())
-                && (xattr.name().toString().startsWith("user.") ? mayRead : !Permissions.isHidden(who, xattr.name().toString()))).toList();
+                && (xattr.name().toString().startsWith("user.")
+                        ? mayRead
+                        : !Permissions.isHidden(who, xattr.name().toString())))
+                .toList();
     }
 }

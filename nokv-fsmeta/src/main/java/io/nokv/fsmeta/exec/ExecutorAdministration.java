@@ -176,7 +176,9 @@ interface ExecutorAdministration extends ExecutorCalls {
     @Override
     default Sources sources() {
         NamespaceParts all = parts();
-        return new RecordedScans(new SourceTable(all.runner, all.attempts, all.mounts, all.ports.clock(), gate()::call, gate()::change), all.users.states(), all.quotas);
+        return new RecordedScans(
+                new SourceTable(all.runner, all.attempts, all.mounts, all.ports.clock(), gate()::call, gate()::change),
+                all.users.states(), all.quotas);
     }
 
     @Override

@@ -96,9 +96,12 @@ final class AdminCalls {
         binder.bind(Rpc.CHANGE_SOURCE, this::changeSource);
         binder.bind(Rpc.LIST_SOURCES, this::sources);
         binder.bind(Rpc.FIND_IDENTITIES, this::findIdentities);
-        binder.bind(Rpc.RECORD_SCAN, q -> WireScans.status(namespace.sources().scan(WireRequests.mount(q.getMount()), q.getDirectory(), WireScans.step(q))));
-        binder.bind(Rpc.LIST_IMPORTS, q -> WireScans.imports(namespace.sources().imports(WireRequests.mount(q.getMount()), q.getVersion())));
-        binder.bind(Rpc.LIST_KEPT_ATTRIBUTES, q -> WireKeptAttributes.page(namespace.sources().kept(WireRequests.mount(q.getMount()), WireKeptAttributes.query(q))));
+        binder.bind(Rpc.RECORD_SCAN, q -> WireScans.status(
+                namespace.sources().scan(WireRequests.mount(q.getMount()), q.getDirectory(), WireScans.step(q))));
+        binder.bind(Rpc.LIST_IMPORTS,
+                q -> WireScans.imports(namespace.sources().imports(WireRequests.mount(q.getMount()), q.getVersion())));
+        binder.bind(Rpc.LIST_KEPT_ATTRIBUTES, q -> WireKeptAttributes
+                .page(namespace.sources().kept(WireRequests.mount(q.getMount()), WireKeptAttributes.query(q))));
         binder.bind(Rpc.GET_MOUNT, this::mount);
         binder.bind(Rpc.LIST_MOUNTS, this::mounts);
         binder.bind(Rpc.GET_QUOTA_USAGE, this::quota);

@@ -175,7 +175,8 @@ final class ReadCalls {
         }
         ReadDirPlusResponse.Builder out = ReadDirPlusResponse.newBuilder();
         if (q.getAcceptsPacked()) {
-            PackedEntries packed = new PackedEntries().withAllFacts(q.getAcceptsAllFacts()).withSources(q.getAcceptsSources());
+            PackedEntries packed = new PackedEntries().withAllFacts(q.getAcceptsAllFacts())
+                    .withSources(q.getAcceptsSources());
             readEntries(q, out, entry -> packed.add(entry, maxPageBytes));
             return out.setPackedEntries(packed.finish()).setPackedFacts(packed.finishFacts()).build();
         }

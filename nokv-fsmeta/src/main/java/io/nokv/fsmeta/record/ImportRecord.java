@@ -36,21 +36,27 @@ public record ImportRecord(Import source, Sources.Identity top, boolean takesOve
     public byte[] encode() {
         Import.Coverage coverage = source.coverage();
         ByteWriter out = ValueHeader.write(RowKind.SOURCE).varint(source.number()).varint(source.directory())
-                .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind())).varint(source.startedAtMillis())
-                .varint(coverage.startedAtMillis()).signedVarint(coverage.entries()).signedVarint(coverage.staleEntries())
+                .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind()))
+                .varint(source.startedAtMillis())
+                .varint(coverage.startedAtMillis()).signedVarint(coverage.entries())
+                .signedVarint(coverage.staleEntries())
                 .varint(coverage.unreadDirectories()).varint(coverage.unreadPaths().size());
         coverage.unreadPaths().forEach(path -> out.bytes(path.getBytes(UTF_8)));
         return out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
-                .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0).toBytes();
+                .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).u64(top.inode()).u64(top.birthNs())
+                .u8(takesOver ? 1 : 0).toBytes();
     }
 
     public static ImportRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.SOURCE);
         ImportRecord row = new ImportRecord(
-                new Import(in.varint(), in.varint(), new String(in.bytes(), UTF_8), KINDS.get(in.varint(KINDS.size() - 1)), in.varint(),
-                        new Import.Coverage(in.varint(), in.signedVarint(), in.signedVarint(), in.varint(), readPaths(in),
-                                in.signedVarint(), in.signedVarint(), ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
+                new Import(in.varint(), in.varint(), new String(in.bytes(), UTF_8),
+                        KINDS.get(in.varint(KINDS.size() - 1)), in.varint(),
+                        new Import.Coverage(in.varint(), in.signedVarint(), in.signedVarint(), in.varint(),
+                                readPaths(in),
+                                in.signedVarint(), in.signedVarint(),
+                                ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
                 new Sources.Identity(in.u64(), in.u64()), in.u8() != 0);
         ValueHeader.end(in, version);
         return row;

@@ -64,8 +64,10 @@ public final class KeptRecord {
     /** Returns the value of a row. Of the entry, it stores what identifies the file and what decides about access. */
     public static byte[] encode(KeptAttributes row) {
         Attributes entry = row.entry();
-        ByteWriter out = ValueHeader.write(RowKind.SOURCE).u64(row.id().match()).u64(row.id().birthNs()).varint(entry.inode())
-                .u8(FATES.indexOf(row.fate())).bytes(row.path().getBytes(UTF_8)).bytes(row.relativePath().getBytes(ISO_8859_1))
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE).u64(row.id().match()).u64(row.id().birthNs())
+                .varint(entry.inode())
+                .u8(FATES.indexOf(row.fate())).bytes(row.path().getBytes(UTF_8))
+                .bytes(row.relativePath().getBytes(ISO_8859_1))
                 .u8(entry.type().code()).u32(entry.mode()).u32(entry.uid()).u32(entry.gid()).varint(entry.size())
                 .u64(entry.mtimeNs()).u64(entry.ctimeNs()).varint(entry.version()).u64(entry.facts().inode())
                 .u64(entry.facts().birthNs()).u64(row.heir()).u64(row.notBeforeMillis()).varint(row.keptAtMillis())
@@ -80,10 +82,12 @@ public final class KeptRecord {
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.SOURCE);
         KeptAttributes.Id id = new KeptAttributes.Id(in.u64(), in.u64(), in.varint());
-        KeptAttributes row = new KeptAttributes(id, FATES.get(in.varint(FATES.size() - 1)), new String(in.bytes(), UTF_8),
+        KeptAttributes row = new KeptAttributes(id, FATES.get(in.varint(FATES.size() - 1)),
+                new String(in.bytes(), UTF_8),
                 new String(in.bytes(), ISO_8859_1),
                 new Attributes(id.inode(), FileType.ofCode(in.u8()), in.u32(), in.u32(), in.u32(), 1, in.varint(), 0, 0,
-                        in.u64(), in.u64(), 0, in.varint(), null, new SourceFacts(SourceFacts.UNKNOWN, "", "", in.u64(), in.u64())),
+                        in.u64(), in.u64(), 0, in.varint(), null,
+                        new SourceFacts(SourceFacts.UNKNOWN, "", "", in.u64(), in.u64())),
                 in.u64(), in.u64(), in.varint(), list(in, () -> new Xattr(XattrName.of(in.bytes()), in.bytes())),
                 list(in, () -> in.varint()));
         ValueHeader.end(in, version);

@@ -68,11 +68,13 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
 
     /** Returns the grants that give access, without their states. */
     public List<Granted> grantsInForce() {
-        return grants.stream().filter(Granted::isInForce).map(grant -> new Granted(grant.mount, grant.directory, grant.privilege)).toList();
+        return grants.stream().filter(Granted::isInForce)
+                .map(grant -> new Granted(grant.mount, grant.directory, grant.privilege)).toList();
     }
 
     public UserRecord withGrants(List<Granted> others) {
-        return new UserRecord(login, administrator, verifier, createdAtMillis, List.copyOf(others), memberOf, identity, settings, accessKeys);
+        return new UserRecord(login, administrator, verifier, createdAtMillis, List.copyOf(others), memberOf, identity,
+                settings, accessKeys);
     }
 
     public UserRecord(boolean login, boolean administrator, String verifier, long createdAtMillis, List<Granted> grants,
@@ -92,7 +94,8 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
         boolean hasKeys = !accessKeys.isEmpty() || hasStates;
         boolean ofRoles = !login || !entries.isEmpty() || identity != null || hasKeys;
         int version = identity != null ? WITH_IDENTITY : ofRoles ? OF_ROLES : ValueHeader.VERSION;
-        ByteWriter out = ValueHeader.write(RowKind.USER, hasStates ? WITH_GRANT_STATES : hasKeys ? WITH_ACCESS_KEYS : version)
+        ByteWriter out = ValueHeader
+                .write(RowKind.USER, hasStates ? WITH_GRANT_STATES : hasKeys ? WITH_ACCESS_KEYS : version)
                 .u8(administrator ? 1 : 0).varint(createdAtMillis)
                 .bytes(verifier.getBytes(StandardCharsets.UTF_8)).varint(grants.size());
         for (Granted grant : grants) {
@@ -124,15 +127,19 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
         out.bytes(grant.boundPath.getBytes(StandardCharsets.UTF_8)).u8(suspension == null ? 0 : 1);
         if (suspension != null) {
             FormerDirectory former = suspension.former;
-            out.bytes(suspension.path.getBytes(StandardCharsets.UTF_8)).u8(suspension.isRemoved ? 1 : 0).u64(former.inode())
+            out.bytes(suspension.path.getBytes(StandardCharsets.UTF_8)).u8(suspension.isRemoved ? 1 : 0)
+                    .u64(former.inode())
                     .u64(former.birthNs()).u64(former.handle()).u32(former.uid()).u64(former.mtimeNs());
         }
     }
 
     private static Granted readState(Granted grant, ByteReader in) {
-        return new Granted(grant.mount, grant.directory, grant.privilege, new String(in.bytes(), StandardCharsets.UTF_8),
-                in.u8() == 0 ? null : new Suspension(new String(in.bytes(), StandardCharsets.UTF_8), in.u8() != 0,
-                        new FormerDirectory(in.u64(), in.u64(), in.u64(), in.u32(), in.u64())));
+        return new Granted(grant.mount, grant.directory, grant.privilege,
+                new String(in.bytes(), StandardCharsets.UTF_8),
+                in.u8() == 0
+                        ? null
+                        : new Suspension(new String(in.bytes(), StandardCharsets.UTF_8), in.u8() != 0,
+                                new FormerDirectory(in.u64(), in.u64(), in.u64(), in.u32(), in.u64())));
     }
 
     public static UserRecord decode(byte[] value) {

@@ -417,23 +417,32 @@ final class RpcScenarios {
         all.add(scenario(Rpc.FIND_IDENTITIES, call("sources.find", MOUNT, ROOT, identities),
                 List.of(List.of(new Sources.Match("é/f", mapped, true))),
                 c -> c.sources().find(MOUNT, ROOT, identities)));
-        Import.Coverage coverage = new Import.Coverage(1, 2, -1, 3, List.of("a/é"), 5, 4, SourceHealth.AccessTimes.NOT_MAINTAINED);
+        Import.Coverage coverage = new Import.Coverage(1, 2, -1, 3, List.of("a/é"), 5, 4,
+                SourceHealth.AccessTimes.NOT_MAINTAINED);
         all.add(scenario(Rpc.LIST_IMPORTS, call("sources.imports", MOUNT, 9L),
-                List.of(new Import(3, ROOT, "s3://b/", Import.Kind.LOAD, 7, coverage)), c -> c.sources().imports(MOUNT, 9)));
+                List.of(new Import(3, ROOT, "s3://b/", Import.Kind.LOAD, 7, coverage)),
+                c -> c.sources().imports(MOUNT, 9)));
         KeptAttributes.Id kept = new KeptAttributes.Id(-7, 8, 9);
         List<XattrName> labels = List.of(XattrName.of("user.a"));
-        for (ScanStep step : List.of(new ScanStep.Begin("file:///a/", Import.Kind.FOLLOWER, identities.getFirst(), true, false, true),
+        for (ScanStep step : List.of(
+                new ScanStep.Begin("file:///a/", Import.Kind.FOLLOWER, identities.getFirst(), true, false, true),
                 new ScanStep.Finish(3, coverage), new ScanStep.Release(List.of(kept), List.of()),
-                new ScanStep.Keep(List.of(new ScanStep.Departure("é", 9, KeptAttributes.Fate.SEPARATED, labels, 1, 2)), labels, true),
+                new ScanStep.Keep(List.of(new ScanStep.Departure("é", 9, KeptAttributes.Fate.SEPARATED, labels, 1, 2)),
+                        labels, true),
                 new ScanStep.SuspendGrants(ROOT), new ScanStep.SettleGrants())) {
             all.add(scenario(Rpc.RECORD_SCAN, call("sources.scan", MOUNT, ROOT, step),
-                    new ScanStatus(new ScanStatus.Owners(1, 4, Set.of(2L), Set.of(3L)), List.of(new ScanStatus.Awaited(identities.getFirst(), 5)),
-                            List.of(kept), List.of("/a"), List.of("/b")), c -> c.sources().scan(MOUNT, ROOT, step)));
+                    new ScanStatus(new ScanStatus.Owners(1, 4, Set.of(2L), Set.of(3L)),
+                            List.of(new ScanStatus.Awaited(identities.getFirst(), 5)),
+                            List.of(kept), List.of("/a"), List.of("/b")),
+                    c -> c.sources().scan(MOUNT, ROOT, step)));
         }
-        KeptAttributes.Query matching = new KeptAttributes.Query(ROOT, KeptAttributes.Selection.MATCHES, List.of(-7L), "é", 9);
+        KeptAttributes.Query matching = new KeptAttributes.Query(ROOT, KeptAttributes.Selection.MATCHES, List.of(-7L),
+                "é", 9);
         all.add(scenario(Rpc.LIST_KEPT_ATTRIBUTES, call("sources.kept", MOUNT, matching),
-                new KeptAttributes.Page(List.of(new KeptAttributes(kept, KeptAttributes.Fate.REMOVED, "/f", "é", mapped.attributes(), 1, 2, 3,
-                        List.of(new Xattr(labels.getFirst(), new byte[]{1})), List.of(ROOT))), "é"),
+                new KeptAttributes.Page(List.of(
+                        new KeptAttributes(kept, KeptAttributes.Fate.REMOVED, "/f", "é", mapped.attributes(), 1, 2, 3,
+                                List.of(new Xattr(labels.getFirst(), new byte[]{1})), List.of(ROOT))),
+                        "é"),
                 c -> c.sources().kept(MOUNT, matching)));
         all.add(scenario(Rpc.GET_MOUNT, call("mount", MOUNT), mount, c -> c.mount(MOUNT)));
         BlobTransfers.Range carried = new BlobTransfers.Range(3, 4, new Extent(5, 2, new BlobId(6, 7), 8, 99));

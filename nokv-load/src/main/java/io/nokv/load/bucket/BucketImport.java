@@ -72,7 +72,8 @@ public final class BucketImport {
 
     private long copy(@Nullable List<BucketListing.Item> first, ParallelListing listing, String mount, byte[] path) {
         TargetDirectory target = TargetDirectory.existing(namespace, mount, path, options.dryRun());
-        ScanRecord scan = target.scanWith(namespace, new ScanRecord.Settings(source.toString(), Import.Kind.IMPORT, options, true, notices));
+        ScanRecord scan = target.scanWith(namespace,
+                new ScanRecord.Settings(source.toString(), Import.Kind.IMPORT, options, true, notices));
         scan.kept().setImported(ObjectEntries.ATTRIBUTES);
         scan.begin(ScanRecord.NO_TOP);
         PathList chunk = newChunk();
@@ -97,7 +98,8 @@ public final class BucketImport {
             chunk.close();
         }
         target.publish(null);
-        scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(), options.delete() ? 0 : Import.Coverage.UNKNOWN,
+        scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(),
+                options.delete() ? 0 : Import.Coverage.UNKNOWN,
                 FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
         return rejected;
     }

@@ -21,7 +21,8 @@ public record S3Events(S3Address source, Hints hints) {
     private static final Pattern DELETION = Pattern.compile("ObjectRemoved|LifecycleExpiration|Object Deleted");
     private static final Pattern WRITE = Pattern.compile("Object ?(Created|Tag)");
     /** The calls that write an object or its tags, as CloudTrail names them. */
-    private static final Set<String> WRITING_CALLS = Set.of("PutObject", "PostObject", "CopyObject", "CompleteMultipartUpload", "PutObjectTagging", "DeleteObjectTagging");
+    private static final Set<String> WRITING_CALLS = Set.of("PutObject", "PostObject", "CopyObject",
+            "CompleteMultipartUpload", "PutObjectTagging", "DeleteObjectTagging");
     private static final Pattern OBJECT_ARN = Pattern.compile("arn:[-a-z]+:s3:::([^/]+)/(.+)", Pattern.DOTALL);
 
     public S3Events {

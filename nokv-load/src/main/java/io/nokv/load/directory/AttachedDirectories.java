@@ -53,7 +53,6 @@ final class AttachedDirectories {
     private static final System.Logger LOG = System.getLogger(AttachedDirectories.class.getName());
     /** The deferred paths that are looked up again for each step, on average. All of them would make a restore with many quotas quadratic. */
     private static final int LOOKUPS_PER_STEP = 64;
-    
 
     private final TreeEdits edits;
     private final LocalEntries entries;
@@ -221,7 +220,8 @@ final class AttachedDirectories {
                 return;
             }
             LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(path)
-                    + " was replaced; its " + ((isRestored || !edits.scan().isRecorded()) ? "grants, " : "") + "quotas and snapshots now apply to the new directory, so check them");
+                    + " was replaced; its " + ((isRestored || !edits.scan().isRecorded()) ? "grants, " : "")
+                    + "quotas and snapshots now apply to the new directory, so check them");
         }
         release(entry);
     }
@@ -252,7 +252,8 @@ final class AttachedDirectories {
     */
     private boolean isRestored(String path, Attributes stored, FileStatus successor) {
         long birthNs = successor.birthNs();
-        return FormerDirectory.of(stored).isRestoredAs(successor.uid(), successor.mtimeNs(), birthNs != 0 ? birthNs : successor.ctimeNs())
+        return FormerDirectory.of(stored).isRestoredAs(successor.uid(), successor.mtimeNs(),
+                birthNs != 0 ? birthNs : successor.ctimeNs())
                 || (successor.uid() == stored.uid() && birthNs == stored.facts().birthNs() && calls.test(path,
                         _ -> !FileSystems.hasStableInodes(entries.localPath(BytePaths.bytes(path)))));
     }

@@ -102,7 +102,7 @@ public final class LocalMirror implements Mirror {
     private final DirectoryMoves moves;
     private final Renames renames;
     private final RecentMoves recent;
-    
+
     private final Set<MovedLabels> unsettled = ConcurrentHashMap.newKeySet();
     private final @Nullable WatchTree watches;
     private final Arrivals arrivals;
@@ -137,7 +137,7 @@ public final class LocalMirror implements Mirror {
         this.options = new LoadOptions(true, true, false, given.batch(), given.inFlight()).withToken(given.token());
         this.entries = new LocalEntries(source, (path, cause) -> unreadable(BytePaths.of(path), cause, true));
         this.calls = new SourceCalls(entries, mountTable, host.opener(), host.hangMillis(), hints::now);
-        
+
         this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
         this.reader = new PathReader(source, entries, calls, mounts, callbacks, this::storedPaths);
         this.monitor = new SourceMonitor(calls, entries, mountTable, mounts, context);
@@ -286,7 +286,7 @@ public final class LocalMirror implements Mirror {
                 if (problems.forgetSkipped(path) || batch.paths().getOrDefault(path, true)
                         || edits.directory(stored, path) == 0
                         || (old != null && old.attributes().facts().scanState() != SourceFacts.ScanState.READ)) {
-                    
+
                     arrivals.add(path, true, batch.since());
                 }
             }
@@ -299,7 +299,7 @@ public final class LocalMirror implements Mirror {
         writer.write(state, since, comparison, hasFewNames, moves, deferred);
         boolean isSubtree = comparison != null && !comparison.scan.root().isEmpty();
         state.absent().forEach(problems::forget);
-        
+
         state.absent().removeIf(path -> since != Hints.NEVER && kept.contains(path));
         Absence absence = new Absence(hints.now(), since, comparison);
         state.absent().forEach(path -> absences.merge(path, absence,
@@ -343,7 +343,8 @@ public final class LocalMirror implements Mirror {
             }
         });
         // A protected entry is absent in each comparison, and is no repair.
-        stored.keySet().stream().filter(path -> !parts.containsKey(path)).map(path -> absenceOf(path).finder).filter(Objects::nonNull)
+        stored.keySet().stream().filter(path -> !parts.containsKey(path)).map(path -> absenceOf(path).finder)
+                .filter(Objects::nonNull)
                 .forEach(finder -> finder.repaired--);
         Map<String, Entry> deletable = recent.unlabelled(gone, path -> absenceOf(path).since, arrivals.mayHideMoves());
         unexplained.forEach((finder, found) -> {
@@ -374,8 +375,10 @@ public final class LocalMirror implements Mirror {
         // A path can be below an absent directory that stays for its protected entries.
         Set<String> absent = Set.copyOf(state.absent());
         Set<String> given = Set.copyOf(paths);
-        paths.stream().filter(path -> Stream.iterate(BytePaths.parent(path), above -> !above.isEmpty(), BytePaths::parent)
-                .anyMatch(above -> absent.contains(above) && !given.contains(above))).forEach(state.absent()::add);
+        paths.stream()
+                .filter(path -> Stream.iterate(BytePaths.parent(path), above -> !above.isEmpty(), BytePaths::parent)
+                        .anyMatch(above -> absent.contains(above) && !given.contains(above)))
+                .forEach(state.absent()::add);
         remove(state, edits.deletable(writer.storedOf(state, paths)), paths, hints.now(), null);
     }
 
@@ -526,7 +529,8 @@ public final class LocalMirror implements Mirror {
         } else if (moved.keepsAny()) {
             kept.add(comparison.scan.root());
         }
-        moved.releaseRows(!keepsLog && !comparison.mayHaveMissedMove && !comparison.hasFailed && !comparison.lacksEntries);
+        moved.releaseRows(
+                !keepsLog && !comparison.mayHaveMissedMove && !comparison.hasFailed && !comparison.lacksEntries);
         moved.close();
         comparisons.remove(comparison.scan.root());
         if (comparison.scan.root().isEmpty()) {

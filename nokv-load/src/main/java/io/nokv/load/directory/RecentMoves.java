@@ -35,7 +35,7 @@ final class RecentMoves implements AutoCloseable {
     }
 
     private final Supplier<MovedLabels> instances;
-    
+
     private final LongSupplier clock;
     private @Nullable Generation collecting;
     /** The generation of the hints up to {@link #closedAt}. */
@@ -43,7 +43,7 @@ final class RecentMoves implements AutoCloseable {
     private long closedAt;
 
     RecentMoves(Supplier<MovedLabels> instances, LongSupplier clock) {
-        
+
         this.clock = clock;
         this.instances = instances;
     }

@@ -153,6 +153,7 @@ final class Tally {
                 written.updated.sum(), written.deleted.sum(), Math.max(0, written.unchanged.sum()), vanished,
                 failed + unmounted,
                 excluded,
-                written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions(), written.stale.sum(), written.staleBytes.sum(), written.retainedNotice());
+                written.transactions.sum(), elapsedNanos, List.copyOf(warnings), written.deletions(),
+                written.stale.sum(), written.staleBytes.sum(), written.retainedNotice());
     }
 }

@@ -88,11 +88,13 @@ public final class TreeImport {
             if (!copy(target, writing, counters, !options.dryRun() && !options.xattrs())) {
                 tally = new Tally();
                 if (!scan.isRecorded()) {
-                    tally.warn("the custom attributes of renamed entries are not kept, because a quota has no room for both names");
+                    tally.warn(
+                            "the custom attributes of renamed entries are not kept, because a quota has no room for both names");
                 }
                 copy(target, writing, counters, false);
             }
-            scan.finish(tally.entries(), counters.stale.sum(), FileSystems.space(options.source()), tally.accessTimes());
+            scan.finish(tally.entries(), counters.stale.sum(), FileSystems.space(options.source()),
+                    tally.accessTimes());
         } catch (NamespaceException e) {
             throw TreeWriter.isConcurrentChange(e)
                     ? new NamespaceException(e.reason(),
@@ -110,12 +112,13 @@ public final class TreeImport {
     private ScanRecord begin(TargetDirectory target, LoadOptions writing) {
         try (Posix posix = opener.get(); Posix.Directory top = posix.openDirectory(options.source(), true)) {
             boolean isAbsolute = options.source().length > 0 && options.source()[0] == '/';
-            ScanRecord scan = target.scanWith(namespace, new ScanRecord.Settings(ScanRecord.addressOf(isAbsolute ? options.source() : top.realPath()),
-                    Import.Kind.IMPORT, writing, !options.xattrs(), notice -> {
-                        if (notices.size() < ImportReport.MAX_WARNINGS) {
-                            notices.add(notice);
-                        }
-                    }));
+            ScanRecord scan = target.scanWith(namespace,
+                    new ScanRecord.Settings(ScanRecord.addressOf(isAbsolute ? options.source() : top.realPath()),
+                            Import.Kind.IMPORT, writing, !options.xattrs(), notice -> {
+                                if (notices.size() < ImportReport.MAX_WARNINGS) {
+                                    notices.add(notice);
+                                }
+                            }));
             scan.begin(IdentityMap.identityOf(top.status()));
             return scan;
         }

@@ -115,7 +115,9 @@ public final class Follower implements Runnable {
 
     private void follow(Source claimed) {
         target.scanWith(namespace, new ScanRecord.Settings(settings.address, Import.Kind.FOLLOWER,
-                new LoadOptions(true, true, false, settings.writing.batch(), settings.writing.inFlight()).withMirror(settings.writing.mirrors()), true, notices));
+                new LoadOptions(true, true, false, settings.writing.batch(), settings.writing.inFlight())
+                        .withMirror(settings.writing.mirrors()),
+                true, notices));
         hints.setOpen(true);
         Mirror.Context context = new Mirror.Context(namespace, target,
                 settings.writing.withToken(claimed.lease().token()), hints, new Problems(hints::now),

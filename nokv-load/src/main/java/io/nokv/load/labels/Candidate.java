@@ -42,7 +42,8 @@ record Candidate(byte[] key, Role role, @Nullable Displacement how, long millis,
     /** Returns the id of the departure's row of kept attributes. */
     KeptAttributes.Id id() {
         ByteReader numbers = new ByteReader(key, FileIdentity.INODE_OFFSET, 2 * Long.BYTES);
-        return new KeptAttributes.Id(KeptAttributes.Id.matchOf(numbers.u64(), path), FileIdentity.ofKey(key) == FileIdentity.BIRTH ? numbers.u64() : 0, inode);
+        return new KeptAttributes.Id(KeptAttributes.Id.matchOf(numbers.u64(), path),
+                FileIdentity.ofKey(key) == FileIdentity.BIRTH ? numbers.u64() : 0, inode);
     }
 
     static long millisOf(long version) {

@@ -173,8 +173,10 @@ public final class DisplacedEntries {
             required = new ByteWriter();
             flush();
             if (records.size() > 0 && !tryWriteToDirectory(records)) {
-                throw new NamespaceException(Reason.TOO_LARGE, "cannot replace an entry, because the recovery log has no room for its custom attributes;"
-                        + " finalize the upgrade of the database, raise the full quota, or remove the source's own " + PATH + " from the source and from the mount");
+                throw new NamespaceException(Reason.TOO_LARGE,
+                        "cannot replace an entry, because the recovery log has no room for its custom attributes;"
+                                + " finalize the upgrade of the database, raise the full quota, or remove the source's own "
+                                + PATH + " from the source and from the mount");
             }
         }
     }

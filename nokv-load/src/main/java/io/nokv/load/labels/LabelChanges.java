@@ -149,9 +149,11 @@ final class LabelChanges implements AutoCloseable {
                 new Mutation.SetXattr(edits.mount(), change.inode, label.name(), label.value(),
                         Mutation.XattrMode.ANY)));
         // A label that yields or is overwritten has no other place, unless it has moved on with its own file.
-        Stream<Xattr> lost = current.stream().filter(label -> !added.contains(label) && !change.of(Kind.RELEASE).contains(label)
-                && ((!arriving.isEmpty() && change.of(Kind.YIELD).contains(label) && !change.of(Kind.PROTECT).contains(label))
-                        || added.stream().anyMatch(other -> other.name().equals(label.name()))));
+        Stream<Xattr> lost = current.stream()
+                .filter(label -> !added.contains(label) && !change.of(Kind.RELEASE).contains(label)
+                        && ((!arriving.isEmpty() && change.of(Kind.YIELD).contains(label)
+                                && !change.of(Kind.PROTECT).contains(label))
+                                || added.stream().anyMatch(other -> other.name().equals(label.name()))));
         edits.scan().kept().discard(change.inode, lost.toList());
         if (steps.size() > before) {
             steps.add(new Mutation.SetAttr(edits.mount(), change.inode, null, null, null, null, null, null,

@@ -139,7 +139,8 @@ public final class MovedLabels implements AutoCloseable {
                     unsettled.stream().flatMap(open -> open.displaced.ids().stream()).collect(Collectors.toSet()),
                     this::replay);
             edits.scan().kept().forEachPending(row -> {
-                if (unsettled.stream().noneMatch(open -> !open.equals(this) && open.wants(row.entry().facts().inode()))) {
+                if (unsettled.stream()
+                        .noneMatch(open -> !open.equals(this) && open.wants(row.entry().facts().inode()))) {
                     replay(row);
                 }
             });
@@ -153,7 +154,8 @@ public final class MovedLabels implements AutoCloseable {
     private void replay(KeptAttributes row) {
         Attributes of = row.entry();
         replay(logRecord(Candidate.keyOf(FileIdentity.of(of), of, Role.DEPARTURE, row.relativePath()).toBytes(),
-                Candidate.of(of, Role.DEPARTURE, Displacement.of(row.fate()), row.notBeforeMillis(), row.heir(), row.relativePath(), KeptLabels.labelsOf(row))));
+                Candidate.of(of, Role.DEPARTURE, Displacement.of(row.fate()), row.notBeforeMillis(), row.heir(),
+                        row.relativePath(), KeptLabels.labelsOf(row))));
     }
 
     /** Writes a departure to the log. */
@@ -161,7 +163,8 @@ public final class MovedLabels implements AutoCloseable {
         if (usesRows) {
             // An entry below a replaced directory gets its row when it is removed.
             if (how != null) {
-                edits.scan().kept().add(new ScanStep.Departure(path, of.inode(), how.fate(), labels.stream().map(Xattr::name).toList(), heir, earliestArrival(of, how)));
+                edits.scan().kept().add(new ScanStep.Departure(path, of.inode(), how.fate(),
+                        labels.stream().map(Xattr::name).toList(), heir, earliestArrival(of, how)));
             }
             return;
         }
@@ -547,7 +550,8 @@ public final class MovedLabels implements AutoCloseable {
                 decided.clear();
             }
         };
-        matcher.forEachDeparture((departure, arrivals) -> release.accept(departure, matcher.isSettled(departure, arrivals)));
+        matcher.forEachDeparture(
+                (departure, arrivals) -> release.accept(departure, matcher.isSettled(departure, arrivals)));
         for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
             release.accept(Candidate.decode(cursor), false);
         }

@@ -112,7 +112,8 @@ public final class ListLoad {
                 new PrunedDirectories(namespace, target).update(list.gaps(),
                         new TreeEdits(namespace, target, effective, list, counters));
             }
-            target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN, FileSystems.Space.UNKNOWN,
+            target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN,
+                    FileSystems.Space.UNKNOWN,
                     target.scan().coverage().accessTimesOfList());
         }
         if (gap != null) {
@@ -129,7 +130,8 @@ public final class ListLoad {
     /** Records a list as a source. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
     private void begin(PathList list, TargetDirectory target, LoadOptions effective) {
         if (!list.hasAllXattrs()) {
-            ScanRecord scan = target.scanWith(namespace, new ScanRecord.Settings(address, Import.Kind.LOAD, effective, true, notices));
+            ScanRecord scan = target.scanWith(namespace,
+                    new ScanRecord.Settings(address, Import.Kind.LOAD, effective, true, notices));
             scan.kept().setImported(list.managedXattrs());
             scan.begin(ScanRecord.NO_TOP);
         }

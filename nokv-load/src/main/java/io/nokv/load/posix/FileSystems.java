@@ -93,7 +93,8 @@ public final class FileSystems {
 
     /** Returns whether a tree records reads, from the results of {@link #accessTimes} for its file systems. */
     public static AccessTimes combined(Collection<AccessTimes> all) {
-        return Stream.of(AccessTimes.NOT_MAINTAINED, AccessTimes.UNKNOWN).filter(all::contains).findFirst().orElse(AccessTimes.MAINTAINED);
+        return Stream.of(AccessTimes.NOT_MAINTAINED, AccessTimes.UNKNOWN).filter(all::contains).findFirst()
+                .orElse(AccessTimes.MAINTAINED);
     }
 
     /** Virtual file systems report no blocks, or more than a long can count. */
@@ -110,7 +111,9 @@ public final class FileSystems {
             MemorySegment status = arena.allocate(STATFS_BYTES, Long.BYTES);
             int result = (int) STATFS.invokeExact(arena.allocate(LibC.CALL_STATE),
                     arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(path, path.length + 1)), status);
-            return result == 0 ? new Status(status.get(JAVA_LONG, 0), status.get(JAVA_LONG, FLAGS_OFFSET), spaceOf(status)) : null;
+            return result == 0
+                    ? new Status(status.get(JAVA_LONG, 0), status.get(JAVA_LONG, FLAGS_OFFSET), spaceOf(status))
+                    : null;
         } catch (Throwable e) {
             throw Posix.rethrow(e);
         }

@@ -88,7 +88,8 @@ final class DirectoryWrites {
                 each.isSkipped = true;
             }
             each.checkMount(context);
-            if (each.entry != null && each.stored != null && context.options().delete() && context.scan().needsNewEntry(each.entry, each.stored)) {
+            if (each.entry != null && each.stored != null && context.options().delete()
+                    && context.scan().needsNewEntry(each.entry, each.stored)) {
                 renew(each, new Entry(requireNonNull(each.parent).inode, TreePaths.lastName(each.path), each.stored));
             }
         }

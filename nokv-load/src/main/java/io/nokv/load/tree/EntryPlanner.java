@@ -69,7 +69,9 @@ final class EntryPlanner {
     /** Returns the step that creates a directory, and notes that its parent changes. */
     Mutation.Create creationOf(Directory directory) {
         Directory parent = requireNonNull(directory.parent);
-        NewInode inode = directory.entry == null ? IMPLIED_DIRECTORY.withFacts(scan.claim(SourceFacts.NONE, true)) : directory.entry.newInode(nowNs);
+        NewInode inode = directory.entry == null
+                ? IMPLIED_DIRECTORY.withFacts(scan.claim(SourceFacts.NONE, true))
+                : directory.entry.newInode(nowNs);
         parent.changed = true;
         return new Mutation.Create(mount, parent.inode, TreePaths.lastName(directory.path), inode);
     }

@@ -207,7 +207,8 @@ final class FileWrites implements Runnable {
         // If another file has the path, the other names of the stored inode still stand for its former file.
         if (needsNewInode(entry, stored, separates) || (isOtherFile && stored.linkCount() > 1 && !stored.isDirectory())
                 || !claim(entry, stored)) {
-            if ((stored.linkCount() == 1 || context.scan().isForeign(stored.facts())) && entry.type != stored.type() && context.isBlocked(entry, match.stored)) {
+            if ((stored.linkCount() == 1 || context.scan().isForeign(stored.facts())) && entry.type != stored.type()
+                    && context.isBlocked(entry, match.stored)) {
                 return;
             }
             replace(match, xattrs, isOtherFile);
@@ -235,10 +236,12 @@ final class FileWrites implements Runnable {
 
     /** Returns whether an update would drop bytes that NoKV stores, without bringing others. */
     private boolean overwritesBytes(PathEntry entry, Attributes stored, @Nullable Content content) {
-        if (!context.scan().protectsEntries() || !ProtectedEntries.hasBytes(content) || ProtectedEntries.hasBytes(entry.content)) {
+        if (!context.scan().protectsEntries() || !ProtectedEntries.hasBytes(content)
+                || ProtectedEntries.hasBytes(entry.content)) {
             return false;
         }
-        return entry.get(EntryField.SIZE, stored.size()) != stored.size() || (entry.content != null && entry.content.kind() != Content.Kind.NONE);
+        return entry.get(EntryField.SIZE, stored.size()) != stored.size()
+                || (entry.content != null && entry.content.kind() != Content.Kind.NONE);
     }
 
     /** Gives a name a new inode. */

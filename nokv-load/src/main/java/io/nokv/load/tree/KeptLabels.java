@@ -82,7 +82,8 @@ public final class KeptLabels {
         long inode = entry.get(EntryField.SOURCE_INODE, 0);
         int ofPath = bitOf(KeptAttributes.Id.matchOf(0, BytePaths.of(entry.path)), 0);
         synchronized (this) {
-            return filter.get(ofPath) || filter.get(bitOf(inode, 0)) || filter.get(bitOf(inode, entry.get(EntryField.SOURCE_BIRTH, 0)));
+            return filter.get(ofPath) || filter.get(bitOf(inode, 0))
+                    || filter.get(bitOf(inode, entry.get(EntryField.SOURCE_BIRTH, 0)));
         }
     }
 
@@ -96,7 +97,8 @@ public final class KeptLabels {
     /** Records labels before others replace them. */
     public void discard(long inode, List<Xattr> labels) {
         if (!labels.isEmpty()) {
-            add(new ScanStep.Departure("", inode, KeptAttributes.Fate.DISCARDED, labels.stream().map(Xattr::name).toList(), 0, 0));
+            add(new ScanStep.Departure("", inode, KeptAttributes.Fate.DISCARDED,
+                    labels.stream().map(Xattr::name).toList(), 0, 0));
         }
     }
 
@@ -135,14 +137,16 @@ public final class KeptLabels {
         settled.forEach(each -> moved.put(each.id, each));
         List<KeptAttributes.Id> undecided = new ArrayList<>(decided);
         if (hasRows && !moved.isEmpty()) {
-            scan.query(KeptAttributes.Selection.MATCHES, settled.stream().map(each -> each.id.match()).toList(), row -> {
-                Settled known = moved.get(row.id());
-                if (known != null && (row.entry().version() >>> Identifiers.VERSION_LOGICAL_BITS) > known.versionMillis
-                        && !known.labels.containsAll(labelsOf(row))) {
-                    moved.remove(row.id());
-                    undecided.add(row.id());
-                }
-            });
+            scan.query(KeptAttributes.Selection.MATCHES, settled.stream().map(each -> each.id.match()).toList(),
+                    row -> {
+                        Settled known = moved.get(row.id());
+                        if (known != null
+                                && (row.entry().version() >>> Identifiers.VERSION_LOGICAL_BITS) > known.versionMillis
+                                && !known.labels.containsAll(labelsOf(row))) {
+                            moved.remove(row.id());
+                            undecided.add(row.id());
+                        }
+                    });
         }
         if (!moved.isEmpty() || !undecided.isEmpty()) {
             scan.send(new ScanStep.Release(List.copyOf(moved.keySet()), undecided));
@@ -162,12 +166,16 @@ public final class KeptLabels {
             for (String path : some) {
                 Entry entry = stored.get(path);
                 LongStream.of(0, entry == null ? 0 : entry.attributes().facts().inode()).distinct().forEach(
-                        inode -> byMatch.computeIfAbsent(KeptAttributes.Id.matchOf(inode, path), _ -> new ArrayList<>()).add(path));
+                        inode -> byMatch.computeIfAbsent(KeptAttributes.Id.matchOf(inode, path), _ -> new ArrayList<>())
+                                .add(path));
             }
             Restoration restoration = new Restoration(context);
-            scan.query(KeptAttributes.Selection.MATCHES, List.copyOf(byMatch.keySet()), row -> byMatch.getOrDefault(row.id().match(), List.of()).stream()
-                    .filter(path -> stored.containsKey(path) && isSameFile(row, path, requireNonNull(stored.get(path)).attributes())).findFirst()
-                    .ifPresent(path -> restoration.add(row, requireNonNull(stored.get(path)).attributes())));
+            scan.query(KeptAttributes.Selection.MATCHES, List.copyOf(byMatch.keySet()),
+                    row -> byMatch.getOrDefault(row.id().match(), List.of()).stream()
+                            .filter(path -> stored.containsKey(path)
+                                    && isSameFile(row, path, requireNonNull(stored.get(path)).attributes()))
+                            .findFirst()
+                            .ifPresent(path -> restoration.add(row, requireNonNull(stored.get(path)).attributes())));
             restoration.commit();
         }
     }
@@ -233,11 +241,15 @@ public final class KeptLabels {
         /** The entry keeps its ctime, which is that of its file. A step fails if another client has removed it, or if it has no room. */
         private void plan(List<Xattr> kept, Attributes entry, List<Xattr> stored, List<Operation> steps) {
             List<Xattr> own = ImportedXattrs.labels(stored);
-            List<Xattr> added = kept.stream().filter(label -> !stored.contains(label) && !imported.contains(label.name())).toList();
-            discard(entry.inode(), own.stream().filter(old -> added.stream().anyMatch(label -> label.name().equals(old.name()))).toList());
-            added.forEach(label -> steps.add(new MayFail(new Mutation.SetXattr(context.mount(), entry.inode(), label.name(), label.value(), Mutation.XattrMode.ANY))));
+            List<Xattr> added = kept.stream()
+                    .filter(label -> !stored.contains(label) && !imported.contains(label.name())).toList();
+            discard(entry.inode(), own.stream()
+                    .filter(old -> added.stream().anyMatch(label -> label.name().equals(old.name()))).toList());
+            added.forEach(label -> steps.add(new MayFail(new Mutation.SetXattr(context.mount(), entry.inode(),
+                    label.name(), label.value(), Mutation.XattrMode.ANY))));
             if (!added.isEmpty()) {
-                steps.add(new MayFail(new Mutation.SetAttr(context.mount(), entry.inode(), null, null, null, null, null, null, entry.ctimeNs())));
+                steps.add(new MayFail(new Mutation.SetAttr(context.mount(), entry.inode(), null, null, null, null, null,
+                        null, entry.ctimeNs())));
             }
             context.source().received(entry.inode(), kept);
         }

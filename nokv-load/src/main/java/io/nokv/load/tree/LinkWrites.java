@@ -72,7 +72,9 @@ final class LinkWrites {
         }
         boolean replacesFile = stored != null && !stored.attributes().isDirectory();
         // Where two sources both have a file, the last scan wins.
-        if (stored != null && (replacesFile ? !context.scan().isForeign(stored.attributes().facts()) : context.options().delete()) && context.isBlocked(entry, stored)) {
+        if (stored != null
+                && (replacesFile ? !context.scan().isForeign(stored.attributes().facts()) : context.options().delete())
+                && context.isBlocked(entry, stored)) {
             return;
         }
         // The name gets another inode, even if its file is the same.

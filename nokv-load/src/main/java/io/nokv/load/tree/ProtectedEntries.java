@@ -31,7 +31,8 @@ record ProtectedEntries(WriteContext context) {
 
     /** Returns the message for an entry of the source whose path a protected entry has. */
     static String blocked(PathEntry entry) {
-        return "skipped \"" + entry.shownPath() + "\", because the entry at that path has bytes that NoKV stores, or belongs to another source;"
+        return "skipped \"" + entry.shownPath()
+                + "\", because the entry at that path has bytes that NoKV stores, or belongs to another source;"
                 + " remove it in NoKV, or pass --mirror to replace it";
     }
 
@@ -48,11 +49,14 @@ record ProtectedEntries(WriteContext context) {
         while (!mixed.isEmpty()) {
             Map.Entry<String, Entry> directory = mixed.pop();
             // A directory with a grant or a quota may have moved, and then takes its protected entries along.
-            if (isOwn(directory.getValue()) && context.defers(BytePaths.bytes(directory.getKey()), directory.getValue())) {
+            if (isOwn(directory.getValue())
+                    && context.defers(BytePaths.bytes(directory.getKey()), directory.getValue())) {
                 continue;
             }
             long inode = directory.getValue().inode();
-            for (DirPage page = context.readIfPresent(inode, null); page != null; page = page.next() == null ? null : context.readIfPresent(inode, page.next())) {
+            for (DirPage page = context.readIfPresent(inode, null); page != null; page = page.next() == null
+                    ? null
+                    : context.readIfPresent(inode, page.next())) {
                 Map<String, Entry> scanned = new LinkedHashMap<>();
                 page.entries().stream().filter(entry -> isOwn(entry) || entry.attributes().facts().isShared())
                         .forEach(entry -> scanned.put(BytePaths.join(directory.getKey(), entry.name().bytes()), entry));
@@ -77,7 +81,8 @@ record ProtectedEntries(WriteContext context) {
 
     /** Returns whether an entry, or one below it, is protected. */
     boolean includes(Entry stored) {
-        return context.scan().protectsEntries() && (!protectedAmong(List.of(stored)).isEmpty() || hasProtectedBelow(stored));
+        return context.scan().protectsEntries()
+                && (!protectedAmong(List.of(stored)).isEmpty() || hasProtectedBelow(stored));
     }
 
     private boolean isOwn(Entry entry) {
@@ -112,5 +117,4 @@ record ProtectedEntries(WriteContext context) {
         return kept;
     }
 
-    
 }

@@ -68,7 +68,9 @@ final class Removal {
         }
         DiskUsage usage = new DiskUsage(1, 0, stored.attributes().size(), 0);
         try {
-            usage = stored.attributes().isDirectory() ? context.namespace().du(context.mount(), stored.inode(), 0) : usage;
+            usage = stored.attributes().isDirectory()
+                    ? context.namespace().du(context.mount(), stored.inode(), 0)
+                    : usage;
         } catch (NamespaceException e) {
             // Another client has removed the directory, or the user may not list it.
             if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.PERMISSION_DENIED) {
@@ -148,7 +150,8 @@ final class Removal {
 
     void flush() {
         if (!absentFiles.isEmpty() && context.source().confirmDeletion()) {
-            new ProtectedEntries(context).forEachDeletable(absentFiles, files -> removeAll(context.source().deletable(files)));
+            new ProtectedEntries(context).forEachDeletable(absentFiles,
+                    files -> removeAll(context.source().deletable(files)));
         }
         absentFiles.clear();
     }
@@ -243,7 +246,8 @@ final class Removal {
         }
         if (!directories.isEmpty()) {
             tasks.push(() -> directories
-                    .forEach(empty -> add(empty, new Mutation.RemoveDir(context.mount(), empty.parent(), empty.name()))));
+                    .forEach(empty -> add(empty,
+                            new Mutation.RemoveDir(context.mount(), empty.parent(), empty.name()))));
             tasks.push(() -> visitFirstPages(directories.stream().map(Entry::inode).toList(), tasks));
         }
     }

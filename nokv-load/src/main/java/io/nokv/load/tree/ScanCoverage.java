@@ -49,7 +49,8 @@ public final class ScanCoverage {
         return hasAccessTimes ? SourceHealth.AccessTimes.UNKNOWN : SourceHealth.AccessTimes.NOT_MAINTAINED;
     }
 
-    synchronized Import.Coverage result(long entries, long staleEntries, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
+    synchronized Import.Coverage result(long entries, long staleEntries, FileSystems.Space space,
+            SourceHealth.AccessTimes accessTimes) {
         List<String> paths = new ArrayList<>();
         long bytes = 0;
         for (String directory : unread) {
@@ -60,6 +61,7 @@ public final class ScanCoverage {
             }
             paths.add(path);
         }
-        return new Import.Coverage(0, entries, staleEntries, unread.size() + untracked, paths, space.capacityBytes(), space.freeBytes(), accessTimes);
+        return new Import.Coverage(0, entries, staleEntries, unread.size() + untracked, paths, space.capacityBytes(),
+                space.freeBytes(), accessTimes);
     }
 }

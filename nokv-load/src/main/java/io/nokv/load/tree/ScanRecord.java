@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScanRecord {
     /** The record of a writer that is no scan, such as a restore. It stores nothing and protects nothing. */
-    static final ScanRecord NONE = new ScanRecord(null, "", 0, new Settings("", Import.Kind.LOAD, LoadOptions.DEFAULTS.withMirror(true), false, _ -> {}));
+    static final ScanRecord NONE = new ScanRecord(null, "", 0,
+            new Settings("", Import.Kind.LOAD, LoadOptions.DEFAULTS.withMirror(true), false, _ -> {}));
     /** The identity of a source without a top directory. */
     public static final Sources.Identity NO_TOP = new Sources.Identity(0, 0);
 
@@ -42,7 +43,8 @@ public final class ScanRecord {
      * @param keepsAttributes false if the source owns all extended attributes
      * @param notices receives a message for each suspended or resumed grant
      */
-    public record Settings(String address, Import.Kind kind, LoadOptions options, boolean keepsAttributes, Consumer<String> notices) {}
+    public record Settings(String address, Import.Kind kind, LoadOptions options, boolean keepsAttributes,
+            Consumer<String> notices) {}
 
     private final @Nullable Namespace namespace;
     private final String mount;
@@ -67,7 +69,8 @@ public final class ScanRecord {
 
     /** Returns the address of a local directory, from its absolute path. */
     public static String addressOf(byte[] directory) {
-        return "file://" + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
+        return "file://"
+                + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
     }
 
     /** Starts a scan of the whole source. A follower calls it for each comparison, and so notices a finalized upgrade. */
@@ -78,7 +81,8 @@ public final class ScanRecord {
         }
         LoadOptions options = settings.options;
         String address = settings.address.substring(0, Math.min(settings.address.length(), Source.MAX_TEXT_BYTES / 3));
-        ScanStep.Begin begin = new ScanStep.Begin(settings.address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES ? address : settings.address,
+        ScanStep.Begin begin = new ScanStep.Begin(
+                settings.address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES ? address : settings.address,
                 settings.kind, identity, options.delete(), options.mirrors(), options.dryRun());
         try {
             owners = send(begin).owners();
@@ -127,7 +131,8 @@ public final class ScanRecord {
     }
 
     ScanStatus send(ScanStep step) {
-        ScanStatus status = TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().scan(mount, top, step));
+        ScanStatus status = TreeWriter.RETRIES.call(requireNonNull(namespace),
+                target -> target.sources().scan(mount, top, step));
         if (!(step instanceof ScanStep.Finish || step instanceof ScanStep.Release)) {
             awaited = status.awaited().stream().collect(Collectors.groupingBy(each -> each.identity().inode()));
         }
@@ -143,7 +148,8 @@ public final class ScanRecord {
         KeptAttributes.Query query = new KeptAttributes.Query(top, selection, matches, "", 0);
         do {
             KeptAttributes.Query current = query;
-            KeptAttributes.Page page = TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().kept(mount, current));
+            KeptAttributes.Page page = TreeWriter.RETRIES.call(requireNonNull(namespace),
+                    target -> target.sources().kept(mount, current));
             page.rows().forEach(visitor);
             query = query.continuing(page);
         } while (!query.after().isEmpty());
@@ -171,7 +177,8 @@ public final class ScanRecord {
 
     /** Returns whether a suspended grant waits for a directory whose stored entry has, or had, the files of another one. */
     boolean needsNewEntry(PathEntry directory, Attributes stored) {
-        return awaiting(directory).anyMatch(each -> directory.hasOtherIdentityThan(stored) || each.reusedEntry() == stored.inode());
+        return awaiting(directory)
+                .anyMatch(each -> directory.hasOtherIdentityThan(stored) || each.reusedEntry() == stored.inode());
     }
 
     /** Returns whether another source owns an entry, so that this scan must not delete it. */
@@ -188,7 +195,8 @@ public final class ScanRecord {
     /** Returns the facts with the source that owns an entry once this scan has found it. A list takes no entry from another source. */
     SourceFacts claim(SourceFacts facts, boolean isDirectory) {
         ScanStatus.Owners known = owners;
-        if (known == null || known.own() == 0 || facts.source() == known.own() || known.joint().contains(facts.source())) {
+        if (known == null || known.own() == 0 || facts.source() == known.own()
+                || known.joint().contains(facts.source())) {
             return facts;
         } else if (protectsEntries() && isForeign(facts)) {
             return facts.withSource(settings.kind == Import.Kind.LOAD ? facts.source() : known.own(), isDirectory);
@@ -221,7 +229,8 @@ public final class ScanRecord {
     public void finish(long entries, long staleEntries, FileSystems.Space space, SourceHealth.AccessTimes accessTimes) {
         settleGrants();
         if (ownsRow) {
-            send(new ScanStep.Finish(requireNonNull(owners).own(), coverage.result(entries, staleEntries, space, accessTimes)));
+            send(new ScanStep.Finish(requireNonNull(owners).own(),
+                    coverage.result(entries, staleEntries, space, accessTimes)));
         }
     }
 }

@@ -271,7 +271,8 @@ public final class TargetDirectory {
     }
 
     private void delete(List<Entry> entries) {
-        new Removal(new WriteContext(namespace, mount, LoadOptions.DEFAULTS, (_, _) -> {}, new LoadCounters(), ScanRecord.NONE))
+        new Removal(new WriteContext(namespace, mount, LoadOptions.DEFAULTS, (_, _) -> {}, new LoadCounters(),
+                ScanRecord.NONE))
                 .deletePermanently(entries);
     }
 }

@@ -258,22 +258,23 @@ public final class TreeEdits {
     /** Deletes those of the directories that are empty and {@linkplain Change#ifImplied implied}, and returns the paths that are free now. */
     public List<String> removeImplied(Map<String, Entry> directories) {
         List<String> removed = new ArrayList<>();
-        directories.entrySet().stream().filter(each -> !context.scan().isForeign(each.getValue().attributes().facts())).gather(Gatherers.windowFixed(context.options().batch())).forEach(batch -> {
-            List<MutationResult> results = context.transact(batch.stream().map(Map.Entry::getValue)
-                    .map(stored -> Change.of(new Mutation.RemoveDir(mount(), stored.parent(), stored.name()))
-                            .ifImplied(EntryPlanner.IMPLIED_DIRECTORY).allowingFailure())
-                    .toList());
-            for (int i = 0; i < results.size(); i++) {
-                MutationResult.Refusal refusal = results.get(i).refusal();
-                if (refusal == null || refusal.reason() == Reason.NOT_FOUND) {
-                    removed.add(batch.get(i).getKey());
-                    context.counters().addDeletion(BytePaths.shown(removed.getLast()));
-                    context.counters().deleted.increment();
-                } else if (!KEPT_DIRECTORY.contains(refusal.reason())) {
-                    throw new NamespaceException(refusal.reason(), refusal.message());
-                }
-            }
-        });
+        directories.entrySet().stream().filter(each -> !context.scan().isForeign(each.getValue().attributes().facts()))
+                .gather(Gatherers.windowFixed(context.options().batch())).forEach(batch -> {
+                    List<MutationResult> results = context.transact(batch.stream().map(Map.Entry::getValue)
+                            .map(stored -> Change.of(new Mutation.RemoveDir(mount(), stored.parent(), stored.name()))
+                                    .ifImplied(EntryPlanner.IMPLIED_DIRECTORY).allowingFailure())
+                            .toList());
+                    for (int i = 0; i < results.size(); i++) {
+                        MutationResult.Refusal refusal = results.get(i).refusal();
+                        if (refusal == null || refusal.reason() == Reason.NOT_FOUND) {
+                            removed.add(batch.get(i).getKey());
+                            context.counters().addDeletion(BytePaths.shown(removed.getLast()));
+                            context.counters().deleted.increment();
+                        } else if (!KEPT_DIRECTORY.contains(refusal.reason())) {
+                            throw new NamespaceException(refusal.reason(), refusal.message());
+                        }
+                    }
+                });
         return removed;
     }
 

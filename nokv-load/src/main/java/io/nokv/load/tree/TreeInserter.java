@@ -49,7 +49,8 @@ public final class TreeInserter implements Consumer<PathEntry> {
         this.source = source;
         this.paths = paths;
         this.prefix = prefix;
-        this.planner = new EntryPlanner(mount, source, ScanRecord.NONE, new StepBatch(BATCH, source, this::apply), nowNs);
+        this.planner = new EntryPlanner(mount, source, ScanRecord.NONE, new StepBatch(BATCH, source, this::apply),
+                nowNs);
         pushExisting(new byte[0], Namespace.ROOT_INODE);
     }
 

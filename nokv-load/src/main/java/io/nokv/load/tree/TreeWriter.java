@@ -177,7 +177,8 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         if (!returningDirectories.isEmpty() && returningDirectories.remove(BytePaths.of(directory.path))) {
             window.returning.add(BytePaths.of(directory.path));
         }
-        if (directory.hasPending() || directory.isPruned(context.options()) || (!top.empty && context.isListed(directory))) {
+        if (directory.hasPending() || directory.isPruned(context.options())
+                || (!top.empty && context.isListed(directory))) {
             window.segments.add(directory.seal(true));
         }
         window.closed.add(directory);

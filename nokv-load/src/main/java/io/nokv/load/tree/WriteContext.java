@@ -50,7 +50,8 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
     /** From this many names of one directory on, a scan costs less than a lookup for each. */
     private static final int MIN_SCANNED_NAMES = 8;
 
-    WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters, ScanRecord scan) {
+    WriteContext(Namespace namespace, String mount, LoadOptions options, TreeSource source, LoadCounters counters,
+            ScanRecord scan) {
         this(namespace, mount, options, source, counters, scan, new SharedInodes(source.comparesCtime()),
                 Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS), CallContext.current().onBehalfOf());
     }
@@ -145,7 +146,8 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
 
     /** Returns whether the stored entries of a directory are compared with those of the source, to delete or to count the absent ones. */
     boolean isListed(Directory directory) {
-        return directory.isPruned(options) || (source.countsStale() && !directory.empty && directory.entry != null && !directory.entry.isPartial);
+        return directory.isPruned(options)
+                || (source.countsStale() && !directory.empty && directory.entry != null && !directory.entry.isPartial);
     }
 
     /** Returns a page of a directory, or null if another client has removed it. */
@@ -169,8 +171,11 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
             List<Long> found = new ArrayList<>();
             for (DirPage first : namespace.batchReadDir(mount, pending.stream().limit(PAGE).toList(), PAGE, 0)) {
                 long directory = pending.pop();
-                for (DirPage page = first; page != null; page = page.next() == null ? null : readIfPresent(directory, page.next())) {
-                    page.entries().stream().filter(entry -> entry.attributes().isDirectory()).forEach(entry -> found.add(entry.inode()));
+                for (DirPage page = first; page != null; page = page.next() == null
+                        ? null
+                        : readIfPresent(directory, page.next())) {
+                    page.entries().stream().filter(entry -> entry.attributes().isDirectory())
+                            .forEach(entry -> found.add(entry.inode()));
                     batch.addAll(page.entries());
                     if (batch.size() >= PAGE) {
                         if (!visitor.test(batch)) {

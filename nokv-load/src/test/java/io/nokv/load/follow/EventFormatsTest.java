@@ -81,7 +81,7 @@ class EventFormatsTest {
                 {"detail": {"eventName": "NAME", "requestParameters": {"bucketName": "b", "key": "a+b"}}}""";
         assertTrue(events.accept(call.replace("NAME", "PutObject").getBytes(UTF_8)));
         assertEquals(Set.of("a+b"), hints.take().paths().keySet());
-        }
+    }
 
     @Test
     void aBulkDeletionInCloudTrailNamesItsObjectsAndItsUserWithoutAListing() {
@@ -93,14 +93,16 @@ class EventFormatsTest {
                 {"detail": {"eventName": "DeleteObject", "userIdentity": {"principalId": "AIDA", "arn": "%s"}, "requestParameters": null, %s
                 "resources": [{"type": "AWS::S3::Bucket", "ARN": "arn:aws:s3:::b"}, {"type": "AWS::S3::Object", "ARN": "arn:aws:s3:::%s"}]}}""";
         assertTrue(events.accept(object.formatted(user, "", "b/d/a+b").getBytes(UTF_8)));
-        assertTrue(events.accept(object.formatted(user, "\"errorCode\": \"AccessDenied\",", "b/denied").getBytes(UTF_8)));
+        assertTrue(
+                events.accept(object.formatted(user, "\"errorCode\": \"AccessDenied\",", "b/denied").getBytes(UTF_8)));
         assertTrue(events.accept(object.formatted(user, "", "other/x").getBytes(UTF_8)));
         assertTrue(events.accept("""
                 {"detail": {"eventName": "PutObject", "userIdentity": {"invokedBy": "s3.amazonaws.com"},
                 "requestParameters": {"bucketName": "b", "key": "new"}}}""".getBytes(UTF_8)));
         Hints.Batch batch = hints.take();
         assertEquals(Set.of("d/a+b", "denied", "new"), batch.paths().keySet());
-        assertEquals(Map.of(new Hints.Deed("d/a+b", true), user, new Hints.Deed("new", false), "s3.amazonaws.com"), batch.principals());
+        assertEquals(Map.of(new Hints.Deed("d/a+b", true), user, new Hints.Deed("new", false), "s3.amazonaws.com"),
+                batch.principals());
         assertEquals(0, hints.rejectedEvents());
         assertFalse(hints.takeLoss());
     }

@@ -113,12 +113,13 @@ final class FollowedTree implements AutoCloseable {
 
     /** Opens a tree whose database cannot record scans, as before its upgrade is finalized. */
     static FollowedTree beforeFormat8(Path directory, BooleanSupplier isFinalized) throws IOException {
-        return new FollowedTree(directory, NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-            @Override
-            public @Nullable String pendingUpgrade(int format) {
-                return (format < 8 || isFinalized.getAsBoolean()) ? null : "node 2 runs an earlier release";
-            }
-        }));
+        return new FollowedTree(directory,
+                NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
+                    @Override
+                    public @Nullable String pendingUpgrade(int format) {
+                        return (format < 8 || isFinalized.getAsBoolean()) ? null : "node 2 runs an earlier release";
+                    }
+                }));
     }
 
     private ImportOptions options() {
@@ -126,7 +127,8 @@ final class FollowedTree implements AutoCloseable {
     }
 
     private ImportOptions options(Path source) {
-        return new ImportOptions(source.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, excluded, 50, 2, true,
+        return new ImportOptions(source.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, excluded, 50, 2,
+                true,
                 false, false, storesLocations);
     }
 
@@ -340,7 +342,9 @@ final class FollowedTree implements AutoCloseable {
     /** Creates a file whose bytes NoKV stores, and returns its inode. */
     long push(long parent, String name) {
         return namespace.transact(List.of(new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.file(0644)),
-                new Mutation.WriteContent(MOUNT, Mutation.resultOf(0), new ContentChange.Replace(Content.inline(new byte[]{1})), null)), null)
+                new Mutation.WriteContent(MOUNT, Mutation.resultOf(0),
+                        new ContentChange.Replace(Content.inline(new byte[]{1})), null)),
+                null)
                 .getFirst().entry().inode();
     }
 
@@ -368,8 +372,9 @@ final class FollowedTree implements AutoCloseable {
     /** Returns the labels that the database keeps for removed entries, by their former paths. */
     Map<String, String> keptLabels() {
         Map<String, String> labels = new TreeMap<>();
-        kept(KeptAttributes.Selection.LOST).forEach(row -> row.xattrs().stream().filter(xattr -> xattr.name().equals(LABEL))
-                .forEach(xattr -> labels.put(row.relativePath(), new String(xattr.value(), UTF_8))));
+        kept(KeptAttributes.Selection.LOST)
+                .forEach(row -> row.xattrs().stream().filter(xattr -> xattr.name().equals(LABEL))
+                        .forEach(xattr -> labels.put(row.relativePath(), new String(xattr.value(), UTF_8))));
         return labels;
     }
 

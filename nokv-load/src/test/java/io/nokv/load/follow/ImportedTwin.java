@@ -1,6 +1,7 @@
 package io.nokv.load.follow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.SourceFacts;
@@ -41,12 +42,14 @@ final class ImportedTwin implements AutoCloseable {
     /** Imports the tree, and checks that both indexes are equal, and that each grant is on its own directory. */
     void check(String history) {
         imported.excluded = followed.excluded;
-        assertEquals(List.of(), imported.runImport().warnings(), history);
+        assertEquals(List.of(), imported.runImport().warnings().stream()
+                .filter(warning -> !warning.startsWith("the grants on")).toList(), history);
         List<String> expected = describe(imported);
         List<String> actual = describe(followed);
         assertEquals(expected.stream().filter(line -> !actual.contains(line)).toList(),
                 actual.stream().filter(line -> !expected.contains(line)).toList(), history);
         for (Grant grant : grants) {
+            assertTrue(grant.index.granted().contains(grant.inode), () -> "a grant was suspended\n" + history);
             grant.index.items()
                     .forEach((path, item) -> assertEquals(grant.directory.matches(item.entry().attributes().facts()),
                             item.entry().inode() == grant.inode,

@@ -34,7 +34,8 @@ class InterruptedLabelsTest {
     @Test
     void beforeFormat8ALogInTheTreeCarriesTheLabels() throws IOException {
         isFinalized = false;
-        interruptEverywhere(false, "touch f g", "mv f a; mkdir f; mv g b; touch g", List.of(), Map.of("a", "f", "b", "g"));
+        interruptEverywhere(false, "touch f g", "mv f a; mkdir f; mv g b; touch g", List.of(),
+                Map.of("a", "f", "b", "g"));
     }
 
     @ParameterizedTest
@@ -118,7 +119,8 @@ class InterruptedLabelsTest {
             Map<String, String> expected, Consumer<FollowedTree> beforeChange) throws IOException {
         boolean isInterrupted = true;
         for (int commits = 0; isInterrupted; commits++) {
-            try (FollowedTree tree = FollowedTree.beforeFormat8(Files.createDirectory(directory.resolve("run" + commits)), () -> isFinalized)) {
+            try (FollowedTree tree = FollowedTree
+                    .beforeFormat8(Files.createDirectory(directory.resolve("run" + commits)), () -> isFinalized)) {
                 assumeTrue(!tree.shell(setUp + "; stat -c %W .").strip().equals("0"),
                         "the file system has no birth times");
                 compare(tree, follows);

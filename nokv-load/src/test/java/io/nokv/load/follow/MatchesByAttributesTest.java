@@ -135,7 +135,8 @@ class MatchesByAttributesTest {
                 load(next, format);
             }
             assertEquals(!fails, tree.items().containsKey(path + "/secret"), next);
-            assertEquals(isGranted && (fails || !isOther), isGranted && tree.granted().contains(tree.stat(path).inode()), next);
+            assertEquals(isGranted && (fails || !isOther),
+                    isGranted && tree.granted().contains(tree.stat(path).inode()), next);
         }
     }
 

@@ -24,10 +24,10 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
-import io.nokv.load.follow.FollowedFactsTest.Way;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.load.follow.FollowedFactsTest.Way;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -39,7 +39,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -55,7 +54,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.SYSTEM)
 class RecordedScansTest {
     /** An ACL that lets uid 1001 read. */
-    private static final byte[] ACL = HexFormat.of().parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
+    private static final byte[] ACL = HexFormat.of()
+            .parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
 
     @TempDir
     private Path directory;
@@ -81,7 +81,8 @@ class RecordedScansTest {
         } else {
             tree.catchUp(way == Way.COMPARISON);
         }
-        assertEquals(tree.shell("find . -mindepth 1 -printf '%P\\n'").lines().sorted().toList(), List.copyOf(tree.items().keySet()), script);
+        assertEquals(tree.shell("find . -mindepth 1 -printf '%P\\n'").lines().sorted().toList(),
+                List.copyOf(tree.items().keySet()), script);
     }
 
     private void index(Way way, String script) throws IOException {
@@ -103,7 +104,8 @@ class RecordedScansTest {
         tree.afterEachTransaction = () -> wasExposed.compareAndSet(false, tree.granted().contains(first)
                 && tree.namespace.batchLookup(MOUNT, first, List.of(FileName.of("secret")), 0).getFirst() != null);
         change(way, "mkdir ../new; touch ../new/secret; mv out ../away; mv ../new out");
-        assertEquals(List.of(true), tree.database.namespace().users().boundGrants().stream().map(BoundGrant::isSuspended).toList());
+        assertEquals(List.of(true),
+                tree.database.namespace().users().boundGrants().stream().map(BoundGrant::isSuspended).toList());
 
         change(way, "mkdir ../gone; mv out ../gone; mv ../away out");
         assertFalse(wasExposed.get());
@@ -130,12 +132,16 @@ class RecordedScansTest {
     void attributesReturnWithTheirFileButNoAclDoes(Way way) throws IOException {
         index(way, "mkdir d; touch d/f d/g winner loser");
         tree.labelAll("d", "d/f", "d/g", "winner", "loser");
-        tree.namespace.apply(new Mutation.SetXattr(MOUNT, tree.stat("d/f").inode(), PosixAcl.ACCESS, ACL, Mutation.XattrMode.ANY), null);
-        change(way, "mv d/f ..; rm d/g; mv d ..; mv winner loser");
+        tree.namespace.apply(
+                new Mutation.SetXattr(MOUNT, tree.stat("d/f").inode(), PosixAcl.ACCESS, ACL, Mutation.XattrMode.ANY),
+                null);
+        change(way, "mv d/f ..");
+        change(way, "rm d/g; mv d ..; mv winner loser");
         assertEquals(Map.of("d", "d", "d/f", "d/f", "d/g", "d/g", "loser", "loser"), tree.keptLabels());
         change(way, "mv ../f back; mv ../d e; touch e/new");
         assertEquals(Map.of("back", "d/f", "e", "d", "loser", "winner"), tree.labels());
-        assertEquals(List.of(FollowedTree.LABEL), tree.namespace.listXattrs(MOUNT, tree.stat("back").inode(), 0).stream().map(Xattr::name).toList());
+        assertEquals(List.of(FollowedTree.LABEL),
+                tree.namespace.listXattrs(MOUNT, tree.stat("back").inode(), 0).stream().map(Xattr::name).toList());
         assertEquals(Set.of("d/g", "loser"), Set.copyOf(tree.keptLabels().values()));
 
         // A row that has returned does not undo a later change.
@@ -164,7 +170,7 @@ class RecordedScansTest {
         open(new FollowedTree(directory, switch (store) {
             case "cluster" -> NamespaceUnderTest.spread(TestStore.KV::open, 3);
             case "postgres" -> TestStore.POSTGRES.namespace();
-            default -> TestStore.KV.namespace();
+            default -> NamespaceUnderTest.open(TestStore.KV::open, ExecutorOptions.DEFAULT);
         }));
         tree.shell("mkdir out ../second; touch f ../second/other");
         tree.runImport(false);
@@ -180,9 +186,10 @@ class RecordedScansTest {
         KeptAttributes.Query lost = new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0);
         assertEquals(2, reopened.sources().imports(MOUNT, 0).size());
         assertEquals(List.of(false), reopened.users().boundGrants().stream().map(BoundGrant::isInForce).toList());
-        assertEquals(List.of("/f"), reopened.sources().kept(MOUNT, lost).rows().stream().map(KeptAttributes::path).toList());
+        assertEquals(List.of("/f"),
+                reopened.sources().kept(MOUNT, lost).rows().stream().map(KeptAttributes::path).toList());
         if (store.equals("server")) {
-            long lifetime = Math.max(ExecutorOptions.DEFAULT.trashMillis(), TimeUnit.DAYS.toMillis(1));
+            long lifetime = ExecutorOptions.DEFAULT.trashMillis();
             for (long millis : new long[]{lifetime - 60_000, 120_000}) {
                 assertEquals(1, tree.database.namespace().sources().kept(MOUNT, lost).rows().size());
                 tree.database.clock.passMillis(millis);
@@ -208,8 +215,10 @@ class RecordedScansTest {
         tree.shell("rm own secret");
         tree.runImport();
         assertEquals(Set.of("own", "secret"), tree.keptLabels().keySet());
-        assertEquals(List.of("/own DISCARDED"), tree.importer.sources().kept(MOUNT, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0))
-                .rows().stream().map(row -> row.path() + " " + row.fate()).toList());
+        assertEquals(List.of("/own DISCARDED"),
+                tree.importer.sources()
+                        .kept(MOUNT, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0))
+                        .rows().stream().map(row -> row.path() + " " + row.fate()).toList());
     }
 
     @Test
@@ -253,21 +262,26 @@ class RecordedScansTest {
             try (FollowedTree each = FollowedTree.beforeFormat8(directory, () -> isRecorded)) {
                 each.shell("test -d big || { mkdir -p big d{1..20}; touch big/{1..500} d{1..20}/{1..25}; }");
                 AtomicLong calls = new AtomicLong();
-                each.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class}, (_, method, arguments) -> {
-                    calls.incrementAndGet();
-                    try {
-                        return method.invoke(each.namespace, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
-                costs.add(List.of(each.runImport(false).transactions(), calls.getAndSet(0), each.runImport(false).transactions(), calls.getAndSet(0),
+                each.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(),
+                        new Class<?>[]{Namespace.class}, (_, method, arguments) -> {
+                            calls.incrementAndGet();
+                            try {
+                                return method.invoke(each.namespace, arguments);
+                            } catch (InvocationTargetException e) {
+                                throw e.getCause();
+                            }
+                        });
+                costs.add(List.of(each.runImport(false).transactions(), calls.getAndSet(0),
+                        each.runImport(false).transactions(), calls.getAndSet(0),
                         factBytes(each.stat("big/1").facts())));
             }
         }
-        System.out.println("transactions and calls of a first and a repeated import, and bytes of facts, unrecorded and recorded: " + costs);
+        System.out.println(
+                "transactions and calls of a first and a repeated import, and bytes of facts, unrecorded and recorded: "
+                        + costs);
         List<Long> allowed = List.of(0L, 4L, 0L, 4L, 1L);
-        IntStream.range(0, allowed.size()).forEach(i -> assertTrue(costs.get(1).get(i) <= costs.get(0).get(i) + allowed.get(i), costs::toString));
+        IntStream.range(0, allowed.size())
+                .forEach(i -> assertTrue(costs.get(1).get(i) <= costs.get(0).get(i) + allowed.get(i), costs::toString));
     }
 
     private static long factBytes(SourceFacts facts) {

@@ -328,7 +328,8 @@ class SharedRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"IMPORT, root, false", "IMPORT, writer, false", "IMPORT, posix, false", "COMPARISON, root, false", "COMPARISON, writer, false",
+    @CsvSource({"IMPORT, root, false", "IMPORT, writer, false", "IMPORT, posix, false", "COMPARISON, root, false",
+            "COMPARISON, writer, false",
             "IMPORT, posix, true", "COMPARISON, writer, true"})
     void aGrantDoesNotPassToANewDirectoryOfTheSameOwner(Way way, String user, boolean isFinalized) throws IOException {
         if (!isFinalized) {

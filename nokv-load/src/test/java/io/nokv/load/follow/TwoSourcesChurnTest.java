@@ -104,7 +104,8 @@ class TwoSourcesChurnTest {
             Path source = random.nextBoolean() ? tree.top : second;
             boolean follows = source.equals(tree.top) && random.nextBoolean();
             boolean hasEvents = follows && random.nextBoolean();
-            history.add("round " + round + " of " + letter(source) + (follows ? " by a follower" : "") + (hasEvents ? " with events" : ""));
+            history.add("round " + round + " of " + letter(source) + (follows ? " by a follower" : "")
+                    + (hasEvents ? " with events" : ""));
             if (hasEvents) {
                 tree.follow(Watching.INOTIFY);
             }
@@ -209,7 +210,8 @@ class TwoSourcesChurnTest {
 
     /** Returns a directory that the next scan may not read, or an empty string. */
     private String unreadable(Path source) throws IOException {
-        List<String> all = paths(source).stream().filter(path -> !SHARED.contains(path) && Files.isDirectory(source.resolve(path))).toList();
+        List<String> all = paths(source).stream()
+                .filter(path -> !SHARED.contains(path) && Files.isDirectory(source.resolve(path))).toList();
         String path = (all.isEmpty() || random.nextInt(3) > 0) ? "" : any(all);
         history.add("unreadable: " + path);
         return path;
@@ -220,7 +222,8 @@ class TwoSourcesChurnTest {
         tree.items().forEach((path, item) -> {
             Attributes entry = item.entry().attributes();
             Sources.Identity identity = new Sources.Identity(entry.facts().inode(), entry.facts().birthNs());
-            if (identity.inode() == 0 || SHARED.contains(path) || labels.containsValue(identity) || grants.containsValue(identity) || random.nextInt(6) > 0) {
+            if (identity.inode() == 0 || SHARED.contains(path) || labels.containsValue(identity)
+                    || grants.containsValue(identity) || random.nextInt(6) > 0) {
                 return;
             }
             String name = "n" + names++;
@@ -240,13 +243,18 @@ class TwoSourcesChurnTest {
     private void checkEntries(Path source, Map<String, Long> before, String unreadable) throws IOException {
         Map<String, Long> after = inodes();
         Predicate<String> isOwn = path -> path.charAt(path.lastIndexOf('/') + 1) == letter(source);
-        before.forEach((path, inode) -> assertTrue(isOwn.test(path) || inode.equals(after.get(path)), () -> story("lost " + path)));
+        before.forEach((path, inode) -> assertTrue(isOwn.test(path) || inode.equals(after.get(path)),
+                () -> story("lost " + path)));
         assertTrue(after.values().containsAll(pushed), () -> story("lost stored bytes"));
         assertEquals(paths(source).stream().filter(path -> isOwn.test(path) && !isWithin(path, unreadable)).toList(),
-                after.keySet().stream().filter(path -> isOwn.test(path) && !isWithin(path, unreadable)).toList(), () -> story("the entries differ"));
+                after.keySet().stream().filter(path -> isOwn.test(path) && !isWithin(path, unreadable)).toList(),
+                () -> story("the entries differ"));
         // A granted directory may have moved out of the unreadable one, with its entries.
-        before.forEach((path, inode) -> assertTrue(!isWithin(path, unreadable) || !after.containsKey(unreadable) || !before.get(unreadable).equals(after.get(unreadable))
-                || after.containsValue(inode) || hasLeft(path, unreadable, after), () -> story("lost the unread " + path)));
+        before.forEach((path, inode) -> assertTrue(
+                !isWithin(path, unreadable) || !after.containsKey(unreadable)
+                        || !before.get(unreadable).equals(after.get(unreadable))
+                        || after.containsValue(inode) || hasLeft(path, unreadable, after),
+                () -> story("lost the unread " + path)));
     }
 
     /** Returns whether a directory between the unreadable one and a path is no longer there. */
@@ -265,18 +273,25 @@ class TwoSourcesChurnTest {
             }
         });
         grants.forEach((grantee, identity) -> {
-            List<Sources.Identity> readable = users.find(grantee).directories(MOUNT, Privilege.READ).stream().map(identities::get).filter(Objects::nonNull).toList();
-            assertTrue(readable.equals(List.of(identity)) || (readable.isEmpty() && !found.containsKey(identity)), () -> story("the grant " + grantee + " is on " + readable));
-            assertTrue(!readable.isEmpty() || users.boundGrants().stream().anyMatch(each -> each.grantee().equals(grantee) && each.isSuspended()),
+            List<Sources.Identity> readable = users.find(grantee).directories(MOUNT, Privilege.READ).stream()
+                    .map(identities::get).filter(Objects::nonNull).toList();
+            assertTrue(readable.equals(List.of(identity)) || (readable.isEmpty() && !found.containsKey(identity)),
+                    () -> story("the grant " + grantee + " is on " + readable));
+            assertTrue(
+                    !readable.isEmpty() || users.boundGrants().stream()
+                            .anyMatch(each -> each.grantee().equals(grantee) && each.isSuspended()),
                     () -> story("the grant " + grantee + " is silently gone"));
         });
         Map<String, String> current = tree.labels();
         Set<String> kept = new HashSet<>();
-        tree.kept(KeptAttributes.Selection.LOST).forEach(row -> row.xattrs().forEach(xattr -> kept.add(new String(xattr.value(), UTF_8))));
+        tree.kept(KeptAttributes.Selection.LOST)
+                .forEach(row -> row.xattrs().forEach(xattr -> kept.add(new String(xattr.value(), UTF_8))));
         labels.forEach((label, identity) -> {
-            assertTrue(current.containsValue(label) || kept.contains(label), () -> story("the label " + label + " is destroyed"));
+            assertTrue(current.containsValue(label) || kept.contains(label),
+                    () -> story("the label " + label + " is destroyed"));
             if (found.containsKey(identity)) {
-                assertEquals(label, current.get(found.get(identity)), () -> story("the label of " + found.get(identity)));
+                assertEquals(label, current.get(found.get(identity)),
+                        () -> story("the label of " + found.get(identity)));
             }
         });
     }

@@ -21,10 +21,15 @@ public record GrantRow(String mount, String grantee, String kind, @Nullable Stri
                         .asNullable(),
                 text("privilege", 16, "The privilege, or OWNER", (_, s) -> ((GrantRow) s).privilege),
                 TableColumn.of("detached", Column.Type.BOOLEAN, 0, 0, false)
-                        .described("Whether the granted directory was removed, or replaced in its source", (_, s) -> ((GrantRow) s).detached),
+                        .described("Whether the granted directory was removed, or replaced in its source",
+                                (_, s) -> ((GrantRow) s).detached),
                 TableColumn.of("suspended", Column.Type.BOOLEAN, 0, 0, false)
-                        .described("Whether a scan has replaced or removed the granted directory, so that the grant waits for its return", (_, s) -> ((GrantRow) s).suspended).asSystem(),
+                        .described(
+                                "Whether a scan has replaced or removed the granted directory, so that the grant waits for its return",
+                                (_, s) -> ((GrantRow) s).suspended)
+                        .asSystem(),
                 TableColumn.of("follows_path", Column.Type.BOOLEAN, 0, 0, false)
-                        .described("Whether the grant is bound to its path", (_, s) -> ((GrantRow) s).followsPath).asSystem());
+                        .described("Whether the grant is bound to its path", (_, s) -> ((GrantRow) s).followsPath)
+                        .asSystem());
     }
 }

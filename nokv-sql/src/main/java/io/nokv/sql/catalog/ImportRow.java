@@ -16,7 +16,8 @@ public record ImportRow(Import source, String path) {
     private static List<TableColumn> key() {
         return List.of(EntryColumns.mount(),
                 bigint("directory", "Inode number of the target directory", (_, s) -> of(s).directory()),
-                text("address", Source.MAX_TEXT_BYTES, "URL of the file tree or the bucket, or the name of the list", (_, s) -> of(s).address()));
+                text("address", Source.MAX_TEXT_BYTES, "URL of the file tree or the bucket, or the name of the list",
+                        (_, s) -> of(s).address()));
     }
 
     private static TableColumn path(String remarks) {
@@ -30,13 +31,19 @@ public record ImportRow(Import source, String path) {
     static List<TableColumn> columns() {
         return NamespaceTable.concat(key(), List.of(path("Path of the target directory"),
                 text("kind", 16, "IMPORT, LOAD or FOLLOWER", (_, s) -> of(s).kind().name()),
-                timestamp("started_at", "Time when the latest scan started, whether or not it has finished", (_, s) -> of(s).startedAtMillis()),
+                timestamp("started_at", "Time when the latest scan started, whether or not it has finished",
+                        (_, s) -> of(s).startedAtMillis()),
                 timestamp("scanned_at", "Time when the last finished scan started; NULL before the first",
-                        (_, s) -> of(s).coverage().startedAtMillis() == 0 ? null : of(s).coverage().startedAtMillis()).asNullable(),
+                        (_, s) -> of(s).coverage().startedAtMillis() == 0 ? null : of(s).coverage().startedAtMillis())
+                        .asNullable(),
                 count("entries", "Number of entries that this scan has found", Import.Coverage::entries),
-                count("stale_entries", "Number of stored entries that the source no longer has, and that a scan without --delete has left", Import.Coverage::staleEntries),
-                bigint("unread_directories", "Number of directories that this scan could not read", (_, s) -> of(s).coverage().unreadDirectories()),
-                count("capacity_bytes", "Size of the file system of the top directory; NULL for a bucket or a list", Import.Coverage::capacityBytes),
+                count("stale_entries",
+                        "Number of stored entries that the source no longer has, and that a scan without --delete has left",
+                        Import.Coverage::staleEntries),
+                bigint("unread_directories", "Number of directories that this scan could not read",
+                        (_, s) -> of(s).coverage().unreadDirectories()),
+                count("capacity_bytes", "Size of the file system of the top directory; NULL for a bucket or a list",
+                        Import.Coverage::capacityBytes),
                 count("free_bytes", "Space that was available on that file system", Import.Coverage::freeBytes),
                 TableColumn.of("maintains_atime", Column.Type.BOOLEAN, 0, 0, true).described(
                         "Whether atime is the time of the last read; false for a bucket and for a list without access times, NULL if unknown",

@@ -16,13 +16,18 @@ public record KeptRow(KeptAttributes kept, Xattr xattr) {
     static List<TableColumn> columns() {
         return List.of(EntryColumns.mount(),
                 bigint("inode", "Inode number that the entry had", (_, s) -> of(s).kept.entry().inode()),
-                timestamp("kept_at", "Time when the entry was removed, or lost the attribute", (_, s) -> of(s).kept.keptAtMillis()),
-                text("name", EntryColumns.NAME_LENGTH, "Attribute name, such as user.label", (_, s) -> of(s).xattr.name().escaped()),
-                text("path", 4 * NamespaceLimits.MAX_PATH_BYTES, "Path that the entry had", (_, s) -> of(s).kept.path()),
-                new TableColumn("value", SqlTypeName.VARBINARY, NamespaceLimits.MAX_XATTR_BYTES, false, "Attribute value as raw bytes", (_, s) -> of(s).xattr.value()),
+                timestamp("kept_at", "Time when the entry was removed, or lost the attribute",
+                        (_, s) -> of(s).kept.keptAtMillis()),
+                text("name", EntryColumns.NAME_LENGTH, "Attribute name, such as user.label",
+                        (_, s) -> of(s).xattr.name().escaped()),
+                text("path", 4 * NamespaceLimits.MAX_PATH_BYTES, "Path that the entry had",
+                        (_, s) -> of(s).kept.path()),
+                new TableColumn("value", SqlTypeName.VARBINARY, NamespaceLimits.MAX_XATTR_BYTES, false,
+                        "Attribute value as raw bytes", (_, s) -> of(s).xattr.value()),
                 text("text", NamespaceLimits.MAX_XATTR_BYTES, "Attribute value as text; NULL if it is not valid UTF-8",
                         (_, s) -> EntryColumns.text(of(s).xattr.value())).asNullable(),
-                TableColumn.of("may_return", Column.Type.BOOLEAN, 0, 0, false).described("Whether the attribute returns when a scan finds its file again",
+                TableColumn.of("may_return", Column.Type.BOOLEAN, 0, 0, false).described(
+                        "Whether the attribute returns when a scan finds its file again",
                         (_, s) -> of(s).kept.fate() == KeptAttributes.Fate.REMOVED));
     }
 

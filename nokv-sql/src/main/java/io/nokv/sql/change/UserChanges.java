@@ -54,7 +54,8 @@ public final class UserChanges {
             case UserStatement.Drop s -> commit(users,
                     s.users().stream().distinct().filter(name -> !s.ifExists() || users.find(name) != null)
                             .<Consumer<Users>>map(name -> all -> ofRoles(() -> all.drop(name))).toList());
-            case UserStatement.Grant s -> commit(users, grant(users, places(s.places(), namespace, mount), s, Map.of(), notices));
+            case UserStatement.Grant s ->
+                commit(users, grant(users, places(s.places(), namespace, mount), s, Map.of(), notices));
             case UserStatement.GrantPaths(UserStatement.Grant s) -> {
                 List<Place> places = places(s.places(), namespace, mount);
                 commit(users, grant(users, places, s, pathsOf(places, namespace), notices));
@@ -66,8 +67,12 @@ public final class UserChanges {
             case UserStatement.Membership s -> users.atomically(List.of(all -> s.users().forEach(
                     name -> s.roles().forEach(role -> ofRoles(() -> all.setMember(name, role, s.member()))))));
             case UserStatement.DropOwned s -> commit(users,
-                    s.users().stream().flatMap(name -> Stream.concat(require(users, name).grants().stream(), withheld(users, name).map(BoundGrant::grant))
-.map(grant -> granting(name, grant.mount(), grant.directory(), null))).toList());
+                    s.users().stream()
+                            .flatMap(name -> Stream
+                                    .concat(require(users, name).grants().stream(),
+                                            withheld(users, name).map(BoundGrant::grant))
+                                    .map(grant -> granting(name, grant.mount(), grant.directory(), null)))
+                            .toList());
         }
     }
 
@@ -132,12 +137,14 @@ public final class UserChanges {
 
     private static Map<Place, String> pathsOf(List<Place> places, LocalNamespace namespace) {
         try (NamespaceView view = namespace.view(0)) {
-            return places.stream().distinct().collect(Collectors.toMap(place -> place, place -> NameEscapes.escape(view.pathOf(place.mount, place.directory))));
+            return places.stream().distinct().collect(Collectors.toMap(place -> place,
+                    place -> NameEscapes.escape(view.pathOf(place.mount, place.directory))));
         }
     }
 
     /** Returns the steps of a GRANT, which never lowers a privilege. The grants on the places in {@code paths} are bound to those paths. */
-    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement, Map<Place, String> paths, Consumer<String> notices) {
+    private static List<Consumer<Users>> grant(Users users, List<Place> places, UserStatement.Grant statement,
+            Map<Place, String> paths, Consumer<String> notices) {
         List<Consumer<Users>> steps = new ArrayList<>();
         for (String name : statement.users()) {
             User user = require(users, name);
@@ -182,7 +189,8 @@ public final class UserChanges {
             User user = require(users, name);
             for (Place place : places) {
                 // A suspended grant cannot be lowered, and must not return with a revoked privilege.
-                withheld(users, name).map(BoundGrant::grant).filter(grant -> place.has(grant) && grant.privilege() != statement.rest())
+                withheld(users, name).map(BoundGrant::grant)
+                        .filter(grant -> place.has(grant) && grant.privilege() != statement.rest())
                         .forEach(grant -> steps.add(granting(name, grant.mount(), grant.directory(), null)));
                 List<Grant> meant = user.grants().stream().filter(place::has).toList();
                 if (statement.rest() == null || meant.isEmpty()) {
@@ -219,7 +227,7 @@ public final class UserChanges {
             places.addAll(found);
             for (String name : statement.users()) {
                 if (Stream.concat(require(users, name).grants().stream(), withheld(users, name).map(BoundGrant::grant))
-.noneMatch(grant -> found.stream().anyMatch(place -> place.has(grant)))) {
+                        .noneMatch(grant -> found.stream().anyMatch(place -> place.has(grant)))) {
                     unmatched.add(name + " has no grant on directory " + text
                             + ", so nothing was revoked there; GRANTS() lists all grants");
                 }

@@ -125,7 +125,8 @@ final class SourceFunctions {
     /** Gives the suspended grants at or below a path to the directories that have their paths now, and returns their number. */
     private static long resumeGrants(Execution x, String path) {
         if (x.terms().effectsRefused() != null) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("cannot resume grants inside a transaction block or a read-only transaction");
+            throw SqlState.ACTIVE_TRANSACTION
+                    .failure("cannot resume grants inside a transaction block or a read-only transaction");
         }
         Followed at = resolve(x, path);
         x.acquireDeferredLocks();

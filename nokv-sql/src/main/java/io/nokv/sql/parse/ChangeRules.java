@@ -48,7 +48,8 @@ final class ChangeRules {
             case SNAPSHOTS -> "use the function RETIRE_SNAPSHOT";
             case INDEXES -> "use DROP INDEX";
             case SOURCES -> "use the function DROP_SOURCE";
-            case IMPORTS, UNREAD_DIRECTORIES -> "remove the target directory, or replace its sources with nokv import --mirror";
+            case IMPORTS, UNREAD_DIRECTORIES ->
+                "remove the target directory, or replace its sources with nokv import --mirror";
             case KEPT_ATTRIBUTES -> "its rows expire with the trash";
             case CHANGES -> "lower the limits in the table journals";
             case SUBTREES -> "use nokv authority or the gRPC call ChangeAuthority";
@@ -90,9 +91,13 @@ final class ChangeRules {
             case INDEXES ->
                 throw SqlState.NOT_PERMITTED
                         .failure("cannot insert into table indexes", target).withHint("use CREATE INDEX");
-            case SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES -> throw SqlState.NOT_PERMITTED
-                    .failure("cannot insert into table " + table.tableName() + "; its rows are created by gRPC calls",
-                            target);
+            case SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES,
+                    KEPT_ATTRIBUTES ->
+                throw SqlState.NOT_PERMITTED
+                        .failure(
+                                "cannot insert into table " + table.tableName()
+                                        + "; its rows are created by gRPC calls",
+                                target);
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure(
@@ -116,7 +121,8 @@ final class ChangeRules {
             case JOURNALS -> Set.of("retention_ms", "max_bytes", "omits_link_changes").contains(column.name());
             case CONSUMERS -> CONSUMER_OPTIONS.contains(column.name());
             case SET_ASIDE_CHANGES -> column.name().equals("state");
-            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, CHANGES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES, CONTENTS,
+            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, CHANGES, IMPORTS,
+                    UNREAD_DIRECTORIES, KEPT_ATTRIBUTES, CONTENTS,
                     EXTENTS ->
                 false;
         };

@@ -336,7 +336,8 @@ final class TrapsTest {
                             "indexes",
                             "quotas",
                             "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "changes",
-                            "journals", "consumers", "sources", "set_aside_changes", "imports", "unread_directories", "kept_attributes", "nodes", "regions",
+                            "journals", "consumers", "sources", "set_aside_changes", "imports", "unread_directories",
+                            "kept_attributes", "nodes", "regions",
                             "stores", "root_events", "transaction_locks"),
                     catalog.tables().stream().map(SqlCatalog.Table::name).toList());
             for (SqlCatalog.Table table : catalog.tables()) {

@@ -139,7 +139,8 @@ public final class ImportCommand implements Callable<Integer> {
                 return new FollowRun(terminal, follow, write, open.namespace(), options.mount(), path)
                         .ofDirectory(options, source);
             }
-            ImportReport report = run(terminal, new TreeImport(open.forLoading(), options, write.scratch()).withMirror(limits.mirrors()), options);
+            ImportReport report = run(terminal,
+                    new TreeImport(open.forLoading(), options, write.scratch()).withMirror(limits.mirrors()), options);
             long databaseBytes = embedded ? DataDirectory.bytes(where.dataDirectory()) : -1;
             if (write.json) {
                 ImportSummary.table(report, databaseBytes).print(terminal.out(), true);

@@ -29,7 +29,9 @@ public final class ImportSummary {
                 report.bytes(), report.created(), report.updated(), report.deleted(), report.unchanged(),
                 report.excluded(), report.vanished(), report.failed());
         if (report.stale() > 0) {
-            line(terminal, "%,d stale entries of %,d bytes are no longer in the source, and still count in totals; pass --delete to remove them", report.stale(), report.staleBytes());
+            line(terminal,
+                    "%,d stale entries of %,d bytes are no longer in the source, and still count in totals; pass --delete to remove them",
+                    report.stale(), report.staleBytes());
         }
         if (!report.retained().isEmpty()) {
             terminal.out().println(ControlCharacters.escape(report.retained()));
@@ -51,7 +53,8 @@ public final class ImportSummary {
                 report.links(), report.bytes(), report.created(), report.updated(), report.deleted(),
                 report.unchanged(),
                 report.excluded(), report.vanished(), report.failed(), report.transactions(),
-                report.elapsedNanos() / 1_000_000, databaseBytes < 0 ? null : (Long) databaseBytes, HeapPeak.bytes(), report.stale(), report.staleBytes());
+                report.elapsedNanos() / 1_000_000, databaseBytes < 0 ? null : (Long) databaseBytes, HeapPeak.bytes(),
+                report.stale(), report.staleBytes());
         return table;
     }
 

@@ -121,7 +121,9 @@ public final class LoadCommand implements Callable<Integer> {
     /** Returns the name under which the input is recorded, which is that of its first file. */
     private String address() {
         String first = files.getFirst();
-        return first.equals("-") || S3Address.matches(first) ? first : "file://" + NameEscapes.escape(NativePath.bytes(NativePath.absolute(first)));
+        return first.equals("-") || S3Address.matches(first)
+                ? first
+                : "file://" + NameEscapes.escape(NativePath.bytes(NativePath.absolute(first)));
     }
 
     private boolean isRejectsFile(String file) {
@@ -153,7 +155,8 @@ public final class LoadCommand implements Callable<Integer> {
         total = list.size();
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
-                    .withAddress(address()).withPartial(partial).withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
+                    .withAddress(address()).withPartial(partial)
+                    .withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
                             mount,
                             where.config().mount(), directory);
         } catch (NamespaceException e) {

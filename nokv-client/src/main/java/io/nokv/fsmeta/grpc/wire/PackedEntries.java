@@ -57,7 +57,8 @@ public final class PackedEntries {
         } else {
             out.varint(target.length + 1L).raw(target);
         }
-        (!hasAllFacts ? a.facts().inFormat5() : hasSources ? a.facts() : a.facts().inFormat7()).write(facts, a.mtimeNs());
+        (!hasAllFacts ? a.facts().inFormat5() : hasSources ? a.facts() : a.facts().inFormat7()).write(facts,
+                a.mtimeNs());
         int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
         if (length > 0 && out.size() + neededFacts > maxBytes) {
             return false;

@@ -42,7 +42,8 @@ public final class WireScans {
     }
 
     private static FindIdentitiesRequest.Identity identity(Sources.Identity identity) {
-        return FindIdentitiesRequest.Identity.newBuilder().setInode(identity.inode()).setBirthNs(identity.birthNs()).build();
+        return FindIdentitiesRequest.Identity.newBuilder().setInode(identity.inode()).setBirthNs(identity.birthNs())
+                .build();
     }
 
     private static Sources.Identity identity(FindIdentitiesRequest.Identity identity) {
@@ -51,13 +52,18 @@ public final class WireScans {
 
     private static ImportInfo.Coverage.Builder coverage(Import.Coverage of) {
         ImportInfo.Coverage.Builder out = ImportInfo.Coverage.newBuilder().setStartedAtMs(of.startedAtMillis())
-                .setEntries(of.entries()).setStaleEntries(of.staleEntries()).setUnreadDirectories(of.unreadDirectories())
+                .setEntries(of.entries()).setStaleEntries(of.staleEntries())
+                .setUnreadDirectories(of.unreadDirectories())
                 .addAllUnreadPaths(of.unreadPaths()).setCapacityBytes(of.capacityBytes()).setFreeBytes(of.freeBytes());
-        return of.accessTimes() == SourceHealth.AccessTimes.UNKNOWN ? out : out.setMaintainsAtime(of.accessTimes() == SourceHealth.AccessTimes.MAINTAINED);
+        return of.accessTimes() == SourceHealth.AccessTimes.UNKNOWN
+                ? out
+                : out.setMaintainsAtime(of.accessTimes() == SourceHealth.AccessTimes.MAINTAINED);
     }
 
     private static Import.Coverage coverage(ImportInfo.Coverage info) {
-        SourceHealth.AccessTimes known = info.getMaintainsAtime() ? SourceHealth.AccessTimes.MAINTAINED : SourceHealth.AccessTimes.NOT_MAINTAINED;
+        SourceHealth.AccessTimes known = info.getMaintainsAtime()
+                ? SourceHealth.AccessTimes.MAINTAINED
+                : SourceHealth.AccessTimes.NOT_MAINTAINED;
         return new Import.Coverage(info.getStartedAtMs(), info.getEntries(), info.getStaleEntries(),
                 info.getUnreadDirectories(), info.getUnreadPathsList(), info.getCapacityBytes(), info.getFreeBytes(),
                 info.hasMaintainsAtime() ? known : SourceHealth.AccessTimes.UNKNOWN);
@@ -78,7 +84,8 @@ public final class WireScans {
 
     public static List<Import> imports(ListImportsResponse response) {
         return response.getImportsList().stream().map(info -> new Import(info.getNumber(), info.getDirectory(),
-                info.getAddress(), constant(Import.Kind.class, info.getKind()), info.getStartedAtMs(), coverage(info.getCoverage()))).toList();
+                info.getAddress(), constant(Import.Kind.class, info.getKind()), info.getStartedAtMs(),
+                coverage(info.getCoverage()))).toList();
     }
 
     public static RecordScanRequest request(String mount, long directory, ScanStep step) {
@@ -89,13 +96,15 @@ public final class WireScans {
         } else if (step instanceof ScanStep.Finish finish) {
             out.getFinishBuilder().setNumber(finish.number()).setCoverage(coverage(finish.coverage()));
         } else if (step instanceof ScanStep.Keep keep) {
-            RecordScanRequest.Keep.Builder kept = out.getKeepBuilder().setOnlyGrants(keep.onlyGrants()).addAllImported(bytes(keep.imported()));
+            RecordScanRequest.Keep.Builder kept = out.getKeepBuilder().setOnlyGrants(keep.onlyGrants())
+                    .addAllImported(bytes(keep.imported()));
             keep.departures().forEach(each -> kept.addDeparturesBuilder()
                     .setPath(ByteString.copyFrom(each.path(), ISO_8859_1)).setInode(each.inode())
                     .setFate(WireKeptAttributes.fate(each.fate())).addAllNames(bytes(each.names())).setHeir(each.heir())
                     .setNotBeforeMs(each.notBeforeMillis()));
         } else if (step instanceof ScanStep.Release release) {
-            out.getReleaseBuilder().addAllSettled(messages(release.settled())).addAllDecided(messages(release.decided()));
+            out.getReleaseBuilder().addAllSettled(messages(release.settled()))
+                    .addAllDecided(messages(release.decided()));
         } else if (step instanceof ScanStep.SuspendGrants suspend) {
             out.setSuspendGrants(suspend.directory());
         } else {
@@ -110,15 +119,19 @@ public final class WireScans {
         return switch (request.getStepCase()) {
             case BEGIN -> new ScanStep.Begin(begin.getAddress(), constant(Import.Kind.class, begin.getKind()),
                     identity(begin.getTop()), begin.getDeletes(), begin.getMirrors(), begin.getDryRun());
-            case FINISH -> new ScanStep.Finish(request.getFinish().getNumber(), coverage(request.getFinish().getCoverage()));
+            case FINISH ->
+                new ScanStep.Finish(request.getFinish().getNumber(), coverage(request.getFinish().getCoverage()));
             case KEEP -> new ScanStep.Keep(keep.getDeparturesList().stream()
                     .map(each -> new ScanStep.Departure(each.getPath().toString(ISO_8859_1), each.getInode(),
-                            constant(KeptAttributes.Fate.class, each.getFate()), names(each.getNamesList()), each.getHeir(), each.getNotBeforeMs()))
+                            constant(KeptAttributes.Fate.class, each.getFate()), names(each.getNamesList()),
+                            each.getHeir(), each.getNotBeforeMs()))
                     .toList(), names(keep.getImportedList()), keep.getOnlyGrants());
-            case RELEASE -> new ScanStep.Release(ids(request.getRelease().getSettledList()), ids(request.getRelease().getDecidedList()));
+            case RELEASE -> new ScanStep.Release(ids(request.getRelease().getSettledList()),
+                    ids(request.getRelease().getDecidedList()));
             case SUSPEND_GRANTS -> new ScanStep.SuspendGrants(request.getSuspendGrants());
             case SETTLE_GRANTS -> new ScanStep.SettleGrants();
-            case STEP_NOT_SET -> throw new NamespaceException(Reason.INVALID_ARGUMENT, "set one of the fields of `step`");
+            case STEP_NOT_SET ->
+                throw new NamespaceException(Reason.INVALID_ARGUMENT, "set one of the fields of `step`");
         };
     }
 
@@ -142,16 +155,22 @@ public final class WireScans {
         RecordScanResponse.Builder out = RecordScanResponse.newBuilder().addAllKept(messages(status.kept()))
                 .addAllSuspended(status.suspended()).addAllResumed(status.resumed());
         ScanStatus.Owners owners = status.owners();
-        out.getSourcesBuilder().setOwn(owners.own()).setLast(owners.last()).addAllSeparate(new TreeSet<>(owners.separate()))
+        out.getSourcesBuilder().setOwn(owners.own()).setLast(owners.last())
+                .addAllSeparate(new TreeSet<>(owners.separate()))
                 .addAllJoint(new TreeSet<>(owners.joint()));
-        status.awaited().forEach(each -> out.addAwaitedBuilder().setIdentity(identity(each.identity())).setReusedEntry(each.reusedEntry()));
+        status.awaited().forEach(each -> out.addAwaitedBuilder().setIdentity(identity(each.identity()))
+                .setReusedEntry(each.reusedEntry()));
         return out.build();
     }
 
     public static ScanStatus status(RecordScanResponse response) {
         RecordScanResponse.Sources owners = response.getSources();
-        return new ScanStatus(new ScanStatus.Owners(owners.getOwn(), owners.getLast(), Set.copyOf(owners.getSeparateList()), Set.copyOf(owners.getJointList())),
-                response.getAwaitedList().stream().map(each -> new ScanStatus.Awaited(identity(each.getIdentity()), each.getReusedEntry())).toList(),
+        return new ScanStatus(
+                new ScanStatus.Owners(owners.getOwn(), owners.getLast(), Set.copyOf(owners.getSeparateList()),
+                        Set.copyOf(owners.getJointList())),
+                response.getAwaitedList().stream()
+                        .map(each -> new ScanStatus.Awaited(identity(each.getIdentity()), each.getReusedEntry()))
+                        .toList(),
                 ids(response.getKeptList()), response.getSuspendedList(), response.getResumedList());
     }
 }

@@ -111,7 +111,8 @@ public final class WireValues {
         SourceFactsInfo.Builder out = SourceFactsInfo.newBuilder().setOwnerName(facts.ownerName())
                 .setGroupName(facts.groupName()).setInode(facts.inode()).setBirthNs(facts.birthNs())
                 .setMountPoint(facts.isMountPoint()).setCtimeNs(facts.ctimeNs()).setHandle(facts.handle())
-                .setSource(facts.source()).setShared(facts.isShared()).setMapped(facts.isMapped()).setUnread(facts.scanState() == SourceFacts.ScanState.UNREAD)
+                .setSource(facts.source()).setShared(facts.isShared()).setMapped(facts.isMapped())
+                .setUnread(facts.scanState() == SourceFacts.ScanState.UNREAD)
                 .setExcluded(facts.scanState() == SourceFacts.ScanState.EXCLUDED);
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             out.setAllocatedBytes(facts.allocatedBytes());

@@ -68,7 +68,8 @@ public final class GrantStates {
         List<Held> all = new ArrayList<>();
         PrefixScan.forEach(view, Keys.userPrefix(), (key, value) -> {
             String name = ((RowKey.User) RowKey.parse(key)).name();
-            NamespaceReads.decoded(key, value, UserRecord::decode).grants().forEach(grant -> all.add(new Held(name, grant)));
+            NamespaceReads.decoded(key, value, UserRecord::decode).grants()
+                    .forEach(grant -> all.add(new Held(name, grant)));
         });
         return all;
     }
@@ -83,7 +84,8 @@ public final class GrantStates {
         Mounts.registered(view).forEach(mount -> names.put(mount.mount(), mount.name()));
         return cached(view).filter(held -> held.grant.hasState() && names.containsKey(held.grant.mount())).map(held -> {
             Granted grant = held.grant;
-            return new BoundGrant(held.grantee, new Grant(names.get(grant.mount()), grant.directory(), grant.privilege()),
+            return new BoundGrant(held.grantee,
+                    new Grant(names.get(grant.mount()), grant.directory(), grant.privilege()),
                     recordedPath(grant), !grant.boundPath().isEmpty(), grant.suspension() != null, grant.isInForce());
         }).toList();
     }
@@ -114,15 +116,20 @@ public final class GrantStates {
         if (grant.suspension() == null || !grant.suspension().path().equals(pathOf(reads, directory))) {
             return Optional.of(grant);
         }
-        return grant.isInForce() ? Optional.of(new Granted(grant.mount(), grant.directory(), grant.privilege())) : Optional.empty();
+        return grant.isInForce()
+                ? Optional.of(new Granted(grant.mount(), grant.directory(), grant.privilege()))
+                : Optional.empty();
     }
 
     /** Returns the directories below {@code top} that suspended grants wait for. */
     public List<ScanStatus.Awaited> awaited(NamespaceReads reads, long top) {
         return cached(reads.view).map(Held::grant)
-                .filter(grant -> grant.mount() == reads.mount && grant.suspension() != null && grant.boundPath().isEmpty()
+                .filter(grant -> grant.mount() == reads.mount && grant.suspension() != null
+                        && grant.boundPath().isEmpty()
                         && grant.suspension().former().isIdentified() && isWithin(reads, grant, top))
-                .map(grant -> new ScanStatus.Awaited(new Sources.Identity(grant.suspension().former().inode(), grant.suspension().former().birthNs()),
+                .map(grant -> new ScanStatus.Awaited(
+                        new Sources.Identity(grant.suspension().former().inode(),
+                                grant.suspension().former().birthNs()),
                         grant.isInForce() ? 0 : grant.directory()))
                 .distinct().toList();
     }
@@ -135,11 +142,13 @@ public final class GrantStates {
     public List<Transition> suspend(String mount, long top, Set<Long> directories, boolean areRemoved) {
         return rewrite(mount, (reads, grant) -> {
             long directory = grant.directory();
-            if (!directories.contains(directory) || !grant.isInForce() || !grant.boundPath().isEmpty() || directory == top
+            if (!directories.contains(directory) || !grant.isInForce() || !grant.boundPath().isEmpty()
+                    || directory == top
                     || !OwnedInventory.isAtOrBelow(reads, directory, top)) {
                 return grant;
             }
-            return grant.with(directory, new Suspension(pathOf(reads, directory), areRemoved, FormerDirectory.of(reads.getAttr(directory))));
+            return grant.with(directory,
+                    new Suspension(pathOf(reads, directory), areRemoved, FormerDirectory.of(reads.getAttr(directory))));
         });
     }
 
@@ -159,7 +168,8 @@ public final class GrantStates {
             } else if (!grant.boundPath().isEmpty()) {
                 return atBoundPath(reads, grant);
             }
-            long heir = heirOf(reads, grant, bySourceInode.getOrDefault(grant.suspension().former().inode(), List.of()));
+            long heir = heirOf(reads, grant,
+                    bySourceInode.getOrDefault(grant.suspension().former().inode(), List.of()));
             return heir == 0 ? grant : grant.with(heir, null);
         });
     }
@@ -170,7 +180,9 @@ public final class GrantStates {
             return grant.with(directory, null);
         }
         return grant.isInForce()
-                ? grant.with(grant.directory(), new Suspension(grant.boundPath(), !isInTree(reads, grant.directory()), new FormerDirectory(0, 0, 0, 0, 0)))
+                ? grant.with(grant.directory(),
+                        new Suspension(grant.boundPath(), !isInTree(reads, grant.directory()),
+                                new FormerDirectory(0, 0, 0, 0, 0)))
                 : grant;
     }
 
@@ -195,8 +207,10 @@ public final class GrantStates {
         // A scan stores the attributes of a directory last. Until then, a reused entry still has those of the former directory.
         Attributes now = reads.getAttr(successor);
         SourceFacts facts = now.facts();
-        boolean isWritten = facts.inode() != 0 && (facts.inode() != former.inode() || facts.birthNs() != former.birthNs());
-        return isWritten && former.isRestoredAs(now.uid(), now.mtimeNs(), facts.birthNs() != 0 ? facts.birthNs() : facts.ctimeNs()) ? successor : 0;
+        boolean isWritten = facts.inode() != 0
+                && (facts.inode() != former.inode() || facts.birthNs() != former.birthNs());
+        return isWritten && former.isRestoredAs(now.uid(), now.mtimeNs(),
+                facts.birthNs() != 0 ? facts.birthNs() : facts.ctimeNs()) ? successor : 0;
     }
 
     /** Implements {@link io.nokv.fsmeta.api.Users#resumeGrants}. */
@@ -215,7 +229,8 @@ public final class GrantStates {
     /** Applies a rule to all grants of a mount. It commits only if one of them changes. */
     private List<Transition> rewrite(String mount, Rule rule) {
         NamespaceReads latest = mounts.reads(runner.latest(), mount);
-        if (cached(latest.view).map(Held::grant).allMatch(grant -> grant.mount() != latest.mount || rule.apply(latest, grant).equals(grant))) {
+        if (cached(latest.view).map(Held::grant)
+                .allMatch(grant -> grant.mount() != latest.mount || rule.apply(latest, grant).equals(grant))) {
             return List.of();
         }
         runner.require(FormatFeature.GRANT_STATES);
@@ -227,7 +242,8 @@ public final class GrantStates {
                 Granted after = held.grant.mount() == reads.mount ? rule.apply(reads, held.grant) : held.grant;
                 if (!after.equals(held.grant)) {
                     replace(txn, reads, held, after);
-                    transitions.add(new Transition(held.grant, after, after.suspension() == null ? pathOf(reads, after.directory()) : after.suspension().path()));
+                    transitions.add(new Transition(held.grant, after,
+                            after.suspension() == null ? pathOf(reads, after.directory()) : after.suspension().path()));
                 }
             }
         });
@@ -241,10 +257,12 @@ public final class GrantStates {
             if (!grants.remove(held.grant)) {
                 return user;
             }
-            Predicate<Granted> isRival = other -> other.mount() == after.mount() && other.directory() == after.directory() && other.isInForce();
+            Predicate<Granted> isRival = other -> other.mount() == after.mount()
+                    && other.directory() == after.directory() && other.isInForce();
             if (!after.isInForce()) {
                 grants.add(after);
-            } else if (grants.stream().filter(isRival).noneMatch(other -> other.privilege().compareTo(after.privilege()) >= 0)) {
+            } else if (grants.stream().filter(isRival)
+                    .noneMatch(other -> other.privilege().compareTo(after.privilege()) >= 0)) {
                 grants.removeIf(isRival);
                 grants.add(after);
             }

@@ -403,7 +403,8 @@ public final class UserTable implements Users {
     @Override
     public User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
         runner.require(FormatFeature.GRANT_STATES);
-        return grant(name, mount, directory, Objects.requireNonNull(privilege), 0, directory == Namespace.ROOT_INODE ? "" : path);
+        return grant(name, mount, directory, Objects.requireNonNull(privilege), 0,
+                directory == Namespace.ROOT_INODE ? "" : path);
     }
 
     @Override
@@ -446,7 +447,8 @@ public final class UserTable implements Users {
                         if (privilege == null || version != 0 || isHeld) {
                             grants.add(grant);
                         } else {
-                            GrantStates.superseded(grant, new NamespaceReads(txn, number, mount), directory).ifPresent(grants::add);
+                            GrantStates.superseded(grant, new NamespaceReads(txn, number, mount), directory)
+                                    .ifPresent(grants::add);
                         }
                     } else if (privilege == null) {
                         RecordedPaths.delete(txn, number, OwnedKind.GRANT, grant.directory(), name);

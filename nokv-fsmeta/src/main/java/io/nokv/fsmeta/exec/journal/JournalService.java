@@ -97,7 +97,8 @@ public final class JournalService implements Journals {
         requireBetween("the retention of a journal in milliseconds", retentionMillis, 0, MAX_RETENTION_MILLIS);
         requireBetween("the size limit of a journal", maxBytes, 0, Long.MAX_VALUE);
         return changing.pass(() -> {
-            runner.require(Boolean.TRUE.equals(omitsLinkChanges) ? FormatFeature.JOURNAL_OPTIONS : FormatFeature.JOURNALS);
+            runner.require(
+                    Boolean.TRUE.equals(omitsLinkChanges) ? FormatFeature.JOURNAL_OPTIONS : FormatFeature.JOURNALS);
             parts.mounts.change(mount, txn -> store(txn, mount,
                     retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
                     maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes, omitsLinkChanges));
@@ -105,12 +106,15 @@ public final class JournalService implements Journals {
         });
     }
 
-    private JournalSettings store(Txn txn, String mount, long retentionMillis, long maxBytes, @Nullable Boolean omitsLinkChanges) {
+    private JournalSettings store(Txn txn, String mount, long retentionMillis, long maxBytes,
+            @Nullable Boolean omitsLinkChanges) {
         long number = parts.mounts.number(txn, mount);
         byte[] row = txn.get(JournalKeys.settings(number));
         JournalSettings settings = new JournalSettings(
                 row == null ? txn.version() : JournalSettings.decode(row).generation(), retentionMillis, maxBytes,
-                omitsLinkChanges != null ? omitsLinkChanges : row != null && JournalSettings.decode(row).omitsLinkChanges());
+                omitsLinkChanges != null
+                        ? omitsLinkChanges
+                        : row != null && JournalSettings.decode(row).omitsLinkChanges());
         if (row == null) {
             txn.addsData();
             txn.put(Keys.mount(number), parts.mounts.admit(txn, number, mount).record().encode());

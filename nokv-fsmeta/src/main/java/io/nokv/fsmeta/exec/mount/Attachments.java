@@ -69,7 +69,8 @@ public final class Attachments {
         Set<Directory> directories = new HashSet<>();
         PrefixScan.forEach(view, Keys.userPrefix(),
                 (key, value) -> NamespaceReads.decoded(key, value, UserRecord::decode)
-                        .grantsInForce().forEach(grant -> directories.add(new Directory(grant.mount(), grant.directory()))));
+                        .grantsInForce()
+                        .forEach(grant -> directories.add(new Directory(grant.mount(), grant.directory()))));
         return directories;
     }
 }

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 record ImportRows(NamespaceReads reads, long top) {
     private static List<ImportRecord> rows(NamespaceReads reads) {
         List<ImportRecord> rows = new ArrayList<>();
-        PrefixScan.forEach(reads.view, ImportRecord.prefix(reads.mount), (key, value) -> rows.add(NamespaceReads.decoded(key, value, ImportRecord::decode)));
+        PrefixScan.forEach(reads.view, ImportRecord.prefix(reads.mount),
+                (key, value) -> rows.add(NamespaceReads.decoded(key, value, ImportRecord::decode)));
         return rows;
     }
 
@@ -61,15 +62,20 @@ record ImportRows(NamespaceReads reads, long top) {
         for (ImportRecord row : rows) {
             Import each = row.source();
             SourceRecord follower = followers.get(each.directory());
-            boolean isFollowed = follower != null && follower.address.equals(each.address()) && followers.remove(each.directory(), follower);
-            Import.Kind kind = isFollowed ? Import.Kind.FOLLOWER : each.kind() == Import.Kind.LOAD ? each.kind() : Import.Kind.IMPORT;
-            all.add(new Import(each.number(), each.directory(), each.address(), kind, each.startedAtMillis(), each.coverage()));
+            boolean isFollowed = follower != null && follower.address.equals(each.address())
+                    && followers.remove(each.directory(), follower);
+            Import.Kind kind = isFollowed
+                    ? Import.Kind.FOLLOWER
+                    : each.kind() == Import.Kind.LOAD ? each.kind() : Import.Kind.IMPORT;
+            all.add(new Import(each.number(), each.directory(), each.address(), kind, each.startedAtMillis(),
+                    each.coverage()));
         }
         followers.forEach((directory, follower) -> {
             long unknown = Import.Coverage.UNKNOWN;
             all.add(new Import(0, directory, follower.address, Import.Kind.FOLLOWER,
                     follower.comparedAtMillis == 0 ? follower.reportedAtMillis : follower.comparedAtMillis,
-                    new Import.Coverage(follower.comparedAtMillis, unknown, unknown, 0, List.of(), unknown, unknown, follower.health.accessTimes())));
+                    new Import.Coverage(follower.comparedAtMillis, unknown, unknown, 0, List.of(), unknown, unknown,
+                            follower.health.accessTimes())));
         });
         return all.stream().filter(each -> OwnedInventory.isAtOrBelow(reads, each.directory(), Namespace.ROOT_INODE))
                 .sorted(Comparator.comparingLong(Import::directory).thenComparing(Import::address)).toList();
@@ -79,7 +85,8 @@ record ImportRows(NamespaceReads reads, long top) {
     ScanStatus.Owners begin(@Nullable Txn txn, ScanStep.Begin begin, long nowMillis) {
         int length = begin.address().getBytes(UTF_8).length;
         if (length == 0 || length > Source.MAX_TEXT_BYTES) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the address of a source must be 1 to " + Source.MAX_TEXT_BYTES + " bytes long, not " + length);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the address of a source must be 1 to " + Source.MAX_TEXT_BYTES + " bytes long, not " + length);
         }
         byte[] counter = reads.view.get(ImportRecord.lastNumberKey(reads.mount));
         long last = counter == null ? 0 : NumberRecord.decode(counter, RowKind.SOURCE);
@@ -92,7 +99,8 @@ record ImportRows(NamespaceReads reads, long top) {
         Set<Long> joint = new HashSet<>();
         for (ImportRecord other : others) {
             Import source = other.source();
-            boolean isObsolete = reads.inode(source.directory()) == null || (begin.mirrors() && source.directory() == top);
+            boolean isObsolete = reads.inode(source.directory()) == null
+                    || (begin.mirrors() && source.directory() == top);
             if (isObsolete && txn != null) {
                 txn.delete(ImportRecord.key(reads.mount, source.number()));
             } else if (!isObsolete) {
@@ -122,13 +130,16 @@ record ImportRows(NamespaceReads reads, long top) {
 
     private ImportRecord updated(@Nullable ImportRecord old, ScanStep.Begin begin, long newNumber, long nowMillis) {
         if (old == null) {
-            return new ImportRecord(new Import(newNumber, top, begin.address(), begin.kind(), nowMillis, Import.Coverage.NONE), begin.top(), begin.deletes());
+            return new ImportRecord(
+                    new Import(newNumber, top, begin.address(), begin.kind(), nowMillis, Import.Coverage.NONE),
+                    begin.top(), begin.deletes());
         }
         // A list that only adds to an imported tree, such as a list of labels, says nothing about its source.
         if (begin.kind() == Import.Kind.LOAD && old.source().kind() != Import.Kind.LOAD && !begin.deletes()) {
             return old;
         }
-        return new ImportRecord(new Import(old.source().number(), top, begin.address(), begin.kind(), nowMillis, old.source().coverage()), begin.top(), old.takesOver());
+        return new ImportRecord(new Import(old.source().number(), top, begin.address(), begin.kind(), nowMillis,
+                old.source().coverage()), begin.top(), old.takesOver());
     }
 
     /** Adds a source to one of the sets, unless the scan takes over its entries. */
@@ -162,20 +173,26 @@ record ImportRows(NamespaceReads reads, long top) {
         byte[] stored = txn.get(key);
         ImportRecord row = stored == null ? null : NamespaceReads.decoded(key, stored, ImportRecord::decode);
         if (row != null && row.source().directory() == top) {
-            txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())), row.top(), false).encode());
+            txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())),
+                    row.top(), false).encode());
         }
     }
 
     private static void validate(Import.Coverage coverage) {
         List<String> paths = coverage.unreadPaths();
         if (paths.size() > Math.min(Import.Coverage.MAX_PATHS, coverage.unreadDirectories())
-                || paths.stream().mapToLong(path -> path.getBytes(UTF_8).length).sum() > Import.Coverage.MAX_PATH_BYTES) {
+                || paths.stream().mapToLong(path -> path.getBytes(UTF_8).length)
+                        .sum() > Import.Coverage.MAX_PATH_BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "a scan can list at most " + Import.Coverage.MAX_PATHS
-                    + " unread directories of " + Import.Coverage.MAX_PATH_BYTES + " bytes, and no more than it has counted");
+                    + " unread directories of " + Import.Coverage.MAX_PATH_BYTES
+                    + " bytes, and no more than it has counted");
         }
-        if (LongStream.of(coverage.entries(), coverage.staleEntries(), coverage.capacityBytes(), coverage.freeBytes()).anyMatch(value -> value < Import.Coverage.UNKNOWN)) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the coverage of a scan has a count or a size below -1");
+        if (LongStream.of(coverage.entries(), coverage.staleEntries(), coverage.capacityBytes(), coverage.freeBytes())
+                .anyMatch(value -> value < Import.Coverage.UNKNOWN)) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the coverage of a scan has a count or a size below -1");
         }
-        paths.stream().filter(path -> !path.isEmpty()).flatMap(path -> Stream.of(path.split("/", -1))).forEach(FileName::ofEscaped);
+        paths.stream().filter(path -> !path.isEmpty()).flatMap(path -> Stream.of(path.split("/", -1)))
+                .forEach(FileName::ofEscaped);
     }
 }

@@ -47,8 +47,9 @@ final class KeptPages {
             case LOST -> List.of(KeptRecord.prefix(reads.mount));
             case PENDING -> List.of(KeptRecord.prefix(reads.mount, top, KeptRecord.Group.PENDING));
             case REMOVED_IDS -> List.of(KeptRecord.prefix(reads.mount, top, KeptRecord.Group.REMOVED));
-            case MATCHES -> query.matches().stream().distinct().map(match -> KeptRecord.matchPrefix(reads.mount, top, match))
-                    .sorted(Arrays::compareUnsigned).toList();
+            case MATCHES ->
+                query.matches().stream().distinct().map(match -> KeptRecord.matchPrefix(reads.mount, top, match))
+                        .sorted(Arrays::compareUnsigned).toList();
         };
     }
 
@@ -83,7 +84,8 @@ final class KeptPages {
 
     /** A row precedes the removal of its entry, and a hard-linked file outlives the removal of one name. */
     private boolean isLost(KeptAttributes row) {
-        return row.fate() == KeptAttributes.Fate.DISCARDED || (!row.fate().isPending() && reads.parentsOf(row.entry().inode()).stream()
-                .noneMatch(parent -> OwnedInventory.isAtOrBelow(reads, parent, Namespace.ROOT_INODE)));
+        return row.fate() == KeptAttributes.Fate.DISCARDED
+                || (!row.fate().isPending() && reads.parentsOf(row.entry().inode()).stream()
+                        .noneMatch(parent -> OwnedInventory.isAtOrBelow(reads, parent, Namespace.ROOT_INODE)));
     }
 }

@@ -34,7 +34,8 @@ record KeptRows(NamespaceReads reads, long top) {
     void plan(ScanStep.Keep keep, long nowMillis, Consumer<List<KeptAttributes>> store) {
         List<KeptAttributes> batch = new ArrayList<>();
         long bytes = 0;
-        for (List<ScanStep.Departure> some : keep.departures().stream().gather(Gatherers.windowFixed(RowPrefetch.batchSize(reads))).toList()) {
+        for (List<ScanStep.Departure> some : keep.departures().stream()
+                .gather(Gatherers.windowFixed(RowPrefetch.batchSize(reads))).toList()) {
             RowPrefetch prefetch = new RowPrefetch(reads);
             some.forEach(each -> prefetch.inode(each.inode()));
             prefetch.run();
@@ -42,7 +43,8 @@ record KeptRows(NamespaceReads reads, long top) {
                 KeptAttributes row = rowOf(departure, keep.imported(), nowMillis);
                 if (row != null) {
                     batch.add(row);
-                    bytes += ROW_BYTES + 2L * row.path().length() + row.xattrs().stream().mapToLong(xattr -> xattr.name().length() + xattr.value().length).sum();
+                    bytes += ROW_BYTES + 2L * row.path().length() + row.xattrs().stream()
+                            .mapToLong(xattr -> xattr.name().length() + xattr.value().length).sum();
                 }
                 if (bytes >= MAX_BATCH_BYTES) {
                     store.accept(List.copyOf(batch));
@@ -76,7 +78,8 @@ record KeptRows(NamespaceReads reads, long top) {
         KeptAttributes.Id id = KeptAttributes.Id.of(relative, entry.attributes());
         if (departure.fate() == KeptAttributes.Fate.DISCARDED) {
             // One entry can lose some attributes any number of times. A removal that is announced twice gets one row.
-            id = new KeptAttributes.Id(id.match(), departure.names().isEmpty() ? entry.attributes().version() : reads.view.version(), id.inode());
+            id = new KeptAttributes.Id(id.match(),
+                    departure.names().isEmpty() ? entry.attributes().version() : reads.view.version(), id.inode());
         }
         return new KeptAttributes(id, departure.fate(), NameEscapes.escape(path.getBytes(ISO_8859_1)), relative,
                 entry.attributes(), departure.heir(), departure.notBeforeMillis(), nowMillis, kept,
@@ -97,7 +100,8 @@ record KeptRows(NamespaceReads reads, long top) {
         Entry first = reads.entryOf(departure.inode());
         return Stream.concat(Stream.of(first), reads.linkNames(departure.inode(), Namespace.MAX_PAGE).stream()
                 .map(name -> new Entry(name.parent(), name.name(), first.attributes())))
-                .filter(entry -> entry.name() != null && OwnedInventory.isAtOrBelow(reads, entry.parent(), top)).findFirst().orElse(null);
+                .filter(entry -> entry.name() != null && OwnedInventory.isAtOrBelow(reads, entry.parent(), top))
+                .findFirst().orElse(null);
     }
 
     private byte[] key(KeptRecord.Group group, KeptAttributes.Id id) {
@@ -112,7 +116,8 @@ record KeptRows(NamespaceReads reads, long top) {
 
     void release(Txn txn, ScanStep.Release release) {
         Stream.concat(release.settled().stream().map(id -> key(KeptRecord.Group.REMOVED, id)),
-                Stream.concat(release.settled().stream(), release.decided().stream()).map(id -> key(KeptRecord.Group.PENDING, id)))
+                Stream.concat(release.settled().stream(), release.decided().stream())
+                        .map(id -> key(KeptRecord.Group.PENDING, id)))
                 .filter(key -> txn.get(key) != null).forEach(txn::delete);
     }
 }

@@ -61,7 +61,8 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
 
     private static void requireBatch(int size) {
         if (size > Namespace.MAX_PAGE) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a step of a scan can name at most " + Namespace.MAX_PAGE + " entries, not " + size);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a step of a scan can name at most " + Namespace.MAX_PAGE + " entries, not " + size);
         }
     }
 
@@ -103,10 +104,12 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
                 requireBatch(keep.departures().size());
                 kept = keep.onlyGrants() ? List.of() : keep(latest, top, keep, now);
                 transitions = grants.suspend(mount, top, keep.departures().stream()
-                        .filter(each -> each.names().isEmpty() && !each.fate().isPending()).map(ScanStep.Departure::inode)
+                        .filter(each -> each.names().isEmpty() && !each.fate().isPending())
+                        .map(ScanStep.Departure::inode)
                         .collect(Collectors.toSet()), true);
             }
-            case ScanStep.SuspendGrants suspend -> transitions = grants.suspend(mount, top, Set.of(suspend.directory()), false);
+            case ScanStep.SuspendGrants suspend ->
+                transitions = grants.suspend(mount, top, Set.of(suspend.directory()), false);
             case ScanStep.SettleGrants _ -> transitions = settle(latest, top);
         }
         return new ScanStatus(owners, grants.awaited(transitions.isEmpty() ? latest : reads(mount, 0), top), kept,
@@ -134,17 +137,20 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
                 new KeptRows(reads, top).put(txn, rows);
                 return rows;
             });
-            rows.stream().filter(row -> row.fate() == KeptAttributes.Fate.REMOVED).forEach(row -> removed.add(row.id()));
+            rows.stream().filter(row -> row.fate() == KeptAttributes.Fate.REMOVED)
+                    .forEach(row -> removed.add(row.id()));
         });
         return removed;
     }
 
     private List<GrantStates.Transition> settle(NamespaceReads latest, long top) {
         String mount = latest.mountName;
-        List<Sources.Identity> awaited = grants.awaited(latest, top).stream().map(ScanStatus.Awaited::identity).toList();
+        List<Sources.Identity> awaited = grants.awaited(latest, top).stream().map(ScanStatus.Awaited::identity)
+                .toList();
         List<Long> found = new ArrayList<>();
         for (int done = 0; done < awaited.size();) {
-            for (List<Sources.Match> matches : find(mount, top, awaited.subList(done, Math.min(awaited.size(), done + Namespace.MAX_PAGE)))) {
+            for (List<Sources.Match> matches : find(mount, top,
+                    awaited.subList(done, Math.min(awaited.size(), done + Namespace.MAX_PAGE)))) {
                 matches.stream().filter(match -> !match.isTrashed()).forEach(match -> found.add(match.entry().inode()));
                 done++;
             }

@@ -10,7 +10,8 @@ public record JournalSettings(long generation, long retentionMillis, long maxByt
     private static final int OMITTING = 2;
 
     public byte[] encode() {
-        return ValueHeader.write(RowKind.JOURNAL, omitsLinkChanges ? OMITTING : ValueHeader.VERSION).varint(generation).varint(retentionMillis).varint(maxBytes).finish();
+        return ValueHeader.write(RowKind.JOURNAL, omitsLinkChanges ? OMITTING : ValueHeader.VERSION).varint(generation)
+                .varint(retentionMillis).varint(maxBytes).finish();
     }
 
     public static JournalSettings decode(byte[] value) {

@@ -69,7 +69,8 @@ public final class LookupJoin {
         return switch (table) {
             case ENTRIES, FILES, DENTRIES, INODES -> true;
             case MOUNTS, XATTRS, CONTENTS, EXTENTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES,
-                    LOCKS, SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES, CHANGES, JOURNALS, CONSUMERS, SET_ASIDE_CHANGES ->
+                    LOCKS, SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES, CHANGES, JOURNALS,
+                    CONSUMERS, SET_ASIDE_CHANGES ->
                 false;
         };
     }

@@ -97,8 +97,10 @@ final class SmallTables {
     /** The rows are stored in another order than that of the key, so they count towards the memory of the statement. */
     static Source keptAttributes(NamespaceView view, String mount, Execution x) {
         Set<KeptRow> rows = new TreeSet<>(Comparator.comparingLong((KeptRow row) -> row.kept().entry().inode())
-                .thenComparingLong(row -> row.kept().keptAtMillis()).thenComparing(row -> row.xattr().name().escaped(), TextOrder::compare));
-        KeptAttributes.Query query = new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", view.version());
+                .thenComparingLong(row -> row.kept().keptAtMillis())
+                .thenComparing(row -> row.xattr().name().escaped(), TextOrder::compare));
+        KeptAttributes.Query query = new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "",
+                view.version());
         do {
             KeptAttributes.Page page = x.namespace().sources().kept(mount, query);
             for (KeptAttributes kept : page.rows()) {

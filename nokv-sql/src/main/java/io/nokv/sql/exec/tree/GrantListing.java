@@ -80,7 +80,8 @@ final class GrantListing {
                         : former.stream().findFirst().orElse(null);
                 BoundGrant state = bound.get(Map.entry(user.name(), grant));
                 boolean isSuspended = state != null && state.isSuspended() && former != null;
-                add(new GrantRow(mount, user.name(), "DIRECTORY", state != null && isSuspended ? state.path() : path, grant.directory(), privilege, former != null,
+                add(new GrantRow(mount, user.name(), "DIRECTORY", state != null && isSuspended ? state.path() : path,
+                        grant.directory(), privilege, former != null,
                         isSuspended, state != null && state.followsPath()));
             }
         }

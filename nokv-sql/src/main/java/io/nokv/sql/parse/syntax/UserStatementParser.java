@@ -190,7 +190,8 @@ final class UserStatementParser {
         if (grants && bindsPaths) {
             return new UserStatement.GrantPaths(grant);
         }
-        return grants ? grant
+        return grants
+                ? grant
                 : new UserStatement.Revoke(named.contains("SELECT") ? null : Privilege.READ, places, users);
     }
 

@@ -120,7 +120,8 @@ public final class KeyAccessBuilder {
     /** Small tables are read per mount; the rest of their key is a condition like any other. */
     private static int boundColumns(NamespaceTable table) {
         return switch (table) {
-            case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES, IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES,
+            case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, SOURCES,
+                    IMPORTS, UNREAD_DIRECTORIES, KEPT_ATTRIBUTES,
                     CHANGES, JOURNALS, CONSUMERS, SET_ASIDE_CHANGES ->
                 1;
             case INODES, XATTRS, FILES, CONTENTS, EXTENTS -> 2;

@@ -367,10 +367,12 @@ class ReasonsTest {
             }
             note("ListSources", () -> namespace.sources().list(mount, 0));
             note("ListImports", () -> namespace.sources().imports(mount, 0));
-            note("ListKeptAttributes", () -> namespace.sources().kept(mount, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0)));
+            note("ListKeptAttributes", () -> namespace.sources().kept(mount,
+                    new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0)));
             for (long inode : inodes) {
                 note("FindIdentities", () -> namespace.sources().find(mount, inode, List.of()));
-                note("RecordScan", () -> namespace.sources().scan(mount, inode, new ScanStep.Release(List.of(), List.of())));
+                note("RecordScan",
+                        () -> namespace.sources().scan(mount, inode, new ScanStep.Release(List.of(), List.of())));
                 for (SourceChange change : List.of(new SourceChange.Claim("a", "none", "f", 3_000),
                         new SourceChange.Claim("b", "none", "f", 3_000),
                         new SourceChange.Report(1, 0, 0, 0, "", "", false))) {

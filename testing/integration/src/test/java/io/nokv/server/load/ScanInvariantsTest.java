@@ -63,7 +63,8 @@ class ScanInvariantsTest {
     void stop() {
         try {
             if (follower != null) {
-                namespace.sources().change("default", namespace.sources().list("default", 0).getFirst().directory(), new SourceChange.Drop());
+                namespace.sources().change("default", namespace.sources().list("default", 0).getFirst().directory(),
+                        new SourceChange.Drop());
                 follower.orTimeout(1, TimeUnit.MINUTES).join();
             }
         } finally {
@@ -76,7 +77,9 @@ class ScanInvariantsTest {
     }
 
     private CapturedRun nokv(String command, String file, String... options) {
-        return CapturedRun.of(Stream.concat(Stream.of(command, directory.resolve(file).toString(), "--addr", server.grpcAddress()), Stream.of(options)).toArray(String[]::new));
+        return CapturedRun.of(
+                Stream.concat(Stream.of(command, directory.resolve(file).toString(), "--addr", server.grpcAddress()),
+                        Stream.of(options)).toArray(String[]::new));
     }
 
     private String importTree(String tree, String... options) {
@@ -85,18 +88,23 @@ class ScanInvariantsTest {
 
     /** Imports without a login, which the command would need once the database has users. */
     private ImportReport importDeleting(String tree) {
-        return new TreeImport(namespace, ImportOptions.of(directory.resolve(tree).toString().getBytes(UTF_8), "default").withDelete(true)).run();
+        return new TreeImport(namespace,
+                ImportOptions.of(directory.resolve(tree).toString().getBytes(UTF_8), "default").withDelete(true)).run();
     }
 
     private void follow(String tree) throws SQLException {
-        follower = CompletableFuture.supplyAsync(() -> nokv("import", tree, "--follow", "--delete"), work -> Thread.ofPlatform().daemon().start(work));
+        follower = CompletableFuture.supplyAsync(() -> nokv("import", tree, "--follow", "--delete"),
+                work -> Thread.ofPlatform().daemon().start(work));
         Await.until("the follower", () -> follower.isDone() || !sql("SELECT 1 FROM nokv.sources").isEmpty());
         sql("SELECT wait_for_source('/')");
     }
 
     private void push(String path) {
-        namespace.transact(List.of(Change.create("default", EntryPath.of(path + "/train.csv"), NewInode.file(0644)).creatingParents(NewInode.directory(0755)),
-                new Mutation.WriteContent("default", Mutation.resultOf(0), new ContentChange.Replace(Content.inline(new byte[]{'1'})), null),
+        namespace.transact(List.of(
+                Change.create("default", EntryPath.of(path + "/train.csv"), NewInode.file(0644))
+                        .creatingParents(NewInode.directory(0755)),
+                new Mutation.WriteContent("default", Mutation.resultOf(0),
+                        new ContentChange.Replace(Content.inline(new byte[]{'1'})), null),
                 Change.create("default", EntryPath.of(path + "/_SUCCESS"), NewInode.file(0644))), null);
     }
 
@@ -107,10 +115,12 @@ class ScanInvariantsTest {
     /** Returns the rows of a statement, separated by spaces. */
     private String sql(String user, String query) throws SQLException {
         List<String> rows = new ArrayList<>();
-        try (Connection connection = DriverManager.getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default", user, "password");
+        try (Connection connection = DriverManager
+                .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default", user, "password");
                 Statement statement = connection.createStatement()) {
             statement.setQueryTimeout(120);
-            for (ResultSet result = statement.execute(query) ? statement.getResultSet() : null; result != null && result.next();) {
+            for (ResultSet result = statement.execute(query) ? statement.getResultSet() : null; result != null
+                    && result.next();) {
                 List<String> values = new ArrayList<>();
                 for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
                     values.add(result.getString(i));
@@ -142,7 +152,8 @@ class ScanInvariantsTest {
         shell("rm b/b1");
         importTree("b", "--delete");
         assertEquals("/a2 /both/b /datasets/numbers/_SUCCESS /datasets/numbers/train.csv /nested/c/c", sql(FILES));
-        assertEquals("/|IMPORT|1 /|IMPORT|2 /nested/c|IMPORT|1", sql("SELECT path, kind, entries FROM nokv.imports ORDER BY address"));
+        assertEquals("/|IMPORT|1 /|IMPORT|2 /nested/c|IMPORT|1",
+                sql("SELECT path, kind, entries FROM nokv.imports ORDER BY address"));
         assertEquals("", sql("SELECT * FROM nokv.sources"));
 
         importTree("a", "--mirror");
@@ -188,7 +199,8 @@ class ScanInvariantsTest {
 
         shell("mkdir -p a/d/numbers; echo other > a/d/numbers/train.csv");
         sql("SELECT wait_for_source('/')");
-        assertEquals("1|t", sql("SELECT size, (SELECT problem LIKE '%--mirror%' FROM nokv.sources) FROM files WHERE name = 'train.csv'"));
+        assertEquals("1|t", sql(
+                "SELECT size, (SELECT problem LIKE '%--mirror%' FROM nokv.sources) FROM files WHERE name = 'train.csv'"));
     }
 
     @Test
@@ -212,7 +224,8 @@ class ScanInvariantsTest {
         shell("mv a/out first; mkdir a/out; touch a/out/new");
         ImportReport report = importDeleting("a");
         assertEquals("/out/new", sql(FILES));
-        assertTrue(report.complete() && report.warnings().toString().contains("resume_grants('/out')"), report::toString);
+        assertTrue(report.complete() && report.warnings().toString().contains("resume_grants('/out')"),
+                report::toString);
         String grants = "SELECT grantee, name, suspended, follows_path FROM GRANTS() ORDER BY 1";
         assertEquals("ada|/out|t|f", sql(grants));
         assertThrows(SQLException.class, () -> sql("ada", FILES));
@@ -258,13 +271,16 @@ class ScanInvariantsTest {
 
     @Test
     void anUnreadableDirectoryStopsOnlyItsOwnDeletions() throws Exception {
-        assumeTrue(new ProcessBuilder("setpriv", "--bounding-set", "-dac_override,-dac_read_search", "true").start().waitFor() == 0, "needs root");
+        assumeTrue(new ProcessBuilder("setpriv", "--bounding-set", "-dac_override,-dac_read_search", "true").start()
+                .waitFor() == 0, "needs root");
         shell("mkdir -p a/{lost+found,team/private}; touch a/{lost+found/x,team/private/y,team/f,z}; chown 4711 a/{lost+found,team/private}; chmod 700 a/{lost+found,team/private}");
         importTree("a");
         shell("rm a/z a/team/f a/lost+found/x");
         // Without these capabilities, root is subject to the modes of other users' directories.
-        ProcessBuilder unprivileged = Jvm.nokv().command("import", directory.resolve("a").toString(), "--delete", "--addr", server.grpcAddress());
-        unprivileged.command(Stream.concat(Stream.of("setpriv", "--bounding-set", "-dac_override,-dac_read_search"), unprivileged.command().stream()).toList());
+        ProcessBuilder unprivileged = Jvm.nokv().command("import", directory.resolve("a").toString(), "--delete",
+                "--addr", server.grpcAddress());
+        unprivileged.command(Stream.concat(Stream.of("setpriv", "--bounding-set", "-dac_override,-dac_read_search"),
+                unprivileged.command().stream()).toList());
         try (ChildProcess scanner = new ChildProcess(unprivileged, directory.resolve("scanner.log"))) {
             assertEquals(1, scanner.await());
         }
@@ -274,7 +290,8 @@ class ScanInvariantsTest {
 
         createUsers();
         sql("GRANT SELECT ON DIRECTORY '/team' TO ada");
-        assertEquals("/team|(hidden)|null|1|null", sql("ada", "SELECT path, address, entries, unread_directories, capacity_bytes FROM nokv.imports"));
+        assertEquals("/team|(hidden)|null|1|null",
+                sql("ada", "SELECT path, address, entries, unread_directories, capacity_bytes FROM nokv.imports"));
         assertEquals("/team/private", sql("ada", "SELECT path FROM nokv.unread_directories"));
     }
 
@@ -293,11 +310,13 @@ class ScanInvariantsTest {
         assertEquals(first + 2, Integer.parseInt(sql(rows)));
         shell("echo x >> a/b3/f");
         sql("SELECT wait_for_source('/', false)");
-        assertEquals("30", sql("SELECT count(*) FROM nokv.changes WHERE 'size' = ANY (changed_fields) AND type = 'FILE'"));
+        assertEquals("30",
+                sql("SELECT count(*) FROM nokv.changes WHERE 'size' = ANY (changed_fields) AND type = 'FILE'"));
     }
 
     private void rotate(int oldest) throws Exception {
-        for (String script : List.of("mv a/b" + oldest + " old; rm -r old", "cp -al a/b30 new; mv new a/b" + (30 + oldest))) {
+        for (String script : List.of("mv a/b" + oldest + " old; rm -r old",
+                "cp -al a/b30 new; mv new a/b" + (30 + oldest))) {
             shell(script);
             sql("SELECT wait_for_source('/')");
         }
@@ -313,7 +332,8 @@ class ScanInvariantsTest {
             sql("SELECT wait_for_source('/', false)");
         }
         assertEquals("/other", sql("SELECT path FROM files ORDER BY 1"));
-        assertEquals("200", sql("SELECT count(*) FROM nokv.kept_attributes WHERE path = '/team/' || text AND name = 'user.label'"));
+        assertEquals("200",
+                sql("SELECT count(*) FROM nokv.kept_attributes WHERE path = '/team/' || text AND name = 'user.label'"));
         shell("mv away a/back");
         sql("SELECT wait_for_source('/', false)");
         assertEquals("f1", sql("SELECT xattrs ->> 'user.label' FROM files WHERE path = '/back'"));

@@ -193,7 +193,13 @@ class SyncSafetyTest {
             assertEquals(old, content("/f"));
             long version = namespace.readVersion();
             Files.writeString(source.resolve("f"), changed);
-            importSource().expect(0);
+            if (kind.equals("location")) {
+                importSource().expect(0);
+            } else {
+                importSource("--delete").expect(1);
+                assertEquals(old, content("/f"));
+                importSource("--mirror").expect(0);
+            }
             assertEquals(Content.none(changed.length()), content("/f"));
             namespace.restoreSubtree(mount, Namespace.ROOT_INODE, version, RestoreResult.Missing.REFUSE, _ -> {});
             assertEquals(old, content("/f"));
@@ -214,15 +220,17 @@ class SyncSafetyTest {
     @ValueSource(strings = {"extents", "inline", "location"})
     void aSyncOfAnotherSizeRemovesTheReferences(String kind) {
         load("path,size\nf,4\n").expect(0);
+        String[] replacing = kind.equals("location") ? new String[]{"--sync"} : new String[]{"--sync", "--mirror"};
         for (int size : new int[]{8, 2}) {
             Content old = fill("/f", kind);
             load("path,size,mode\nf,4,0600\n", "--sync").expect(0);
             assertEquals(old, content("/f"));
-            load("path,size\nf," + size + "\n", "--sync").expect(0);
+            load("path,size\nf," + size + "\n", "--sync").expect(kind.equals("location") ? 0 : 1);
+            load("path,size\nf," + size + "\n", replacing).expect(0);
             assertEquals(Content.none(size), content("/f"));
         }
         fill("/f", kind);
-        load("path,size,checksum\nf,9,new\n", "--sync").expect(0);
+        load("path,size,checksum\nf,9,new\n", replacing).expect(0);
         assertEquals((kind.equals("location") ? Content.ofLocation(9, "s3://bucket/copy") : Content.none(9))
                 .withChecksum("new"), content("/f"));
     }
