@@ -3,7 +3,7 @@ package io.nokv.fsmeta.txn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The code that computes a region's share of a {@linkplain RemoteReads#fragments fragment}. It must have no side effects. */
+/** The code that computes a region's share of a {@linkplain RemoteReads.Fragments fragment}. It must have no side effects. */
 public interface FragmentHandler {
     /**
      * The result of one call.
