@@ -12,6 +12,8 @@ public final class ReadCost {
 
     /** One entry or inode of a batch that is read by key or by path. */
     public static final int ENTRY_FETCH = 12;
+    /** One inode of a batch whose names are read: its own row, and then its entries. */
+    public static final int NAMES_FETCH = 2 * ENTRY_FETCH;
     /** A hash table with more rows probably spills. */
     public static final int MAX_HASHED_ROWS = 250_000;
     /** One row of either side of a join that spills. */

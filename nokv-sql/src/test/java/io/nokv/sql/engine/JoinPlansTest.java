@@ -29,6 +29,8 @@ final class JoinPlansTest {
                         + numbers,
                 "INSERT INTO files (path) SELECT '/set/' || n || '.txt'" + numbers + " WHERE n > 3",
                 "INSERT INTO files (path) SELECT '/tree/' || n % 50 || '/' || n" + numbers,
+                "INSERT INTO files (path, xattrs) VALUES ('/with-links/a', '{\"user.tag\": \"x\"}'), ('/with-links/c', '{}')",
+                "INSERT INTO dentries (inode, parent, name) VALUES (INODE_OF('/with-links/a'), INODE_OF('/with-links'), 'b')",
                 "CREATE TABLE items (id int PRIMARY KEY, uuid uuid, run int, loss int)", "CREATE INDEX ON items (run)",
                 "INSERT INTO items SELECT n, md5(n::text)::uuid, n / 10, n" + numbers,
                 "CREATE TABLE spans (lo int PRIMARY KEY, hi int)", "INSERT INTO spans SELECT n, n" + numbers,
@@ -74,6 +76,22 @@ final class JoinPlansTest {
         check(LINEAR, ROWS - 3, images + "JOIN " + table + " l ON " + pair + " WHERE i.name LIKE '%.jpg'");
         check(LINEAR, 3,
                 images + "WHERE i.name LIKE '%.jpg' AND (SELECT count(*) FROM " + table + " l WHERE " + pair + ") = 0");
+    }
+
+    @Test
+    void filesAreLookedUpByInodeInBatches() {
+        String inode = "(INODE_OF('/with-links/a'))";
+        String wanted = "(VALUES " + inode + ", (INODE_OF('/with-links/c')), (NULL), (12345), " + inode + ") w (inode)";
+        check(30, "/with-links/a /with-links/a /with-links/b /with-links/b /with-links/c",
+                "SELECT path FROM " + wanted + " JOIN files USING (inode) ORDER BY 1");
+        check(30, "7|5", "SELECT count(*), count(path) FROM " + wanted + " LEFT JOIN files USING (inode)");
+        check(30, 2, "SELECT count(*) FROM " + wanted
+                + " WHERE EXISTS (SELECT 1 FROM files f WHERE f.inode = w.inode AND name = 'b')");
+        check(30, 2,
+                "SELECT count(*) FROM " + wanted + " WHERE NOT EXISTS (SELECT 1 FROM files f WHERE f.inode = w.inode)");
+        check(30, "x x x x",
+                "SELECT xattrs ->> 'user.tag' FROM " + wanted + " JOIN files USING (inode) WHERE name < 'c'");
+        assertTrue(plan("SELECT path FROM " + wanted + " JOIN files USING (inode)").contains("LookupJoin inner files"));
     }
 
     @Test

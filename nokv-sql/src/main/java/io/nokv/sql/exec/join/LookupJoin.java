@@ -24,10 +24,12 @@ import io.nokv.sql.expr.Expr;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
- * Joins each left row with the rows of a table whose whole key it names, 256 left rows per round: one batch of lookups
+ * Joins each left row with the rows of a table whose whole key it names, or with the files of an inode, 256 left rows per round: one batch of lookups
  * per mount. Keeps the order of the left side.
  */
 public final class LookupJoin {
@@ -37,6 +39,7 @@ public final class LookupJoin {
 
     private final NamespaceTable table;
     private final KeyBounds bounds;
+    private final boolean byInode;
     private final TableColumn.Reader[] readers;
     private final JoinKind kind;
     private final Expr condition;
@@ -48,14 +51,16 @@ public final class LookupJoin {
     /**
      * @param table entries, files, dentries or inodes
      * @param bounds points for the whole key, over the left row
+     * @param byInode whether the table is files, and the bounds have an inode in place of the path
      * @param columns of the right side
      * @param condition over left and right fields; null: none
      */
-    public LookupJoin(NamespaceTable table, KeyBounds bounds, int[] columns, JoinKind kind,
+    public LookupJoin(NamespaceTable table, KeyBounds bounds, boolean byInode, int[] columns, JoinKind kind,
             Expr condition, Expr asOf) {
 
         this.table = table;
         this.bounds = bounds;
+        this.byInode = byInode;
         this.readers = RowReader.readers(table.columns(), columns);
         this.kind = kind;
         this.condition = condition;
@@ -77,6 +82,10 @@ public final class LookupJoin {
     /** What one left row asks for: where its answers will be. */
     private record Wanted(String mount, Object key) {}
 
+    private record Match(String mount, Object row) {}
+
+    private record Fetched(Object[] leftRow, List<Match> matches) {}
+
     /** Returns the join of some left rows. */
     public Operator after(Operator left) {
         return (StreamingOperator) (x, request) -> over(left.open(x, request.ordered().through(this::after)), x);
@@ -87,13 +96,18 @@ public final class LookupJoin {
         AccessPath.LOOKUP.record(x);
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();
+            private final ArrayDeque<Fetched> fetched = new ArrayDeque<>();
             private int batch = FIRST_BATCH;
             private boolean ended;
 
             @Override
             public Object[] next() {
-                while (ready.isEmpty() && !ended) {
-                    round();
+                while (ready.isEmpty() && !(ended && fetched.isEmpty())) {
+                    if (fetched.isEmpty()) {
+                        round();
+                    } else {
+                        emit(fetched.poll());
+                    }
                 }
                 return ready.poll();
             }
@@ -123,20 +137,20 @@ public final class LookupJoin {
                 }
                 batch = LEFT_ROWS_PER_BATCH;
                 x.examine(keys);
-                x.views().addReadCost((ReadCost.ENTRY_FETCH - 1L) * keys + pairs - keys);
-                List<List<Object>> found = fetch(x, view, wanted);
+                x.views().addReadCost(
+                        ((byInode ? ReadCost.NAMES_FETCH : ReadCost.ENTRY_FETCH) - 1L) * keys + pairs - keys);
+                List<List<Match>> found = fetch(x, view, wanted);
                 for (int i = 0; i < leftRows.size(); i++) {
-                    emit(leftRows.get(i), wanted.get(lookupOf[i]), found.get(lookupOf[i]));
+                    fetched.add(new Fetched(leftRows.get(i), found.get(lookupOf[i])));
                 }
             }
 
-            private void emit(Object[] leftRow, List<Wanted> wanted, List<Object> found) {
+            /** Joins one left row, so that many rows with the same much-linked file do not multiply in memory. */
+            private void emit(Fetched one) {
+                Object[] leftRow = one.leftRow;
                 boolean matched = false;
-                for (int i = 0; i < found.size(); i++) {
-                    if (found.get(i) == null) {
-                        continue;
-                    }
-                    Object[] right = RowReader.read(readers, wanted.get(i).mount, found.get(i));
+                for (Match match : one.matches) {
+                    Object[] right = RowReader.read(readers, match.mount, match.row);
                     Object[] row = JoinKind.concat(leftRow, right, right.length);
                     if (condition != null && !condition.holds(row, x)) {
                         continue;
@@ -158,6 +172,7 @@ public final class LookupJoin {
             public void close() {
                 ended = true;
                 ready.clear();
+                fetched.clear();
                 input.close();
             }
         };
@@ -166,12 +181,12 @@ public final class LookupJoin {
     private List<Wanted> keys(Object[] row, Execution x) {
         List<Wanted> keys = new ArrayList<>(1);
         for (String mount : KeyRanges.texts(bounds, 0, row, x)) {
-            if (table == NamespaceTable.FILES) {
+            if (table == NamespaceTable.FILES && !byInode) {
                 KeyRanges.texts(bounds, 1, row, x).forEach(path -> keys.add(new Wanted(mount, path)));
                 continue;
             }
             for (KeyRanges.Longs number : KeyRanges.longs(bounds, 1, row, x)) {
-                if (table == NamespaceTable.INODES) {
+                if (table == NamespaceTable.INODES || byInode) {
                     keys.add(new Wanted(mount, number.from()));
                     continue;
                 }
@@ -183,8 +198,8 @@ public final class LookupJoin {
         return keys;
     }
 
-    /** Answers in the shape of the questions; null where there is no row. */
-    private List<List<Object>> fetch(Execution x, NamespaceView view, List<List<Wanted>> wanted) {
+    /** Returns the rows that each list of keys matches. */
+    private List<List<Match>> fetch(Execution x, NamespaceView view, List<List<Wanted>> wanted) {
         TreeMap<String, List<Object>> keysByMount = new TreeMap<>();
         for (List<Wanted> row : wanted) {
             for (Wanted one : row) {
@@ -193,17 +208,23 @@ public final class LookupJoin {
         }
         TreeMap<String, java.util.Iterator<?>> answers = new TreeMap<>();
         keysByMount.forEach((mount, keys) -> answers.put(mount, lookUp(x, view, mount, keys).iterator()));
-        List<List<Object>> found = new ArrayList<>(wanted.size());
+        List<List<Match>> found = new ArrayList<>(wanted.size());
         for (List<Wanted> row : wanted) {
-            List<Object> ofRow = new ArrayList<>(row.size());
+            List<Match> ofRow = new ArrayList<>(row.size());
             for (Wanted one : row) {
-                ofRow.add(answers.get(one.mount).next());
+                Object answer = answers.get(one.mount).next();
+                if (answer instanceof List<?> names) {
+                    names.forEach(file -> ofRow.add(new Match(one.mount, file)));
+                } else if (answer != null) {
+                    ofRow.add(new Match(one.mount, answer));
+                }
             }
             found.add(ofRow);
         }
         return found;
     }
 
+    /** Returns for each key its row, the list of an inode's files, or null. */
     private List<?> lookUp(Execution x, NamespaceView view, String mount, List<Object> keys) {
         try {
             List<Object> all = new ArrayList<>(keys.size());
@@ -211,6 +232,8 @@ public final class LookupJoin {
                 List<Object> part = keys.subList(from, Math.min(keys.size(), from + EntrySource.BATCH));
                 if (table == NamespaceTable.INODES) {
                     all.addAll(view.batchGetAttr(mount, part.stream().map(k -> (Long) k).toList()));
+                } else if (byInode) {
+                    all.addAll(filesOf(x, view, mount, part.stream().map(k -> (Long) k).toList()));
                 } else if (table == NamespaceTable.FILES) {
                     FileReader reader = FileReader.of(this, x, view, mount);
                     List<FileRow> files = reader.lookUp(part.stream().map(k -> (String) k).toList(), fileColumns);
@@ -229,5 +252,17 @@ public final class LookupJoin {
             }
             throw e;
         }
+    }
+
+    private List<List<FileRow>> filesOf(Execution x, NamespaceView view, String mount, List<Long> inodes) {
+        FileReader reader = FileReader.of(this, x, view, mount);
+        List<FileRow> files = reader.lookUpInodes(inodes.stream().distinct().toList());
+        if (withXattrs) {
+            reader.addXattrs(files);
+        }
+        Map<Long, List<FileRow>> ofInode = files.stream().collect(Collectors.groupingBy(file -> file.entry().inode()));
+        // The round has counted one row for each key.
+        x.examine(files.size() - ofInode.size());
+        return inodes.stream().map(ofInode::get).toList();
     }
 }

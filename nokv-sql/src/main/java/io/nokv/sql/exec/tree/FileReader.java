@@ -131,6 +131,11 @@ public final class FileReader {
         return entries.stream().map(this::rowOf).toList();
     }
 
+    /** Returns a row for each name of some distinct inodes, in their order. */
+    public List<@Nullable FileRow> lookUpInodes(List<Long> wanted) {
+        return new ArrayList<>(rowsOf(view.namesOf(mount, wanted)));
+    }
+
     /** Returns the row of each path, or null where there is none. Each round reads one more name of all paths. */
     public List<@Nullable FileRow> lookUp(List<String> wanted, FileColumns columns) {
         EntryPath only = wanted.size() == 1 && !hasLookedUp && !restricted ? resolvable(wanted.getFirst()) : null;

@@ -102,7 +102,7 @@ public final class FileScan implements Operator {
     public static Finder byInode(KeyBounds key) {
         return at -> lookUp(at,
                 KeyRanges.longs(key, 1, null, at.execution).stream().map(KeyRanges.Longs::from).toList(),
-                inodes -> new ArrayList<>(at.reader.rowsOf(at.view.namesOf(at.mount, inodes))));
+                at.reader::lookUpInodes);
     }
 
     /** Returns a finder of the paths in the second part of some bounds, in order. */

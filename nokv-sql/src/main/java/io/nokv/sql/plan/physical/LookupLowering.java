@@ -129,7 +129,8 @@ final class LookupLowering {
         if (!isWanted.test(bounding)) {
             return null;
         }
-        if (!byInode && access.points() == table.keyColumns() && LookupJoin.supports(table)) {
+        if ((!byInode || table == NamespaceTable.FILES) && access.points() == table.keyColumns()
+                && LookupJoin.supports(table)) {
             return inBatches(query, leaf, access, text, bounding);
         }
         PlanNode plan = lowering.leaves().lowerInner(correlated(query));
@@ -150,7 +151,8 @@ final class LookupLowering {
                 field -> field < width ? field : width + Arrays.binarySearch(columns, field - width));
         boolean isAsFetched = !kind.showsRight() || Arrays.equals(columns, shown.stream()
                 .mapToInt(each -> each instanceof RexInputRef ref ? ref.getIndex() - width : -1).toArray());
-        LookupJoin join = new LookupJoin(leaf.table(), access.bounds(), columns, kind,
+        boolean byInode = access.way() == TableScan.Way.INODE;
+        LookupJoin join = new LookupJoin(leaf.table(), access.bounds(), byInode, columns, kind,
                 residual.isEmpty() ? null : LeafShape.conjunction(residual, compiler), LeafLowering.asOf(query));
         List<Expr> projects = isAsFetched ? List.of() : projection(compiler.compileAll(shown), width);
         String detail = " " + leaf.table().tableName() + LeafLowering.shown(access) + " columns("
@@ -158,7 +160,7 @@ final class LookupLowering {
                 + (residual.isEmpty() ? "" : " filter(" + text.all(residual, " and ") + ")");
         return new JoinLookup("LookupJoin", detail, List.of(),
                 rows -> isAsFetched ? join.after(rows) : RowOperators.project(join.after(rows), projects), bounding, 1,
-                0, ReadCost.ENTRY_FETCH, true);
+                0, byInode ? ReadCost.NAMES_FETCH : ReadCost.ENTRY_FETCH, true);
     }
 
     /** Returns the left fields, followed by right fields that are NULL without a match even if they are computed. */
