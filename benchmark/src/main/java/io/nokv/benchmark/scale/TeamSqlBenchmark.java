@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
 final class TeamSqlBenchmark implements Callable<Integer> {
     private static final int NODES = 3;
     private static final String USER = "ada";
-    private static final int MIN_RUNS = 5;
+    private static final int ROUNDS = 5;
     private static final int CALLS = 100;
     private static final String FILES = "INSERT INTO files (path, size, uid) SELECT '/data/d' || n %% %d || '/f' || n, n, n %% %d FROM generate_series(0, %d) n"
             .formatted(TeamWork.DIRECTORIES, TeamWork.OWNER_COUNT, TeamWork.FILES - 1);
@@ -48,11 +49,11 @@ final class TeamSqlBenchmark implements Callable<Integer> {
             GRANT SELECT, INSERT, UPDATE ON samples, jobs, results TO ada
             """.formatted(TeamWork.JOBS);
 
-    @Option(names = "--warm-up", description = "Seconds before the first measurement; half as many follow the splits (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds = 70;
+    @Option(names = "--warm-up", description = "Seconds before the first measurement; a quarter as many follow the splits (default: ${DEFAULT-VALUE}).")
+    private int warmUpSeconds = 240;
 
-    @Option(names = "--millis", description = "The duration of each measurement (default: ${DEFAULT-VALUE}).")
-    private int millis = 150;
+    @Option(names = "--millis", description = "The duration of each measurement, which is divided among five rounds (default: ${DEFAULT-VALUE}).")
+    private int millis = 250;
 
     @Option(names = "--dir", description = "Holds the databases; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("benchmark/target/cluster-sql");
@@ -79,7 +80,7 @@ final class TeamSqlBenchmark implements Callable<Integer> {
                 cluster.split("out");
                 IntStream.range(0, TeamWork.DIRECTORIES).forEach(number -> cluster.split("data/d" + number));
                 cluster.awaitBalance();
-                compare(cluster, peer, warmUpSeconds / 2);
+                compare(cluster, peer, warmUpSeconds / 4);
             }
         }
         return 0;
@@ -180,10 +181,11 @@ final class TeamSqlBenchmark implements Callable<Integer> {
                 "| Work | PostgreSQL, ms | pgJDBC: the root's leader; the other nodes | NoKV's driver |\n|---|---|---|---|");
         List<double[]> statements = new ArrayList<>();
         for (TeamWork work : TeamWork.values()) {
-            double theirs = medianMillis(work, peer);
+            double[] medians = medianMillis(work, Stream.concat(Stream.of(peer), clients.stream()).toList());
+            double theirs = medians[0];
             double[] ratios = new double[clients.size()];
             for (int i = 0; i < ratios.length; i++) {
-                ratios[i] = theirs / medianMillis(work, clients.get(i));
+                ratios[i] = theirs / medians[i + 1];
             }
             System.out.printf(Locale.ROOT, "| %s | %.2f | %s |%n", work.label, theirs, cells(ratios));
             if (!work.isReport()) {
@@ -203,14 +205,19 @@ final class TeamSqlBenchmark implements Callable<Integer> {
                 .collect(Collectors.joining(" | "));
     }
 
-    private double medianMillis(TeamWork work, Connection connection) throws SQLException {
-        Histogram nanos = new Histogram(2);
-        long end = System.nanoTime() + Duration.ofMillis(millis).toNanos();
-        while (nanos.getTotalCount() < MIN_RUNS || System.nanoTime() - end < 0) {
-            long start = System.nanoTime();
-            work.run(connection);
-            nanos.recordValue(System.nanoTime() - start);
+    /** Returns the median time of each connection. They take turns, so that background work disturbs them equally. */
+    private double[] medianMillis(TeamWork work, List<Connection> connections) throws SQLException {
+        List<Histogram> nanos = connections.stream().map(_ -> new Histogram(2)).toList();
+        for (int round = 0; round < ROUNDS; round++) {
+            for (int i = 0; i < connections.size(); i++) {
+                long end = System.nanoTime() + Duration.ofMillis(millis).toNanos() / ROUNDS;
+                do {
+                    long start = System.nanoTime();
+                    work.run(connections.get(i));
+                    nanos.get(i).recordValue(System.nanoTime() - start);
+                } while (System.nanoTime() - end < 0);
+            }
         }
-        return nanos.getValueAtPercentile(50) / 1e6;
+        return nanos.stream().mapToDouble(each -> each.getValueAtPercentile(50) / 1e6).toArray();
     }
 }

@@ -38,7 +38,7 @@ enum TeamWork {
     static final int FILES = 23_000;
     static final int DIRECTORIES = 23;
     static final int OWNER_COUNT = 50;
-    static final int JOBS = 60_000;
+    static final int JOBS = 100_000;
 
     private static final AtomicLong NUMBERS = new AtomicLong();
 
