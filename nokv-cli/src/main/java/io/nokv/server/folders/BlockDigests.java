@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SHA-256 of each block of a folder's large files, by the digest of the file. A push compares a changed file with
+ * The {@link BlockHash} of each block of a folder's large files, by the digest of the file. A push compares a changed file with
  * the list of its base, whose bytes the folder no longer has. A missing or damaged list only costs a full upload.
- * Thread-safe.
+ * Each list begins with its own key, and only its owner can read it. Thread-safe.
  */
 final class BlockDigests {
     static final int BLOCK_BYTES = 1 << 20;
@@ -40,13 +41,14 @@ final class BlockDigests {
     static final class Recorder extends OutputStream {
         private final Path directory;
         private final OutputStream out;
-        private final MessageDigest block = Digest.sha256();
+        private final BlockHash block = BlockHash.withNewKey();
         private final ByteArrayOutputStream digests = new ByteArrayOutputStream();
         private int filled;
 
         private Recorder(Path directory, OutputStream out) {
             this.directory = directory;
             this.out = out;
+            digests.writeBytes(block.key());
         }
 
         @Override
@@ -63,7 +65,7 @@ final class BlockDigests {
                 done += count;
                 filled = (filled + count) % BLOCK_BYTES;
                 if (filled == 0) {
-                    digests.write(block.digest());
+                    digests.write(block.finish().bytes());
                 }
             }
         }
@@ -71,7 +73,7 @@ final class BlockDigests {
         /** Stores the list for a file whose bytes have been verified. */
         void save(Digest file) throws IOException {
             if (filled > 0) {
-                digests.write(block.digest());
+                digests.write(block.finish().bytes());
             }
             digests.write(seal(file, digests.toByteArray(), digests.size()));
             Path partial = Files.createTempFile(Files.createDirectories(directory), "new", "");
@@ -97,23 +99,32 @@ final class BlockDigests {
                         : new Recorder(directory, out);
     }
 
-    /** Returns the offset of each block of a file by the block's digest, or an empty map if there is no intact list. */
-    Map<Digest, Long> offsets(Item file) throws IOException {
-        Map<Digest, Long> offsets = new HashMap<>();
+    /**
+     * The blocks of a file.
+     *
+     * @param offsets by the tags that {@code hash} computes
+     */
+    record Blocks(BlockHash hash, Map<BlockHash.Tag, Long> offsets) {}
+
+    /** Returns the blocks of a file, or null if there is no intact list. */
+    @Nullable
+    Blocks read(Item file) throws IOException {
         Digest digest = file.digest();
         if (directory == null || digest == null || Files.notExists(directory.resolve(digest.hex()))) {
-            return offsets;
+            return null;
         }
         byte[] list = Files.readAllBytes(directory.resolve(digest.hex()));
         int length = list.length - DIGEST_BYTES;
-        if (length < 0 || !Arrays.equals(seal(digest, list, length), Arrays.copyOfRange(list, length, list.length))) {
-            return offsets;
+        if (length < BlockHash.KEY_BYTES
+                || !Arrays.equals(seal(digest, list, length), Arrays.copyOfRange(list, length, list.length))) {
+            return null;
         }
-        for (int at = 0; at < length; at += DIGEST_BYTES) {
-            offsets.putIfAbsent(Digest.of(Arrays.copyOfRange(list, at, at + DIGEST_BYTES)),
-                    (long) (at / DIGEST_BYTES) * BLOCK_BYTES);
+        Map<BlockHash.Tag, Long> offsets = new HashMap<>();
+        ByteBuffer tags = ByteBuffer.wrap(list, BlockHash.KEY_BYTES, length - BlockHash.KEY_BYTES);
+        for (long offset = 0; tags.hasRemaining(); offset += BLOCK_BYTES) {
+            offsets.putIfAbsent(BlockHash.Tag.read(tags), offset);
         }
-        return offsets;
+        return new Blocks(new BlockHash(Arrays.copyOf(list, BlockHash.KEY_BYTES)), offsets);
     }
 
     /** Deletes the lists of all other files. */

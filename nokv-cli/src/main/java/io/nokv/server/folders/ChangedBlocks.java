@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -16,12 +15,8 @@ import java.util.TreeMap;
  * refers to that version's blobs for the others. Not thread-safe.
  */
 final class ChangedBlocks extends OutputStream {
-    /**
-     * The earlier version of a file.
-     *
-     * @param offsets the offsets of its blocks by their digests
-     */
-    record Earlier(Content content, Map<Digest, Long> offsets) {}
+    /** The earlier version of a file. */
+    record Earlier(Content content, BlockDigests.Blocks blocks) {}
 
     /** A range of the file, which is at {@code from} in the upload or in the earlier version. */
     private record Run(long offset, long length, boolean isNew, long from) {}
@@ -57,7 +52,8 @@ final class ChangedBlocks extends OutputStream {
     }
 
     private void endBlock() throws IOException {
-        Long known = earlier.offsets.get(Digest.ofBytes(block, filled));
+        earlier.blocks.hash().update(block, 0, filled);
+        Long known = earlier.blocks.offsets().get(earlier.blocks.hash().finish());
         Run run = new Run(size, filled, known == null, known == null ? upload.size() : known);
         if (run.isNew) {
             upload.write(block, 0, filled);

@@ -70,8 +70,8 @@ final class KnownContents {
     /** Returns the first parent's large file at a path, or null if its blocks are unknown. */
     ChangedBlocks.@Nullable Earlier earlier(String path) throws IOException {
         Item old = parents.isEmpty() ? null : parents.getFirst().items.get(path);
-        Map<Digest, Long> offsets = old == null || old.size() < BlockDigests.MIN_FILE_BYTES
-                || old.storage() == Item.Storage.UNAVAILABLE ? Map.of() : plan.folder.blocks.offsets(old);
-        return offsets.isEmpty() ? null : new ChangedBlocks.Earlier(parents.getFirst().content(path), offsets);
+        BlockDigests.Blocks blocks = old == null || old.size() < BlockDigests.MIN_FILE_BYTES
+                || old.storage() == Item.Storage.UNAVAILABLE ? null : plan.folder.blocks.read(old);
+        return blocks == null ? null : new ChangedBlocks.Earlier(parents.getFirst().content(path), blocks);
     }
 }
