@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Installation {
     /** The place at which each host mounts the programs. */
     static final String ROOT = "/run/programs";
-    private static final String ARCHIVE_OPTION = "-XX:SharedArchiveFile=";
+    private static final String ARCHIVE_OPTION = "-XX:AOTCache=";
 
     private Installation() {}
 

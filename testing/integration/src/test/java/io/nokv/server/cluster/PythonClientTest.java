@@ -135,6 +135,9 @@ class PythonClientTest {
     @ParameterizedTest
     @MethodSource("releases")
     void theCurrentPackagePassesTheTestsOfARelease(Release release) throws Exception {
+        if (!release.equals(Release.previous())) {
+            Tier.requireAll();
+        }
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
         runModule(PYTHON, PACKAGE, schema(), 2, "unittest", "discover", "--verbose", "--start-directory",
                 release.pythonTests(directory.resolve("release")).toString());

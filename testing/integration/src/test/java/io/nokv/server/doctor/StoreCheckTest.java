@@ -7,9 +7,9 @@ import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.fsmeta.runtime.PgBouncer;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -132,7 +132,7 @@ class StoreCheckTest {
 
     /** Starts the command, and returns when it has created its tables. */
     private ChildProcess start() throws IOException {
-        ChildProcess process = new ChildProcess(Jvm.nokv().command(arguments(address.toString())),
+        ChildProcess process = new ChildProcess(ClassArchive.nokv().command(arguments(address.toString())),
                 directory.resolve("log"));
         Await.until("the scratch schema", () -> !process.isAlive()
                 || postgres.count(address.database(), "SELECT count(*) FROM pg_tables WHERE tablename = 'rows'") > 0);

@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A class data archive of the jars on the test class path, with which a child process starts with much less CPU time. The first test JVM that needs it
+ * An ahead-of-time cache of the jars on the test class path, with which a child process starts with much less CPU time. The first test JVM that needs it
  * creates it in {@code target}, and the others wait.
  */
 public final class ClassArchive {
     private static final Path DIRECTORY = SourceTree.resolve("testing/integration/target/class-archive");
-    private static final Path ARCHIVE = DIRECTORY.resolve("classes.jsa");
+    private static final Path ARCHIVE = DIRECTORY.resolve("classes.aot");
     private static final List<String> ENTRIES = List
             .of(System.getProperty("java.class.path").split(File.pathSeparator));
     private static final List<String> JARS = ENTRIES.stream().filter(entry -> entry.endsWith(".jar")).toList();
@@ -52,16 +52,17 @@ public final class ClassArchive {
             }
             isCurrent = true;
         }
-        return QUIET.withClassPath(CLASS_PATH).with("-XX:SharedArchiveFile=" + ARCHIVE);
+        return QUIET.withClassPath(CLASS_PATH).with("-XX:AOTCache=" + ARCHIVE);
     }
 
     private static void update() throws IOException {
-        String state = Runtime.version() + JARS.stream().map(jar -> jar + " " + new File(jar).lastModified())
-                .collect(Collectors.joining("\n", "\n", "\n"));
+        String state = Runtime.version() + " " + ARCHIVE
+                + JARS.stream().map(jar -> jar + " " + new File(jar).lastModified())
+                        .collect(Collectors.joining("\n", "\n", "\n"));
         Path recorded = Files.createDirectories(DIRECTORY).resolve("jars");
         try (FileChannel channel = FileChannel.open(DIRECTORY.resolve("lock"), CREATE, WRITE); var _ = channel.lock()) {
             if (!Files.exists(recorded) || !Files.readString(recorded).equals(state)) {
-                Path created = DIRECTORY.resolve("new.jsa");
+                Path created = DIRECTORY.resolve("new.aot");
                 train(created);
                 Files.move(created, ARCHIVE, StandardCopyOption.ATOMIC_MOVE);
                 Files.writeString(recorded, state);
@@ -71,7 +72,7 @@ public final class ClassArchive {
 
     private static void train(Path archive) throws IOException {
         Jvm jvm = QUIET.withClassPath(String.join(File.pathSeparator, JARS)).withMain(TrainingRun.class)
-                .with("-XX:ArchiveClassesAtExit=" + archive);
+                .with("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining", "-XX:AOTCacheOutput=" + archive);
         try {
             String output = ChildProcess.run(jvm.command());
             if (!Files.exists(archive)) {

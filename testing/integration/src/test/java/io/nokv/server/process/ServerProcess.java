@@ -29,7 +29,7 @@ public final class ServerProcess extends ChildProcess {
 
     /** Starts a command of another version. */
     static ServerProcess commandOf(OtherVersion version, Path log, String... arguments) throws IOException {
-        return new ServerProcess(Jvm.nokv().withClassPath(version.classPath()).command(arguments), log);
+        return new ServerProcess(version.nokv().command(arguments), log);
     }
 
     /** Starts a server with a project's settings on free ports, and waits until it is ready. */

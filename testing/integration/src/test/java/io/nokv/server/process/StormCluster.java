@@ -151,7 +151,7 @@ final class StormCluster implements AutoCloseable {
     }
 
     void start(int node) throws IOException {
-        Jvm jvm = runsBefore[node] ? Jvm.nokv().withClassPath(before.classPath()) : ClassArchive.nokv();
+        Jvm jvm = runsBefore[node] ? before.nokv() : ClassArchive.nokv();
         nodes[node] = new ChildProcess(jvm.withMain(StormNode.class).command(config(node).toString(),
                 Long.toString(aheadMillis[node]), Integer.toString(links[node].port())),
                 directory.resolve("n" + node + ".log"));

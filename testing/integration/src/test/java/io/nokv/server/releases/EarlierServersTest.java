@@ -14,9 +14,9 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,8 @@ final class EarlierServersTest {
                     .toList();
             assertEquals(lines,
                     Release.output(
-                            Jvm.nokv().withMain(ReleasedCommands.class).command(lines).directory(directory.toFile())));
+                            ClassArchive.nokv().withMain(ReleasedCommands.class).command(lines)
+                                    .directory(directory.toFile())));
             assertFalse(CapturedRun.of("status", "--addr", at.grpc()).expect(0).out().contains("upgrade:"));
             assertCapabilities(at, Capability.SESSION_DIRECTORIES);
         }

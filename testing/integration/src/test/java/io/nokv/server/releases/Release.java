@@ -95,11 +95,23 @@ public record Release(String version, String commit) {
     }
 
     private void buildIfMissing(Path tree) throws IOException, InterruptedException {
-        if (!Files.exists(tree.resolve(".nokv-build/class-path"))) {
+        boolean isBuilt = Files.exists(tree.resolve(".nokv-build/class-path"));
+        if (!isBuilt) {
             unpack(tree);
-            run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", "off"),
+        }
+        if (!isBuilt || (startsOften() && OtherVersion.startupCache(tree).isEmpty())) {
+            run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", startupCache()),
                     tree.resolve("nokv").toString(), "build");
         }
+    }
+
+    /** Returns whether the tests start enough processes of this release to pay for its startup cache. */
+    private boolean startsOften() {
+        return predecessors().size() >= all().size() - 2;
+    }
+
+    private String startupCache() {
+        return startsOften() ? "on" : "off";
     }
 
     /** Writes the commit's files into {@code tree}, and returns it. */
@@ -164,7 +176,9 @@ public record Release(String version, String commit) {
     /** Returns a process that runs a test class with this release's classes and libraries. */
     ProcessBuilder java(Class<?> main, String... arguments) throws IOException, InterruptedException {
         String support = Await.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-        return Jvm.of(main).withClassPath(OtherVersion.in(tree().toString()).classPath() + File.pathSeparator + support)
+        OtherVersion built = OtherVersion.in(tree().toString());
+        return Jvm.of(main).withClassPath(built.classPath() + File.pathSeparator + support)
+                .with(built.startOptions().toArray(String[]::new))
                 .with("-Xmx1g", "-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Duser.timezone=UTC")
                 .command(arguments);
     }
@@ -175,7 +189,7 @@ public record Release(String version, String commit) {
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "off",
-                "NOKV_AOT", "off", "NOKV_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1"));
+                "NOKV_AOT", startupCache(), "NOKV_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1"));
         return builder;
     }
 

@@ -22,7 +22,7 @@ final class UpgradedServers implements AutoCloseable {
 
     /** Returns the command of the last release with format 7. */
     static Jvm previous() throws IOException, InterruptedException {
-        return Jvm.nokv().withClassPath(OtherVersion.in(Release.of("0.7.0").tree().toString()).classPath());
+        return OtherVersion.in(Release.of("0.7.0").tree().toString()).nokv();
     }
 
     /** Starts another server with further members of its configuration. Does not wait until it is ready. */

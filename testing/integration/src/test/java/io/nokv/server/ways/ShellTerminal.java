@@ -1,7 +1,7 @@
 package io.nokv.server.ways;
 
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ final class ShellTerminal implements AutoCloseable {
         Tools.require("script", Files.isExecutable(Path.of("/usr/bin/script")));
         Path home = Files.createTempDirectory(directory, "terminal");
         screen = home.resolve("screen");
-        Files.writeString(home.resolve("nokv.sh"), "stty rows 50 cols 500\n" + Jvm.nokv().shellLine(""));
+        Files.writeString(home.resolve("nokv.sh"), "stty rows 50 cols 500\n" + ClassArchive.nokv().shellLine(""));
         ProcessBuilder command = new ProcessBuilder("script", "-qefc", "sh nokv.sh sql '" + url + "'", "/dev/null")
                 .directory(home.toFile()).redirectErrorStream(true).redirectOutput(screen.toFile());
         command.environment().putAll(Map.of("TERM", "xterm", "XDG_STATE_HOME", home.toString()));
