@@ -13,9 +13,11 @@ import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.Stat;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -129,6 +131,21 @@ public final class NokvFileSystem extends FileSystem {
     @Override
     public void setWorkingDirectory(Path directory) {
         workingDirectory = makeQualified(directory);
+    }
+
+    /** Returns the user's trash in the mount of the path, because a rename cannot cross mounts. */
+    @Override
+    public Path getTrashRoot(Path path) {
+        return HadoopTrash.rootOf(makeQualified(path), super.getTrashRoot(path));
+    }
+
+    @Override
+    public Collection<FileStatus> getTrashRoots(boolean allUsers) {
+        try {
+            return HadoopTrash.existingRoots(this, allUsers);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -57,6 +57,7 @@ import org.apache.hadoop.fs.InvalidPathException;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.hadoop.fs.Trash;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.AccessControlException;
 import org.junit.jupiter.api.AfterAll;
@@ -464,6 +465,22 @@ class NokvFileSystemTest {
         assertEquals("bytes", text("/.trash/" + names(path("/.trash")).getFirst() + "/set/a"));
         assertTrue(names(new Path("/")).contains(mount));
         assertThrows(AccessControlException.class, () -> files.delete(new Path("/"), true));
+    }
+
+    @Test
+    void hadoopsTrashIsInTheMountOfTheFile() throws IOException {
+        write("/set/a", "bytes");
+        Configuration configuration = new Configuration(files.getConf());
+        configuration.setInt("fs.trash.interval", 60);
+        Trash trash = new Trash(files, configuration);
+        assertTrue(trash.moveToTrash(path("/set/a")));
+        String root = files.getHomeDirectory().toUri().getPath() + "/.Trash";
+        assertEquals("bytes", text(root + "/Current/" + mount + "/set/a"));
+        for (boolean allUsers : List.of(false, true)) {
+            assertEquals(List.of(path(root)), files.getTrashRoots(allUsers).stream().map(FileStatus::getPath).toList());
+        }
+        trash.expungeImmediately();
+        assertEquals(List.of(), names(path(root)));
     }
 
     @Test
