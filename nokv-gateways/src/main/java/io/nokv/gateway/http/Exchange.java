@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One request and its response. Each character of a header or of the URL stands for one byte. Not thread-safe. */
@@ -31,6 +32,8 @@ public final class Exchange {
     private static final byte[] LINE_END = {'\r', '\n'};
     private static final DateTimeFormatter TIME = DateTimeFormatter
             .ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
+
+    private static final Pattern NON_ASCII = Pattern.compile("[^\\p{ASCII}]");
 
     private record Date(long second, String text) {}
 
@@ -56,7 +59,7 @@ public final class Exchange {
     private Exchange(String[] line, SortedMap<String, String> headers, RequestInput in, OutputStream out,
             SocketAddress client, Watchdog watchdog, MemoryAccount memory) throws ProtocolException {
         this.method = line[0];
-        this.target = withoutHost(line[1]);
+        this.target = escapeNonAscii(withoutHost(line[1]));
         this.isHttp10 = line[2].equals("HTTP/1.0");
         this.headers = Collections.unmodifiableSortedMap(headers);
         this.body = new RequestBody(headers, in, out);
@@ -111,6 +114,11 @@ public final class Exchange {
             throw new ProtocolException("the path must start with a slash, and have no fragment");
         }
         return target;
+    }
+
+    /** Escapes the bytes that a URL should not contain, but which curl sends as they are. Each character of {@code url} is one byte. */
+    private static String escapeNonAscii(String url) {
+        return NON_ASCII.matcher(url).replaceAll(match -> "%%%02X".formatted((int) match.group().charAt(0)));
     }
 
     /** Responds to a request that could not be read. */

@@ -2,6 +2,7 @@ package io.nokv.gateway.s3;
 
 import static io.nokv.gateway.SecuredServer.MOUNT;
 import static io.nokv.gateway.s3.GatewayFixture.fails;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -126,6 +127,25 @@ class S3KeysTest {
             socket.getOutputStream().write(("PUT /missing/key HTTP/1.1|" + rest).replace("|", "\r\n").getBytes(UTF_8));
             assertEquals("HTTP/1.1 " + status, new String(socket.getInputStream().readNBytes(12), UTF_8));
         }
+    }
+
+    /** Sends a request line as it is, and returns the whole response. */
+    private static String send(byte[] line) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), anonymous.port())) {
+            socket.getOutputStream().write(line);
+            socket.getOutputStream().write(" HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void unescapedBytesInTheUrlAreUtf8() throws IOException {
+        t.bucket("raw", "café/a b", "café/日本");
+        assertTrue(send("GET /raw?list-type=2&prefix=café/".getBytes(UTF_8)).contains("<KeyCount>2</KeyCount>"));
+        assertTrue(send("GET /raw/café/a%20b".getBytes(UTF_8)).endsWith("café/a b"));
+        assertTrue(send("DELETE /raw/café/日本".getBytes(UTF_8)).contains(" 204 "));
+        assertTrue(send("DELETE /raw/café/a%20b".getBytes(ISO_8859_1)).contains("the URL is not valid UTF-8"));
+        assertEquals(List.of("café/a b"), t.list("raw"));
     }
 
     private static BufferedReader open(String url) throws IOException {
