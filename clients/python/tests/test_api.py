@@ -134,6 +134,9 @@ class MountTest(MountCase):
         self.assertEqual(nokv.Quota("directory", directory.inode, 0, 1, 0, 1), client.quota("/d"))
         self.assertLessEqual({("user", 7, 70), ("group", 7, 77)}, {(one.kind, one.id, one.limit_bytes) for one in client.quotas()})
         self.assertRaises(ValueError, client.quota, "/d", uid=7)
+        self.assertIsNone(client.max_file_bytes("/d/f"))
+        client.set_quota("/d", limit_inodes=1, limit_bytes=50)
+        self.assertEqual(50, client.max_file_bytes("/d/missing/f"))
 
         client.set_xattr("/d/f", "user.label", b"cat")
         client.set_xattr("/d", "user.label", b"cats")

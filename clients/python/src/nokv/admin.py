@@ -11,7 +11,7 @@ from nokv._calls import Calls, millis
 from nokv._connection import Repeat
 from nokv.errors import NokvError
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
-from nokv.model import PathLike, decode, encode, enum_name
+from nokv.model import PathLike, decode, encode, enum_name, path_message
 
 # Readers and writers notice a change of a mount's storage within this time.
 _MOUNT_CACHE_SECONDS = 5.0
@@ -251,6 +251,12 @@ class AdminCalls(Calls):
         """Returns the quota of a directory, a user or a group, by default that of the whole mount."""
         request = pb.GetQuotaUsageRequest(mount=self.mount, scope=self._scope(path, uid, gid))
         return Quota.parse(self._call("GetQuotaUsage", request, pb.QuotaInfo))
+
+    def max_file_bytes(self, path: PathLike) -> int | None:
+        """Returns the size above which the quotas reject a file that the caller writes at a path, even if they are unused. Returns None without a limit."""
+        request = pb.GetWriteLimitsRequest(mount=self.mount, path=path_message(path))
+        response = self._call("GetWriteLimits", request, pb.GetWriteLimitsResponse)
+        return max(response.replaced_bytes, min(limit.bytes for limit in response.limits)) if response.limits else None
 
     def set_quota(self, path: PathLike | None = None, *, uid: int | None = None, gid: int | None = None, limit_bytes: int = 0,
                   limit_inodes: int = 0) -> Quota:

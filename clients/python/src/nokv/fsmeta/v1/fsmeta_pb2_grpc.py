@@ -315,6 +315,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetQuotaUsageRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.QuotaInfo.FromString,
                 )
+        self.GetWriteLimits = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/GetWriteLimits',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsResponse.FromString,
+                )
         self.SetQuota = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/SetQuota',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetQuotaRequest.SerializeToString,
@@ -1096,6 +1101,14 @@ class FSMetadataServicer(object):
     def GetQuotaUsage(self, request, context):
         """Returns the limits and the exact usage of a quota scope. Errors: NOT_FOUND (also if the scope has no quota, except for the
         whole mount, whose usage is always tracked), NOT_A_DIRECTORY, MOUNT_NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetWriteLimits(self, request, context):
+        """Returns the limits on bytes that a new or replaced file would count towards. The caller must be allowed to create it. Errors:
+        NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1923,6 +1936,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.GetQuotaUsage,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetQuotaUsageRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.QuotaInfo.SerializeToString,
+            ),
+            'GetWriteLimits': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetWriteLimits,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsResponse.SerializeToString,
             ),
             'SetQuota': grpc.unary_unary_rpc_method_handler(
                     servicer.SetQuota,
@@ -3282,6 +3300,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetQuotaUsage',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetQuotaUsageRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.QuotaInfo.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetWriteLimits(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetWriteLimits',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

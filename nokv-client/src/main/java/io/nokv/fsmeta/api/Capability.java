@@ -44,6 +44,7 @@ public enum Capability {
     BLOB_MOVES(8, "listing or moving blobs", "ListBlobs", "MoveBlobs"),
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
     MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
+    WRITE_LIMITS(8, "finding the limits of a file", "GetWriteLimits"),
     ;
 
     private final int release;

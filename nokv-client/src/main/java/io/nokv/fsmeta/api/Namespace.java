@@ -285,6 +285,14 @@ public interface Namespace extends AutoCloseable {
     List<Quota> quotas(String mount);
 
     /**
+     * Returns the limits on bytes that a file at an absolute path would count towards. The caller must be allowed to create a file there, with its missing
+     * parents. Needs {@link Capability#WRITE_LIMITS}.
+     */
+    default WriteLimits writeLimits(String mount, EntryPath path) {
+        return WriteLimitSearch.find(this, this, mount, path);
+    }
+
+    /**
      * Counts all files of a mount at the present version, while others change it, and compares that with what is kept of its usage. OVERLOADED
      * while another one repairs.
      *

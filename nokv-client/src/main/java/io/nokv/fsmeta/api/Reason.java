@@ -120,6 +120,12 @@ public enum Reason {
     /** A condition does not hold, or a claimed change is already finished. */
     CONDITION_FAILED;
 
+    /** Returns whether the same call may succeed later. */
+    public boolean isTemporary() {
+        return this == OVERLOADED || this == CONFLICT || this == TIMEOUT || this == UNKNOWN_OUTCOME || this == IO_ERROR
+                || this == CLOSED;
+    }
+
     /** Whether the same request can succeed later without a change by the caller. */
     public boolean retryable() {
         return switch (this) {

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
@@ -13,12 +14,14 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WireChecks;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRestores;
 import io.nokv.fsmeta.grpc.wire.WireTables;
 import io.nokv.fsmeta.grpc.wire.WireUsage;
@@ -32,6 +35,8 @@ import io.nokv.proto.fsmeta.v1.FinalizeUpgradeRequest;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.GetStorageFormatRequest;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsRequest;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsResponse;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListIndexesRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
@@ -113,6 +118,14 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
     default Quota quota(String mount, long scope) {
         return WireValues.quota(connection().call(Rpc.GET_QUOTA_USAGE,
                 GetQuotaUsageRequest.newBuilder().setMount(mount).setScope(scope).build()));
+    }
+
+    @Override
+    default WriteLimits writeLimits(String mount, EntryPath path) {
+        GetWriteLimitsResponse response = connection().call(Rpc.GET_WRITE_LIMITS,
+                GetWriteLimitsRequest.newBuilder().setMount(mount).setPath(WirePaths.path(path)).build());
+        return new WriteLimits(response.getReplacedBytes(), response.getLimitsList().stream()
+                .map(limit -> new WriteLimits.Limit(limit.getScope(), limit.getBytes())).toList());
     }
 
     @Override

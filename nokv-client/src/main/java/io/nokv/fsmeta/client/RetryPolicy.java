@@ -39,8 +39,7 @@ public final class RetryPolicy {
 
     /** Returns whether a failure means that the database is unavailable or busy, and not that the request is invalid. */
     public static boolean isTemporary(Reason reason) {
-        return hadNoEffect(reason) || reason == Reason.TIMEOUT || reason == Reason.UNKNOWN_OUTCOME
-                || reason == Reason.IO_ERROR || reason == Reason.CLOSED;
+        return reason.isTemporary();
     }
 
     /** Returns whether a failure is temporary, and any call can be sent again after it. */

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
@@ -14,6 +15,8 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.WriteLimitSearch;
+import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.List;
@@ -113,6 +116,13 @@ interface GuardedAdministration extends GuardedCalls {
             part.requireList(scope);
             return all().quota(mount, scope);
         });
+    }
+
+    /** Includes the limits of hidden directories, which the error of a write that exceeds them names too. */
+    @Override
+    default WriteLimits writeLimits(String mount, EntryPath path) {
+        rights().requireRead(mount);
+        return WriteLimitSearch.find(all(), this, mount, path);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
+import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
@@ -30,6 +31,8 @@ import io.nokv.proto.fsmeta.v1.FindIdentitiesResponse;
 import io.nokv.proto.fsmeta.v1.GetCapabilitiesResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsRequest;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsResponse;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesResponse;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
@@ -97,6 +100,7 @@ final class AdminCalls {
         binder.bind(Rpc.GET_MOUNT, this::mount);
         binder.bind(Rpc.LIST_MOUNTS, this::mounts);
         binder.bind(Rpc.GET_QUOTA_USAGE, this::quota);
+        binder.bind(Rpc.GET_WRITE_LIMITS, this::writeLimits);
         binder.bind(Rpc.SET_QUOTA, this::setQuota);
         binder.bind(Rpc.LIST_QUOTAS, this::quotas);
         binder.bind(Rpc.SNAPSHOT_SUBTREE, this::snapshot);
@@ -154,6 +158,14 @@ final class AdminCalls {
 
     QuotaInfo quota(GetQuotaUsageRequest q) {
         return WireValues.quota(namespace.quota(WireRequests.mount(q.getMount()), scope(q.getScope())));
+    }
+
+    GetWriteLimitsResponse writeLimits(GetWriteLimitsRequest q) {
+        WriteLimits found = namespace.writeLimits(WireRequests.mount(q.getMount()), WirePaths.path(q.getPath()));
+        GetWriteLimitsResponse.Builder out = GetWriteLimitsResponse.newBuilder()
+                .setReplacedBytes(found.replacedBytes());
+        found.limits().forEach(limit -> out.addLimitsBuilder().setScope(limit.scope()).setBytes(limit.bytes()));
+        return out.build();
     }
 
     QuotaInfo setQuota(SetQuotaRequest q) {

@@ -44,6 +44,7 @@ import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -269,6 +270,11 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public Quota quota(String mount, long scope) {
         return call("quota", mount, scope);
+    }
+
+    @Override
+    public WriteLimits writeLimits(String mount, EntryPath path) {
+        return call("writeLimits", mount, path);
     }
 
     @Override

@@ -99,6 +99,7 @@ import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.api.WriteLimits;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -430,6 +431,9 @@ final class RpcScenarios {
         all.add(scenario(Rpc.LIST_MOUNTS, call("mounts"), List.of(mount, retired), NamespaceClient::mounts));
         Quota quota = new Quota(MOUNT, ROOT, 1, 2, 3, 4);
         all.add(scenario(Rpc.GET_QUOTA_USAGE, call("quota", MOUNT, ROOT), quota, c -> c.quota(MOUNT, ROOT)));
+        all.add(scenario(Rpc.GET_WRITE_LIMITS, call("writeLimits", MOUNT, EntryPath.of("/a/b")),
+                new WriteLimits(5, List.of(new WriteLimits.Limit(ROOT, 9), new WriteLimits.Limit(-8, 7))),
+                c -> c.writeLimits(MOUNT, EntryPath.of("/a/b"))));
         all.add(scenario(Rpc.SET_QUOTA, call("setQuota", MOUNT, ROOT, 1L, 2L), quota,
                 c -> c.setQuota(MOUNT, ROOT, 1, 2)));
         all.add(scenario(Rpc.LIST_QUOTAS, call("quotas", MOUNT), List.of(quota, quota), c -> c.quotas(MOUNT)));

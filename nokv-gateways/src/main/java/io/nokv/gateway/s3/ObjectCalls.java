@@ -136,11 +136,10 @@ final class ObjectCalls {
     }
 
     void putPart(Answer answer, Request request, PayloadBody body) throws IOException {
-        Uploads.Open upload = uploads.find(request);
+        Uploads.Open upload = uploads.findForPart(request, body);
         int number = Uploads.partNumber(request);
-        try (ObjectData data = ObjectData.receive(objects, body.storing(upload.algorithm()), 0,
-                () -> uploads.limitByQuotas(request, body))) {
-            uploads.put(upload, number, data);
+        try (ObjectData data = ObjectData.receive(objects, body.storing(upload.algorithm()), 0, () -> {})) {
+            uploads.put(upload, request.bucket(), number, data);
             acknowledge(answer, data);
         }
     }
@@ -163,7 +162,7 @@ final class ObjectCalls {
         }
         try (ObjectData data = ObjectData.copyPart(objects, source, from, to, upload.algorithm(),
                 bytes -> uploads.limitByQuotas(request, bytes))) {
-            answer.xml(copyResult("CopyPartResult", uploads.put(upload, number, data), data));
+            answer.xml(copyResult("CopyPartResult", uploads.put(upload, request.bucket(), number, data), data));
         }
     }
 

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.DryRun;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -28,7 +29,6 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -107,7 +107,7 @@ final class Objects {
     }
 
     /** Returns the absolute path of a key, or of the bucket for an empty one. */
-    private EntryPath path(String bucket, String key) {
+    EntryPath path(String bucket, String key) {
         SnapshotBucket served = snapshots.get(bucket);
         byte[] top = served == null
                 ? Bytes.concat(new byte[]{'/'}, bucketName(bucket).bytes())
@@ -176,7 +176,7 @@ final class Objects {
         Change sibling = creation(steps, bucket, new ObjectKey(names, false));
         steps.add(sibling);
         try {
-            dryRun(steps, sibling.path());
+            DryRun.run(namespace, mount, steps, sibling.path());
         } catch (NamespaceException e) {
             if (needsParents(e, sibling.parents() == null)) {
                 requireWritable(bucket, key);
@@ -188,30 +188,7 @@ final class Objects {
 
     /** Returns whether the user may make a change of the entry at {@code path}, without making it. */
     boolean mayApply(Mutation change, EntryPath path) {
-        try {
-            if (isOfUser) {
-                dryRun(new ArrayList<>(List.of(change)), path);
-            }
-            return true;
-        } catch (NamespaceException e) {
-            if (RetryPolicy.isTemporary(e.reason())) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /** Runs steps and rolls them back, by two contradictory conditions on a path. */
-    private void dryRun(List<Operation> steps, EntryPath path) {
-        steps.add(new Query.Require(mount, Condition.absent().of(path)));
-        steps.add(new Query.Require(mount, Condition.exists().of(path)));
-        try {
-            namespace.transact(steps, null);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.CONDITION_FAILED) {
-                throw e;
-            }
-        }
+        return !isOfUser || DryRun.mayApply(namespace, mount, change, path);
     }
 
     // ---- reads --------------------------------------------------------------------------------------------------

@@ -90,6 +90,11 @@ final class PayloadBody extends FilterInputStream {
         requireFits(expectedLength);
     }
 
+    /** Returns whether the source of the limit has not been needed yet. */
+    boolean isLimitPending() {
+        return pendingLimit != null;
+    }
+
     private void requireFits(long bytes) {
         if (pendingLimit != null && bytes > MAX_UNLIMITED_BYTES) {
             maxBytes = pendingLimit.getAsLong();

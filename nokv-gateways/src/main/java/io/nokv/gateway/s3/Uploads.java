@@ -3,6 +3,7 @@ package io.nokv.gateway.s3;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
@@ -17,6 +18,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.UploadHeaders;
@@ -99,7 +101,7 @@ final class Uploads {
 
     /** Makes a large body fail as soon as it exceeds a quota of its object, so that it cannot fill the blob store before its commit is rejected. */
     void limitByQuotas(Request request, PayloadBody body) {
-        body.limit(() -> UploadScope.maxObjectBytes(objects, user, request));
+        body.limit(() -> UploadScope.limits(objects, user, request).maxBytes());
     }
 
     /** Begins an upload, and returns its id. */
@@ -144,14 +146,31 @@ final class Uploads {
     /** @throws S3Exception NO_SUCH_UPLOAD */
     Open find(Request request) {
         user.requireWritable(request.bucket(), request.key());
+        Open upload = read(request);
+        if (!UploadScope.of(upload.xattrs).isIn(objects.findBucket(request.bucket(), 0))) {
+            throw noSuchUpload(upload.id);
+        }
+        return upload;
+    }
+
+    /** Returns the upload of a part, and limits the part's body. The commit of {@link #put} checks the upload's bucket. */
+    Open findForPart(Request request, PayloadBody body) {
+        limitByQuotas(request, body);
+        // The call for the limit checks the user's rights too.
+        if (body.isLimitPending()) {
+            user.requireWritable(request.bucket(), request.key());
+        }
+        return read(request);
+    }
+
+    private Open read(Request request) {
         String id = request.query().getOrDefault("uploadId", "");
         try {
             UploadArea area = UploadArea.of(user, request, id);
             if (area != null) {
                 Stat stat = namespace.stat(mount, area.path(id), Set.of(Stat.Part.XATTRS), 0);
                 if (stat.xattrs().stream().anyMatch(xattr -> xattr.name().equals(TARGET)
-                        && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))
-                        && UploadScope.of(stat.xattrs()).isIn(objects.findBucket(request.bucket(), 0))) {
+                        && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))) {
                     return new Open(area, id, stat.entry().inode(), stat.xattrs(), stat.version());
                 }
             }
@@ -176,14 +195,18 @@ final class Uploads {
     }
 
     /** Stores a part in place of one with the same number, and returns its attributes. */
-    Attributes put(Open upload, int number, ObjectData data) {
+    Attributes put(Open upload, String bucket, int number, ObjectData data) {
+        UploadScope scope = UploadScope.of(upload.xattrs);
         List<Operation> steps = new ArrayList<>();
+        if (scope.bucket() != 0) {
+            steps.add(new Query.Require(mount, Condition.inode(scope.bucket()).of(objects.path(bucket, ""))));
+        }
         steps.add(new MayFail(new Mutation.Unlink(mount, upload.directory, name(number))));
         steps.add(new Mutation.Create(mount, upload.directory, name(number), NewInode.file(0600)));
-        steps.addAll(MountContents.replace(mount, Mutation.resultOf(1), data.content()));
-        objects.addXattrs(steps, Mutation.resultOf(1), data.xattrs());
+        long file = Mutation.resultOf(steps.size() - 1);
+        steps.addAll(MountContents.replace(mount, file, data.content()));
+        objects.addXattrs(steps, file, data.xattrs());
         try {
-            UploadScope scope = UploadScope.of(upload.xattrs);
             if (!scope.quotas().isEmpty()) {
                 StoredObject replaced = objects.stat(EntryPath.below(upload.directory, name(number).bytes()), 0);
                 scope.requireRoom(objects, upload.area,
@@ -193,7 +216,7 @@ final class Uploads {
             data.published();
             return part;
         } catch (NamespaceException e) {
-            throw e.reason() == Reason.NOT_FOUND ? noSuchUpload(upload.id) : e;
+            throw e.reason() == Reason.NOT_FOUND || e.reason() == Reason.CONDITION_FAILED ? noSuchUpload(upload.id) : e;
         }
     }
 

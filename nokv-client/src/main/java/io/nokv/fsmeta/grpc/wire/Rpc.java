@@ -8,6 +8,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsRequest;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
 import java.util.List;
@@ -267,6 +269,11 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getGetQuotaUsageMethod(), Kind.READ, 1, CallCase.GET_QUOTA_USAGE,
             PipelineCall.Builder::setGetQuotaUsage, PipelineCall::getGetQuotaUsage, ReplyCase.QUOTA,
             PipelineReply.Builder::setQuota, PipelineReply::getQuota);
+
+    public static final Rpc<GetWriteLimitsRequest, GetWriteLimitsResponse> GET_WRITE_LIMITS = new Rpc<>(
+            FSMetadataGrpc.getGetWriteLimitsMethod(), Kind.READ, 1, CallCase.GET_WRITE_LIMITS,
+            PipelineCall.Builder::setGetWriteLimits, PipelineCall::getGetWriteLimits, ReplyCase.WRITE_LIMITS,
+            PipelineReply.Builder::setWriteLimits, PipelineReply::getWriteLimits);
 
     public static final Rpc<SetQuotaRequest, QuotaInfo> SET_QUOTA = new Rpc<>(FSMetadataGrpc.getSetQuotaMethod(),
             Kind.ADMIN, 1, CallCase.SET_QUOTA, PipelineCall.Builder::setSetQuota, PipelineCall::getSetQuota,
@@ -582,6 +589,7 @@ public final class Rpc<Q, R> {
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             LIST_BLOBS, MOVE_BLOBS, BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,
+            GET_WRITE_LIMITS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
             CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES, FIND_IDENTITIES,
             SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT_SUBTREE, LIST_SNAPSHOTS, SET_SNAPSHOT_SCHEDULE, LIST_SNAPSHOT_SCHEDULES,

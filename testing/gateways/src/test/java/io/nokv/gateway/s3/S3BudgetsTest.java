@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.sync.RequestBody;
 
 /** The calls, syncs and blob requests of signed S3 requests. */
 @Tag(Tier.SYSTEM)
@@ -71,6 +73,18 @@ class S3BudgetsTest {
         t.bucket(bucket, "a/b/c/");
         assertEquals(new Cost(putCalls, 1, 0, blobs), cost(i -> t.put(bucket, "a/b/c/" + i, text)));
         assertEquals(new Cost(1, 0, blobs, 0), cost(i -> assertEquals(text, t.get(bucket, "a/b/c/" + i))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5_000, 9 << 20})
+    void aPartTakesThreeCalls(int bytes) {
+        String bucket = "part" + bytes;
+        t.bucket(bucket, "a/b/c/");
+        String id = t.s3.createMultipartUpload(begin -> begin.bucket(bucket).key("a/b/c/d")).uploadId();
+        RequestBody body = RequestBody.fromBytes(new byte[bytes]);
+        assertEquals(3,
+                cost(i -> t.s3.uploadPart(part -> part.bucket(bucket).key("a/b/c/d").uploadId(id).partNumber(i + 1),
+                        body)).calls);
     }
 
     @Test

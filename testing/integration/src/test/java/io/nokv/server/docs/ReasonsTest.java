@@ -337,6 +337,9 @@ class ReasonsTest {
             }
             stagePatches(mount);
             note("GetMount", () -> namespace.mount(mount));
+            for (String path : List.of("/f", "/f/below", "/q/new/new")) {
+                note("GetWriteLimits", () -> namespace.writeLimits(mount, EntryPath.of(path)));
+            }
             note("ListQuotas", () -> namespace.quotas(mount));
             note("ListSnapshots", () -> namespace.snapshots(mount));
             note("ListDrafts", () -> namespace.drafts().list(mount));
