@@ -43,8 +43,8 @@ public final class WriteLimitSearch {
     }
 
     private void requireWritable() {
-        byte[] name = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
-        EntryPath sibling = EntryPath.of(Bytes.concat(path.parent().bytes(), name)).with(EntryPath.Symlinks.NONE);
+        String name = UUID.randomUUID().toString();
+        EntryPath sibling = EntryPath.of(Bytes.concat(path.parent().bytes(), name.getBytes(StandardCharsets.UTF_8))).with(EntryPath.Symlinks.NONE);
         try {
             DryRun.run(writer, mount, List.of(
                     Change.create(mount, sibling, NewInode.file(0644)).creatingParents(NewInode.directory(0755))),
@@ -52,7 +52,8 @@ public final class WriteLimitSearch {
         } catch (NamespaceException e) {
             // A full quota must not prevent a replacement.
             if (e.reason() != Reason.QUOTA_EXCEEDED) {
-                throw e;
+                throw new NamespaceException(e.reason(),
+                        String.valueOf(e.getMessage()).replace(name, String.valueOf(path.name())), e);
             }
         }
     }
