@@ -345,6 +345,31 @@ class ScanInvariantsTest {
         assertEquals("/other/secret", sql("ada", "SELECT path FROM nokv.kept_attributes"));
     }
 
+    @Test
+    void aRestoredBackupHasTheFacts() throws Exception {
+        shell("mkdir -p a/out b; touch a/f b/g");
+        importTree("a");
+        importTree("b");
+        sql("UPDATE files SET xattrs = jsonb_build_object('user.label', 'kept') WHERE name = 'f'");
+        createUsers();
+        sql("GRANT SELECT ON DIRECTORY '/out' TO ada");
+        shell("mv a/f a/out .; mkdir a/out");
+        importDeleting("a");
+        server.close();
+        String backups = directory.resolve("backups").toString();
+        CapturedRun.of("backup", backups, "--data", directory.resolve("data").toString()).expect(0);
+        CapturedRun.of("restore", backups, "--data", directory.resolve("restored").toString()).expect(0);
+        server = LocalServer.start(directory.resolve("restored"));
+        namespace = server.database().namespace();
+
+        assertEquals("ada", sql("SELECT grantee FROM GRANTS() WHERE suspended"));
+        shell("rmdir a/out; mv f out a");
+        importDeleting("a");
+        assertEquals("/f /g", sql(FILES));
+        assertEquals("/out|f", sql("SELECT name, suspended FROM GRANTS() WHERE kind = 'DIRECTORY'"));
+        assertEquals("kept", sql("SELECT xattrs ->> 'user.label' FROM files WHERE name = 'f'"));
+    }
+
     private void stopFollower() throws SQLException {
         sql("SELECT drop_source('/')");
         follower.orTimeout(1, TimeUnit.MINUTES).join();

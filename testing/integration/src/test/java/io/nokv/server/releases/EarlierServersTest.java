@@ -58,6 +58,26 @@ final class EarlierServersTest {
     }
 
     @Test
+    void anImportOfEitherReleaseMirrorsATreeOnTheOtherServer() throws Exception {
+        Release release = Release.of("0.7.0");
+        Path source = Files.createDirectory(directory.resolve("source"));
+        Files.writeString(Files.createDirectory(source.resolve("sub")).resolve("stays"), "a");
+        try (ReleasedServer earlier = new ReleasedServer(release, directory); LocalServer current = LocalServer.start(directory.resolve("current"))) {
+            for (String address : List.of(earlier.endpoints().grpc(), current.grpcAddress())) {
+                String[] command = {"import", source.toString(), "--delete", "--addr", address};
+                Path first = Files.writeString(source.resolve("first"), "b");
+                CapturedRun.of(command).expect(0);
+                Path second = Files.move(first, source.resolve("sub/second"));
+                String summary = Release.output(release.command(List.of(command))).toString();
+                assertTrue(summary.contains("1 created") && summary.contains("1 deleted"), summary);
+                Files.delete(second);
+                summary = CapturedRun.of(command).expect(0).out();
+                assertTrue(summary.contains("0 created") && summary.contains("1 deleted"), summary);
+            }
+        }
+    }
+
+    @Test
     void aPullWorksWithoutHistoryMarks() throws Exception {
         Release release = Release.of("0.6.0");
         try (ReleasedServer server = new ReleasedServer(release, directory)) {
