@@ -8,6 +8,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsRequest;
+import io.nokv.proto.fsmeta.v1.GetWriteLimitsResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
 import java.util.List;
@@ -57,107 +59,82 @@ public final class Rpc<Q, R> {
     public static final Rpc<LookupRequest, LookupResponse> LOOKUP = new Rpc<>(FSMetadataGrpc.getLookupMethod(),
             Kind.POINT_READ, 1, CallCase.LOOKUP, PipelineCall.Builder::setLookup, PipelineCall::getLookup,
             ReplyCase.LOOKUP, PipelineReply.Builder::setLookup, PipelineReply::getLookup);
-
     public static final Rpc<LookupPathRequest, LookupResponse> LOOKUP_PATH = new Rpc<>(
             FSMetadataGrpc.getLookupPathMethod(), Kind.POINT_READ, 1, CallCase.LOOKUP_PATH,
             PipelineCall.Builder::setLookupPath, PipelineCall::getLookupPath, ReplyCase.LOOKUP,
             PipelineReply.Builder::setLookup, PipelineReply::getLookup);
-
     public static final Rpc<GetAttrRequest, GetAttrResponse> GET_ATTR = new Rpc<>(FSMetadataGrpc.getGetAttrMethod(),
             Kind.POINT_READ, 1, CallCase.GET_ATTR, PipelineCall.Builder::setGetAttr, PipelineCall::getGetAttr,
             ReplyCase.GET_ATTR, PipelineReply.Builder::setGetAttr, PipelineReply::getGetAttr);
-
     public static final Rpc<GetAttrRequest, LookupResponse> LOOKUP_INODE = new Rpc<>(
             FSMetadataGrpc.getLookupInodeMethod(), Kind.POINT_READ, 1, CallCase.LOOKUP_INODE,
             PipelineCall.Builder::setLookupInode, PipelineCall::getLookupInode, ReplyCase.LOOKUP,
             PipelineReply.Builder::setLookup, PipelineReply::getLookup);
-
     public static final Rpc<GetXattrRequest, GetXattrResponse> GET_XATTR = new Rpc<>(FSMetadataGrpc.getGetXattrMethod(),
             Kind.POINT_READ, 1, CallCase.GET_XATTR, PipelineCall.Builder::setGetXattr, PipelineCall::getGetXattr,
             ReplyCase.XATTR, PipelineReply.Builder::setXattr, PipelineReply::getXattr);
-
     public static final Rpc<ListXattrsRequest, ListXattrsResponse> LIST_XATTRS = new Rpc<>(
             FSMetadataGrpc.getListXattrsMethod(), Kind.READ, 1, CallCase.LIST_XATTRS,
             PipelineCall.Builder::setListXattrs, PipelineCall::getListXattrs, ReplyCase.XATTRS,
             PipelineReply.Builder::setXattrs, PipelineReply::getXattrs);
-
     public static final Rpc<ReadDirRequest, ReadDirResponse> READ_DIR = new Rpc<>(FSMetadataGrpc.getReadDirMethod(),
             Kind.READ, Namespace.MAX_PAGE, CallCase.READ_DIR, PipelineCall.Builder::setReadDir,
             PipelineCall::getReadDir, ReplyCase.READ_DIR, PipelineReply.Builder::setReadDir, PipelineReply::getReadDir);
-
     public static final Rpc<ReadDirRequest, ReadDirPlusResponse> READ_DIR_PLUS = new Rpc<>(
             FSMetadataGrpc.getReadDirPlusMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.READ_DIR_PLUS,
             PipelineCall.Builder::setReadDirPlus, PipelineCall::getReadDirPlus, ReplyCase.READ_DIR_PLUS,
             PipelineReply.Builder::setReadDirPlus, PipelineReply::getReadDirPlus);
-
     public static final Rpc<BatchLookupRequest, BatchLookupResponse> BATCH_LOOKUP = new Rpc<>(
             FSMetadataGrpc.getBatchLookupMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_LOOKUP,
             PipelineCall.Builder::setBatchLookup, PipelineCall::getBatchLookup, ReplyCase.BATCH_LOOKUP,
             PipelineReply.Builder::setBatchLookup, PipelineReply::getBatchLookup);
-
     public static final Rpc<BatchGetAttrRequest, BatchGetAttrResponse> BATCH_GET_ATTR = new Rpc<>(
             FSMetadataGrpc.getBatchGetAttrMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_GET_ATTR,
             PipelineCall.Builder::setBatchGetAttr, PipelineCall::getBatchGetAttr, ReplyCase.BATCH_GET_ATTR,
             PipelineReply.Builder::setBatchGetAttr, PipelineReply::getBatchGetAttr);
-
     public static final Rpc<DuRequest, DuResponse> DU = new Rpc<>(FSMetadataGrpc.getDuMethod(), Kind.READ, 1,
             CallCase.DU, PipelineCall.Builder::setDu, PipelineCall::getDu, ReplyCase.DU, PipelineReply.Builder::setDu,
             PipelineReply::getDu);
-
     public static final Rpc<BatchReadDirRequest, BatchReadDirResponse> BATCH_READ_DIR = new Rpc<>(
             FSMetadataGrpc.getBatchReadDirMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_READ_DIR,
             PipelineCall.Builder::setBatchReadDir, PipelineCall::getBatchReadDir, ReplyCase.BATCH_READ_DIR,
             PipelineReply.Builder::setBatchReadDir, PipelineReply::getBatchReadDir);
-
     public static final Rpc<ListSubtreeRequest, ListSubtreeResponse> LIST_SUBTREE = new Rpc<>(
             FSMetadataGrpc.getListSubtreeMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.LIST_SUBTREE,
             PipelineCall.Builder::setListSubtree, PipelineCall::getListSubtree, ReplyCase.SUBTREE,
             PipelineReply.Builder::setSubtree, PipelineReply::getSubtree);
-
     public static final Rpc<GetReadVersionRequest, GetReadVersionResponse> GET_READ_VERSION = new Rpc<>(
             FSMetadataGrpc.getGetReadVersionMethod(), Kind.POINT_READ, 1, CallCase.GET_READ_VERSION,
             PipelineCall.Builder::setGetReadVersion, PipelineCall::getGetReadVersion, ReplyCase.READ_VERSION,
             PipelineReply.Builder::setReadVersion, PipelineReply::getReadVersion);
-
     public static final Rpc<CreateRequest, MutationResponse> CREATE = change(FSMetadataGrpc.getCreateMethod(),
             CallCase.CREATE, PipelineCall.Builder::setCreate, PipelineCall::getCreate);
-
     public static final Rpc<SymlinkRequest, MutationResponse> SYMLINK = change(FSMetadataGrpc.getSymlinkMethod(),
             CallCase.SYMLINK, PipelineCall.Builder::setSymlink, PipelineCall::getSymlink);
-
     public static final Rpc<SetAttrRequest, MutationResponse> SET_ATTR = change(FSMetadataGrpc.getSetAttrMethod(),
             CallCase.SET_ATTR, PipelineCall.Builder::setSetAttr, PipelineCall::getSetAttr);
-
     public static final Rpc<SetXattrRequest, MutationResponse> SET_XATTR = change(FSMetadataGrpc.getSetXattrMethod(),
             CallCase.SET_XATTR, PipelineCall.Builder::setSetXattr, PipelineCall::getSetXattr);
-
     public static final Rpc<RemoveXattrRequest, MutationResponse> REMOVE_XATTR = change(
             FSMetadataGrpc.getRemoveXattrMethod(), CallCase.REMOVE_XATTR, PipelineCall.Builder::setRemoveXattr,
             PipelineCall::getRemoveXattr);
-
     public static final Rpc<LinkRequest, MutationResponse> LINK = change(FSMetadataGrpc.getLinkMethod(), CallCase.LINK,
             PipelineCall.Builder::setLink, PipelineCall::getLink);
-
     public static final Rpc<UnlinkRequest, MutationResponse> UNLINK = change(FSMetadataGrpc.getUnlinkMethod(),
             CallCase.UNLINK, PipelineCall.Builder::setUnlink, PipelineCall::getUnlink);
-
     public static final Rpc<RemoveDirRequest, MutationResponse> REMOVE_DIR = change(FSMetadataGrpc.getRemoveDirMethod(),
             CallCase.REMOVE_DIR, PipelineCall.Builder::setRemoveDir, PipelineCall::getRemoveDir);
-
     public static final Rpc<RemoveSubtreeRequest, MutationResponse> REMOVE_SUBTREE = change(
             FSMetadataGrpc.getRemoveSubtreeMethod(), CallCase.REMOVE_SUBTREE, PipelineCall.Builder::setRemoveSubtree,
             PipelineCall::getRemoveSubtree);
     public static final Rpc<RenameRequest, MutationResponse> RENAME = change(FSMetadataGrpc.getRenameMethod(),
             CallCase.RENAME, PipelineCall.Builder::setRename, PipelineCall::getRename);
-
     public static final Rpc<RenameRequest, MutationResponse> RENAME_SUBTREE = change(
             FSMetadataGrpc.getRenameSubtreeMethod(), CallCase.RENAME_SUBTREE, PipelineCall.Builder::setRenameSubtree,
             PipelineCall::getRenameSubtree);
-
     public static final Rpc<TransactRequest, TransactResponse> TRANSACT = new Rpc<>(FSMetadataGrpc.getTransactMethod(),
             Kind.CHANGE, MAX_STEPS, CallCase.TRANSACT, PipelineCall.Builder::setTransact, PipelineCall::getTransact,
             ReplyCase.TRANSACT, PipelineReply.Builder::setTransact, PipelineReply::getTransact);
-
     public static final Rpc<ApplyRequest, MutationResponse> APPLY = change(FSMetadataGrpc.getApplyMethod(),
             CallCase.APPLY, PipelineCall.Builder::setApply, PipelineCall::getApply);
     public static final Rpc<StatRequest, StatResponse> STAT = new Rpc<>(FSMetadataGrpc.getStatMethod(), Kind.READ, 1,
@@ -167,12 +144,10 @@ public final class Rpc<Q, R> {
             Kind.READ, Namespace.MAX_PAGE, CallCase.LIST_PATH, PipelineCall.Builder::setListPath,
             PipelineCall::getListPath, ReplyCase.LIST_PATH, PipelineReply.Builder::setListPath,
             PipelineReply::getListPath);
-
     public static final Rpc<SyncRequest, SyncResponse> SYNC = new Rpc<>(FSMetadataGrpc.getSyncMethod(), Kind.IDEMPOTENT,
             1,
             CallCase.SYNC, PipelineCall.Builder::setSync, PipelineCall::getSync, ReplyCase.SYNC,
             PipelineReply.Builder::setSync, PipelineReply::getSync);
-
     public static final Rpc<WriteContentRequest, MutationResponse> WRITE_CONTENT = change(
             FSMetadataGrpc.getWriteContentMethod(), CallCase.WRITE_CONTENT, PipelineCall.Builder::setWriteContent,
             PipelineCall::getWriteContent);
@@ -205,22 +180,18 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getBeginHoldMethod(), Kind.IDEMPOTENT, 1, CallCase.BEGIN_HOLD,
             PipelineCall.Builder::setBeginHold, PipelineCall::getBeginHold, ReplyCase.HOLD,
             PipelineReply.Builder::setHold, PipelineReply::getHold);
-
     public static final Rpc<FinishHoldRequest, HoldInfo> FINISH_HOLD = new Rpc<>(
             FSMetadataGrpc.getFinishHoldMethod(), Kind.IDEMPOTENT, 1, CallCase.FINISH_HOLD,
             PipelineCall.Builder::setFinishHold, PipelineCall::getFinishHold, ReplyCase.HOLD,
             PipelineReply.Builder::setHold, PipelineReply::getHold);
-
     public static final Rpc<ListHoldsRequest, ListHoldsResponse> LIST_HOLDS = new Rpc<>(
             FSMetadataGrpc.getListHoldsMethod(), Kind.READ, 1, CallCase.LIST_HOLDS,
             PipelineCall.Builder::setListHolds, PipelineCall::getListHolds, ReplyCase.HOLDS,
             PipelineReply.Builder::setHolds, PipelineReply::getHolds);
-
     public static final Rpc<DropHoldRequest, BlobsResponse> DROP_HOLD = new Rpc<>(
             FSMetadataGrpc.getDropHoldMethod(), Kind.IDEMPOTENT, 1, CallCase.DROP_HOLD,
             PipelineCall.Builder::setDropHold, PipelineCall::getDropHold, ReplyCase.BLOBS,
             PipelineReply.Builder::setBlobs, PipelineReply::getBlobs);
-
     public static final Rpc<BlobsRequest, BlobsResponse> ACKNOWLEDGE_BLOBS = new Rpc<>(
             FSMetadataGrpc.getAcknowledgeBlobsMethod(), Kind.IDEMPOTENT, Namespace.MAX_PAGE, CallCase.ACKNOWLEDGE_BLOBS,
             PipelineCall.Builder::setAcknowledgeBlobs, PipelineCall::getAcknowledgeBlobs, ReplyCase.BLOBS,
@@ -247,36 +218,32 @@ public final class Rpc<Q, R> {
     public static final Rpc<SetMountOptionRequest, MountInfo> SET_MOUNT_OPTION = mount(
             FSMetadataGrpc.getSetMountOptionMethod(), Kind.IDEMPOTENT, CallCase.SET_MOUNT_OPTION,
             PipelineCall.Builder::setSetMountOption, PipelineCall::getSetMountOption);
-
     public static final Rpc<RegisterMountRequest, MountInfo> REGISTER_MOUNT = mount(
             FSMetadataGrpc.getRegisterMountMethod(), Kind.ADMIN, CallCase.REGISTER_MOUNT,
             PipelineCall.Builder::setRegisterMount, PipelineCall::getRegisterMount);
-
     public static final Rpc<RetireMountRequest, MountInfo> RETIRE_MOUNT = mount(FSMetadataGrpc.getRetireMountMethod(),
             Kind.ADMIN, CallCase.RETIRE_MOUNT, PipelineCall.Builder::setRetireMount, PipelineCall::getRetireMount);
-
     public static final Rpc<GetMountRequest, MountInfo> GET_MOUNT = mount(FSMetadataGrpc.getGetMountMethod(),
             Kind.POINT_READ, CallCase.GET_MOUNT, PipelineCall.Builder::setGetMount, PipelineCall::getGetMount);
-
     public static final Rpc<ListMountsRequest, ListMountsResponse> LIST_MOUNTS = new Rpc<>(
             FSMetadataGrpc.getListMountsMethod(), Kind.READ, 1, CallCase.LIST_MOUNTS,
             PipelineCall.Builder::setListMounts, PipelineCall::getListMounts, ReplyCase.MOUNTS,
             PipelineReply.Builder::setMounts, PipelineReply::getMounts);
-
     public static final Rpc<GetQuotaUsageRequest, QuotaInfo> GET_QUOTA_USAGE = new Rpc<>(
             FSMetadataGrpc.getGetQuotaUsageMethod(), Kind.READ, 1, CallCase.GET_QUOTA_USAGE,
             PipelineCall.Builder::setGetQuotaUsage, PipelineCall::getGetQuotaUsage, ReplyCase.QUOTA,
             PipelineReply.Builder::setQuota, PipelineReply::getQuota);
-
+    public static final Rpc<GetWriteLimitsRequest, GetWriteLimitsResponse> GET_WRITE_LIMITS = new Rpc<>(
+            FSMetadataGrpc.getGetWriteLimitsMethod(), Kind.READ, 1, CallCase.GET_WRITE_LIMITS,
+            PipelineCall.Builder::setGetWriteLimits, PipelineCall::getGetWriteLimits, ReplyCase.WRITE_LIMITS,
+            PipelineReply.Builder::setWriteLimits, PipelineReply::getWriteLimits);
     public static final Rpc<SetQuotaRequest, QuotaInfo> SET_QUOTA = new Rpc<>(FSMetadataGrpc.getSetQuotaMethod(),
             Kind.ADMIN, 1, CallCase.SET_QUOTA, PipelineCall.Builder::setSetQuota, PipelineCall::getSetQuota,
             ReplyCase.QUOTA, PipelineReply.Builder::setQuota, PipelineReply::getQuota);
-
     public static final Rpc<ListQuotasRequest, ListQuotasResponse> LIST_QUOTAS = new Rpc<>(
             FSMetadataGrpc.getListQuotasMethod(), Kind.READ, 1, CallCase.LIST_QUOTAS,
             PipelineCall.Builder::setListQuotas, PipelineCall::getListQuotas, ReplyCase.QUOTAS,
             PipelineReply.Builder::setQuotas, PipelineReply::getQuotas);
-
     public static final Rpc<GetCapabilitiesRequest, GetCapabilitiesResponse> GET_CAPABILITIES = new Rpc<>(
             FSMetadataGrpc.getGetCapabilitiesMethod(), Kind.READ, 1, CallCase.GET_CAPABILITIES,
             PipelineCall.Builder::setGetCapabilities, PipelineCall::getGetCapabilities, ReplyCase.CAPABILITIES,
@@ -292,76 +259,61 @@ public final class Rpc<Q, R> {
     public static final Rpc<PurgeMountRequest, MountInfo> PURGE_MOUNT = new Rpc<>(FSMetadataGrpc.getPurgeMountMethod(),
             Kind.IDEMPOTENT, 1, CallCase.PURGE_MOUNT, PipelineCall.Builder::setPurgeMount, PipelineCall::getPurgeMount,
             ReplyCase.MOUNT, PipelineReply.Builder::setMount, PipelineReply::getMount);
-
     public static final Rpc<ChangeAuthorityRequest, AuthorityInfo> CHANGE_AUTHORITY = new Rpc<>(
             FSMetadataGrpc.getChangeAuthorityMethod(), Kind.ADMIN, 1, CallCase.CHANGE_AUTHORITY,
             PipelineCall.Builder::setChangeAuthority, PipelineCall::getChangeAuthority, ReplyCase.AUTHORITY,
             PipelineReply.Builder::setAuthority, PipelineReply::getAuthority);
-
     public static final Rpc<ListAuthoritiesRequest, ListAuthoritiesResponse> LIST_AUTHORITIES = new Rpc<>(
             FSMetadataGrpc.getListAuthoritiesMethod(), Kind.READ, 1, CallCase.LIST_AUTHORITIES,
             PipelineCall.Builder::setListAuthorities, PipelineCall::getListAuthorities, ReplyCase.AUTHORITIES,
             PipelineReply.Builder::setAuthorities, PipelineReply::getAuthorities);
-
     public static final Rpc<ChangeSourceRequest, SourceInfo> CHANGE_SOURCE = new Rpc<>(
             FSMetadataGrpc.getChangeSourceMethod(), Kind.ADMIN, 1, CallCase.CHANGE_SOURCE,
             PipelineCall.Builder::setChangeSource, PipelineCall::getChangeSource, ReplyCase.SOURCE,
             PipelineReply.Builder::setSource, PipelineReply::getSource);
-
     public static final Rpc<ListSourcesRequest, ListSourcesResponse> LIST_SOURCES = new Rpc<>(
             FSMetadataGrpc.getListSourcesMethod(), Kind.READ, 1, CallCase.LIST_SOURCES,
             PipelineCall.Builder::setListSources, PipelineCall::getListSources, ReplyCase.SOURCES,
             PipelineReply.Builder::setSources, PipelineReply::getSources);
-
     public static final Rpc<FindIdentitiesRequest, FindIdentitiesResponse> FIND_IDENTITIES = new Rpc<>(
             FSMetadataGrpc.getFindIdentitiesMethod(), Kind.READ, 1, CallCase.FIND_IDENTITIES,
             PipelineCall.Builder::setFindIdentities, PipelineCall::getFindIdentities, ReplyCase.IDENTITIES,
             PipelineReply.Builder::setIdentities, PipelineReply::getIdentities);
-
     public static final Rpc<RecordScanRequest, RecordScanResponse> RECORD_SCAN = new Rpc<>(
             FSMetadataGrpc.getRecordScanMethod(), Kind.IDEMPOTENT, 1, CallCase.RECORD_SCAN,
             PipelineCall.Builder::setRecordScan, PipelineCall::getRecordScan, ReplyCase.SCAN_STATUS,
             PipelineReply.Builder::setScanStatus, PipelineReply::getScanStatus);
-
     public static final Rpc<ListSourcesRequest, ListImportsResponse> LIST_IMPORTS = new Rpc<>(
             FSMetadataGrpc.getListImportsMethod(), Kind.READ, 1, CallCase.LIST_IMPORTS,
             PipelineCall.Builder::setListImports, PipelineCall::getListImports, ReplyCase.IMPORTS,
             PipelineReply.Builder::setImports, PipelineReply::getImports);
-
     public static final Rpc<ListKeptAttributesRequest, ListKeptAttributesResponse> LIST_KEPT_ATTRIBUTES = new Rpc<>(
             FSMetadataGrpc.getListKeptAttributesMethod(), Kind.READ, 1, CallCase.LIST_KEPT_ATTRIBUTES,
             PipelineCall.Builder::setListKeptAttributes, PipelineCall::getListKeptAttributes, ReplyCase.KEPT_ATTRIBUTES,
             PipelineReply.Builder::setKeptAttributes, PipelineReply::getKeptAttributes);
-
     public static final Rpc<CreateIndexRequest, IndexInfo> CREATE_INDEX = new Rpc<>(
             FSMetadataGrpc.getCreateIndexMethod(), Kind.ADMIN, 1, CallCase.CREATE_INDEX,
             PipelineCall.Builder::setCreateIndex, PipelineCall::getCreateIndex, ReplyCase.INDEX,
             PipelineReply.Builder::setIndex, PipelineReply::getIndex);
-
     public static final Rpc<DropIndexRequest, IndexInfo> DROP_INDEX = new Rpc<>(FSMetadataGrpc.getDropIndexMethod(),
             Kind.ADMIN, 1, CallCase.DROP_INDEX, PipelineCall.Builder::setDropIndex, PipelineCall::getDropIndex,
             ReplyCase.INDEX, PipelineReply.Builder::setIndex, PipelineReply::getIndex);
-
     public static final Rpc<ListIndexesRequest, ListIndexesResponse> LIST_INDEXES = new Rpc<>(
             FSMetadataGrpc.getListIndexesMethod(), Kind.READ, 1, CallCase.LIST_INDEXES,
             PipelineCall.Builder::setListIndexes, PipelineCall::getListIndexes, ReplyCase.INDEXES,
             PipelineReply.Builder::setIndexes, PipelineReply::getIndexes);
-
     public static final Rpc<FindByXattrRequest, FindByXattrResponse> FIND_BY_XATTR = new Rpc<>(
             FSMetadataGrpc.getFindByXattrMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.FIND_BY_XATTR,
             PipelineCall.Builder::setFindByXattr, PipelineCall::getFindByXattr, ReplyCase.FOUND,
             PipelineReply.Builder::setFound, PipelineReply::getFound);
-
     public static final Rpc<SnapshotSubtreeRequest, SnapshotDetails> SNAPSHOT_SUBTREE = new Rpc<>(
             FSMetadataGrpc.getSnapshotSubtreeMethod(), Kind.ADMIN, 1, CallCase.SNAPSHOT_SUBTREE,
             PipelineCall.Builder::setSnapshotSubtree, PipelineCall::getSnapshotSubtree, ReplyCase.SNAPSHOT,
             PipelineReply.Builder::setSnapshot, PipelineReply::getSnapshot);
-
     public static final Rpc<RetireSnapshotSubtreeRequest, SnapshotDetails> RETIRE_SNAPSHOT_SUBTREE = new Rpc<>(
             FSMetadataGrpc.getRetireSnapshotSubtreeMethod(), Kind.ADMIN, 1, CallCase.RETIRE_SNAPSHOT_SUBTREE,
             PipelineCall.Builder::setRetireSnapshotSubtree, PipelineCall::getRetireSnapshotSubtree, ReplyCase.SNAPSHOT,
             PipelineReply.Builder::setSnapshot, PipelineReply::getSnapshot);
-
     public static final Rpc<CreateFixedSnapshotRequest, SnapshotDetails> CREATE_FIXED_SNAPSHOT = new Rpc<>(
             FSMetadataGrpc.getCreateFixedSnapshotMethod(), Kind.ADMIN, 1, CallCase.CREATE_FIXED_SNAPSHOT,
             PipelineCall.Builder::setCreateFixedSnapshot, PipelineCall::getCreateFixedSnapshot, ReplyCase.SNAPSHOT,
@@ -374,12 +326,10 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getMeasureSnapshotBlobsMethod(), Kind.READ, 1, CallCase.MEASURE_SNAPSHOT_BLOBS,
             PipelineCall.Builder::setMeasureSnapshotBlobs, PipelineCall::getMeasureSnapshotBlobs,
             ReplyCase.SNAPSHOT_SPACE, PipelineReply.Builder::setSnapshotSpace, PipelineReply::getSnapshotSpace);
-
     public static final Rpc<ListSnapshotsRequest, ListSnapshotsResponse> LIST_SNAPSHOTS = new Rpc<>(
             FSMetadataGrpc.getListSnapshotsMethod(), Kind.READ, 1, CallCase.LIST_SNAPSHOTS,
             PipelineCall.Builder::setListSnapshots, PipelineCall::getListSnapshots, ReplyCase.SNAPSHOTS,
             PipelineReply.Builder::setSnapshots, PipelineReply::getSnapshots);
-
     public static final Rpc<SetSnapshotScheduleRequest, SnapshotScheduleInfo> SET_SNAPSHOT_SCHEDULE = new Rpc<>(
             FSMetadataGrpc.getSetSnapshotScheduleMethod(), Kind.IDEMPOTENT, 1, CallCase.SET_SNAPSHOT_SCHEDULE,
             PipelineCall.Builder::setSetSnapshotSchedule, PipelineCall::getSetSnapshotSchedule,
@@ -414,7 +364,6 @@ public final class Rpc<Q, R> {
             PipelineReply.Builder::setBlobOwnership, PipelineReply::getBlobOwnership);
     public static final Rpc<OpenRequest, MutationResponse> OPEN = change(FSMetadataGrpc.getOpenMethod(), CallCase.OPEN,
             PipelineCall.Builder::setOpen, PipelineCall::getOpen);
-
     public static final Rpc<CloseRequest, MutationResponse> CLOSE = change(FSMetadataGrpc.getCloseMethod(),
             CallCase.CLOSE, PipelineCall.Builder::setClose, PipelineCall::getClose);
 
@@ -422,20 +371,16 @@ public final class Rpc<Q, R> {
     public static final Rpc<CreateSessionRequest, SessionInfo> CREATE_SESSION = session(
             FSMetadataGrpc.getCreateSessionMethod(), Kind.IDEMPOTENT, CallCase.CREATE_SESSION,
             PipelineCall.Builder::setCreateSession, PipelineCall::getCreateSession);
-
     public static final Rpc<RenewSessionRequest, SessionInfo> RENEW_SESSION = session(
             FSMetadataGrpc.getRenewSessionMethod(), Kind.IDEMPOTENT, CallCase.RENEW_SESSION,
             PipelineCall.Builder::setRenewSession, PipelineCall::getRenewSession);
-
     public static final Rpc<DestroySessionRequest, SessionInfo> DESTROY_SESSION = session(
             FSMetadataGrpc.getDestroySessionMethod(), Kind.ADMIN, CallCase.DESTROY_SESSION,
             PipelineCall.Builder::setDestroySession, PipelineCall::getDestroySession);
-
     public static final Rpc<ListSessionsRequest, ListSessionsResponse> LIST_SESSIONS = new Rpc<>(
             FSMetadataGrpc.getListSessionsMethod(), Kind.READ, 1, CallCase.LIST_SESSIONS,
             PipelineCall.Builder::setListSessions, PipelineCall::getListSessions, ReplyCase.SESSIONS,
             PipelineReply.Builder::setSessions, PipelineReply::getSessions);
-
     public static final Rpc<SetJournalRequest, JournalResponse> SET_JOURNAL = new Rpc<>(
             FSMetadataGrpc.getSetJournalMethod(), Kind.IDEMPOTENT, 1, CallCase.SET_JOURNAL,
             PipelineCall.Builder::setSetJournal, PipelineCall::getSetJournal, ReplyCase.JOURNAL,
@@ -476,11 +421,9 @@ public final class Rpc<Q, R> {
     public static final Rpc<SetLockRequest, SetLockResponse> SET_LOCK = new Rpc<>(FSMetadataGrpc.getSetLockMethod(),
             Kind.IDEMPOTENT, 1, CallCase.SET_LOCK, PipelineCall.Builder::setSetLock, PipelineCall::getSetLock,
             ReplyCase.SET_LOCK, PipelineReply.Builder::setSetLock, PipelineReply::getSetLock);
-
     public static final Rpc<GetLockRequest, GetLockResponse> GET_LOCK = new Rpc<>(FSMetadataGrpc.getGetLockMethod(),
             Kind.READ, 1, CallCase.GET_LOCK, PipelineCall.Builder::setGetLock, PipelineCall::getGetLock,
             ReplyCase.GET_LOCK, PipelineReply.Builder::setGetLock, PipelineReply::getGetLock);
-
     public static final Rpc<SnapshotDiffRequest, SnapshotDiffResponse> SNAPSHOT_DIFF = new Rpc<>(
             FSMetadataGrpc.getSnapshotDiffMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -506,36 +449,29 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getListDraftsMethod(), Kind.READ, 1, CallCase.LIST_DRAFTS,
             PipelineCall.Builder::setListDrafts, PipelineCall::getListDrafts, ReplyCase.DRAFTS,
             PipelineReply.Builder::setDrafts, PipelineReply::getDrafts);
-
     public static final Rpc<AttachDraftRequest, DraftDetails> ATTACH_DRAFT = new Rpc<>(
             FSMetadataGrpc.getAttachDraftMethod(),
             Kind.ADMIN, 1, CallCase.ATTACH_DRAFT, PipelineCall.Builder::setAttachDraft, PipelineCall::getAttachDraft,
             ReplyCase.DRAFT, PipelineReply.Builder::setDraft, PipelineReply::getDraft);
-
     public static final Rpc<DropDraftRequest, DraftDetails> DROP_DRAFT = new Rpc<>(FSMetadataGrpc.getDropDraftMethod(),
             Kind.ADMIN, 1, CallCase.DROP_DRAFT, PipelineCall.Builder::setDropDraft, PipelineCall::getDropDraft,
             ReplyCase.DRAFT, PipelineReply.Builder::setDraft, PipelineReply::getDraft);
-
     public static final Rpc<StagePatchRequest, StagePatchResponse> STAGE_PATCH = new Rpc<>(
             FSMetadataGrpc.getStagePatchMethod(), Kind.IDEMPOTENT, 1, CallCase.STAGE_PATCH,
             PipelineCall.Builder::setStagePatch, PipelineCall::getStagePatch, ReplyCase.STAGE_PATCH,
             PipelineReply.Builder::setStagePatch, PipelineReply::getStagePatch);
-
     public static final Rpc<ReadPatchRequest, ReadPatchResponse> READ_PATCH = new Rpc<>(
             FSMetadataGrpc.getReadPatchMethod(), Kind.READ, 1, CallCase.READ_PATCH,
             PipelineCall.Builder::setReadPatch, PipelineCall::getReadPatch, ReplyCase.READ_PATCH,
             PipelineReply.Builder::setReadPatch, PipelineReply::getReadPatch);
-
     public static final Rpc<MarkHistoryRequest, MountHistoryMark> MARK_HISTORY = new Rpc<>(
             FSMetadataGrpc.getMarkHistoryMethod(), Kind.IDEMPOTENT, 1, CallCase.MARK_HISTORY,
             PipelineCall.Builder::setMarkHistory, PipelineCall::getMarkHistory, ReplyCase.MARK_HISTORY,
             PipelineReply.Builder::setMarkHistory, PipelineReply::getMarkHistory);
-
     public static final Rpc<MountHistoryMark, CheckHistoryResponse> CHECK_HISTORY = new Rpc<>(
             FSMetadataGrpc.getCheckHistoryMethod(), Kind.POINT_READ, 1, CallCase.CHECK_HISTORY,
             PipelineCall.Builder::setCheckHistory, PipelineCall::getCheckHistory, ReplyCase.CHECK_HISTORY,
             PipelineReply.Builder::setCheckHistory, PipelineReply::getCheckHistory);
-
     public static final Rpc<PatchAttempt, PublishPatchResponse> PUBLISH_PATCH = new Rpc<>(
             FSMetadataGrpc.getPublishPatchMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -543,17 +479,14 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getRestoreTablesMethod(), Kind.ADMIN, 1, CallCase.RESTORE_TABLES,
             PipelineCall.Builder::setRestoreTables, PipelineCall::getRestoreTables, ReplyCase.RESTORED_TABLES,
             PipelineReply.Builder::setRestoredTables, PipelineReply::getRestoredTables);
-
     public static final Rpc<RestoreMountRequest, RestoreMountResponse> RESTORE_MOUNT = new Rpc<>(
             FSMetadataGrpc.getRestoreMountMethod(), Kind.ADMIN, 1, CallCase.RESTORE_MOUNT,
             PipelineCall.Builder::setRestoreMount, PipelineCall::getRestoreMount, ReplyCase.RESTORED_MOUNT,
             PipelineReply.Builder::setRestoredMount, PipelineReply::getRestoredMount);
-
     public static final Rpc<ListOwnedObjectsRequest, ListOwnedObjectsResponse> LIST_OWNED_OBJECTS = new Rpc<>(
             FSMetadataGrpc.getListOwnedObjectsMethod(), Kind.READ, 1, CallCase.LIST_OWNED_OBJECTS,
             PipelineCall.Builder::setListOwnedObjects, PipelineCall::getListOwnedObjects, ReplyCase.OWNED_OBJECTS,
             PipelineReply.Builder::setOwnedObjects, PipelineReply::getOwnedObjects);
-
     public static final Rpc<CheckUsageRequest, CheckUsageResponse> CHECK_USAGE = new Rpc<>(
             FSMetadataGrpc.getCheckUsageMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -597,6 +530,7 @@ public final class Rpc<Q, R> {
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             LIST_BLOBS, MOVE_BLOBS, BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,
+            GET_WRITE_LIMITS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
             CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES, FIND_IDENTITIES,
             RECORD_SCAN, LIST_IMPORTS, LIST_KEPT_ATTRIBUTES,

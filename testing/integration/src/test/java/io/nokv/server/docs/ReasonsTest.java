@@ -339,6 +339,9 @@ class ReasonsTest {
             }
             stagePatches(mount);
             note("GetMount", () -> namespace.mount(mount));
+            for (String path : List.of("/f", "/f/below", "/q/new/new")) {
+                note("GetWriteLimits", () -> namespace.writeLimits(mount, EntryPath.of(path)));
+            }
             note("ListQuotas", () -> namespace.quotas(mount));
             note("ListSnapshots", () -> namespace.snapshots(mount));
             note("ListDrafts", () -> namespace.drafts().list(mount));
@@ -367,10 +370,12 @@ class ReasonsTest {
             }
             note("ListSources", () -> namespace.sources().list(mount, 0));
             note("ListImports", () -> namespace.sources().imports(mount, 0));
-            note("ListKeptAttributes", () -> namespace.sources().kept(mount, new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0)));
+            note("ListKeptAttributes", () -> namespace.sources().kept(mount,
+                    new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0)));
             for (long inode : inodes) {
                 note("FindIdentities", () -> namespace.sources().find(mount, inode, List.of()));
-                note("RecordScan", () -> namespace.sources().scan(mount, inode, new ScanStep.Release(List.of(), List.of())));
+                note("RecordScan",
+                        () -> namespace.sources().scan(mount, inode, new ScanStep.Release(List.of(), List.of())));
                 for (SourceChange change : List.of(new SourceChange.Claim("a", "none", "f", 3_000),
                         new SourceChange.Claim("b", "none", "f", 3_000),
                         new SourceChange.Report(1, 0, 0, 0, "", "", false))) {

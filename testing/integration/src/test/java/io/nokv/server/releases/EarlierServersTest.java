@@ -14,9 +14,9 @@ import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,9 +50,30 @@ final class EarlierServersTest {
                     .toList();
             assertEquals(lines,
                     Release.output(
-                            Jvm.nokv().withMain(ReleasedCommands.class).command(lines).directory(directory.toFile())));
+                            ClassArchive.nokv().withMain(ReleasedCommands.class).command(lines)
+                                    .directory(directory.toFile())));
             assertFalse(CapturedRun.of("status", "--addr", at.grpc()).expect(0).out().contains("upgrade:"));
             assertCapabilities(at, Capability.SESSION_DIRECTORIES);
+        }
+    }
+
+    @Test
+    void anImportOfEitherReleaseMirrorsATreeOnTheOtherServer() throws Exception {
+        Release release = Release.of("0.7.0");
+        Path source = Files.createDirectory(directory.resolve("source"));
+        Files.writeString(Files.createDirectory(source.resolve("sub")).resolve("stays"), "a");
+        try (ReleasedServer earlier = new ReleasedServer(release, directory); LocalServer current = LocalServer.start(directory.resolve("current"))) {
+            for (String address : List.of(earlier.endpoints().grpc(), current.grpcAddress())) {
+                String[] command = {"import", source.toString(), "--delete", "--addr", address};
+                Path first = Files.writeString(source.resolve("first"), "b");
+                CapturedRun.of(command).expect(0);
+                Path second = Files.move(first, source.resolve("sub/second"));
+                String summary = Release.output(release.command(List.of(command))).toString();
+                assertTrue(summary.contains("1 created") && summary.contains("1 deleted"), summary);
+                Files.delete(second);
+                summary = CapturedRun.of(command).expect(0).out();
+                assertTrue(summary.contains("0 created") && summary.contains("1 deleted"), summary);
+            }
         }
     }
 
