@@ -44,7 +44,8 @@ public final class WriteLimitSearch {
 
     private void requireWritable() {
         String name = UUID.randomUUID().toString();
-        EntryPath sibling = EntryPath.of(Bytes.concat(path.parent().bytes(), name.getBytes(StandardCharsets.UTF_8))).with(EntryPath.Symlinks.NONE);
+        EntryPath sibling = EntryPath.of(Bytes.concat(path.parent().bytes(), name.getBytes(StandardCharsets.UTF_8)))
+                .with(EntryPath.Symlinks.NONE);
         try {
             DryRun.run(writer, mount, List.of(
                     Change.create(mount, sibling, NewInode.file(0644)).creatingParents(NewInode.directory(0755))),

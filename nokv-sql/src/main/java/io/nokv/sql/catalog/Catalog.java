@@ -121,6 +121,12 @@ public final class Catalog {
                 .anyMatch(each -> each.yieldsToViews() && each.tableName().equalsIgnoreCase(table)));
     }
 
+    /** Returns whether a name is that of a built-in table that {@linkplain NamespaceTable#yieldsToTables yields to users' tables}. */
+    public static boolean yields(String table) {
+        return Arrays.stream(NamespaceTable.values())
+                .anyMatch(each -> each.yieldsToTables() && each.tableName().equalsIgnoreCase(table));
+    }
+
     /** Returns whether no permanent table or stored view can have this name, even in PostgreSQL mode. */
     public static boolean isProtected(String table) {
         return FILE_TABLES.stream().anyMatch(table::equalsIgnoreCase) || SystemTable.find(null, table) != null;

@@ -252,6 +252,11 @@ public enum NamespaceTable {
         return compareTo(LOCKS) > 0;
     }
 
+    /** Returns whether any table or view of a user can have the name of this table, and then hides it. Release 0.7.0 let them take these names. */
+    public boolean yieldsToTables() {
+        return compareTo(IMPORTS) >= 0;
+    }
+
     /** How many leading columns are the primary key. */
     public int keyColumns() {
         return keyColumns;

@@ -27,6 +27,9 @@ public enum SearchPath {
 
     /** Returns whether a name means a built-in table even if a user's table has it too. */
     public boolean hidesTable(@Nullable String schema, String name) {
+        if (this == SHARED && (schema == null || schema.equalsIgnoreCase(Catalog.SCHEMA)) && Catalog.yields(name)) {
+            return false;
+        }
         if (schema != null) {
             return Catalog.has(schema, name);
         }

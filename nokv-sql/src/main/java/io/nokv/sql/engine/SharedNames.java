@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.relation.MountRelations;
@@ -34,7 +35,7 @@ final class SharedNames {
         String reader = Principals.name(Objects.requireNonNullElse(context.options().principal(), ""));
         User user = reader.isEmpty() ? null : users.find(reader);
         if ((user != null && user.id() == owner) || MountRelations.isTrusted(users, owner)
-                || isListed(name)) {
+                || isListed(name) || Catalog.yields(name)) {
             return true;
         }
         if (user == null || user.administrator()) {

@@ -1,6 +1,7 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.References;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,10 @@ final class Relations {
         }
         List<Relation> all = new ArrayList<>(BUILT_IN.all);
         List<Constraint> constraints = new ArrayList<>(BUILT_IN.constraints());
+        if (path == SearchPath.SHARED) {
+            Stream.concat(tables.stream().map(TableDefinition::name), views.stream().map(ViewDefinition::name))
+                    .filter(Catalog::yields).forEach(name -> hide(name, all, constraints));
+        }
         Oids oids = new Oids();
         for (IndexDefinition index : indexes) {
             Relation table = BUILT_IN.find(Schema.NOKV, index.table()).orElseThrow();
@@ -89,6 +95,13 @@ final class Relations {
         addForeignKeys(all, oids, constraints);
         temporary.tables().values().forEach(table -> addTable(Schema.PG_TEMP, table, types, oids, all, constraints));
         return new Relations(path, types, all, constraints);
+    }
+
+    /** Removes a built-in table of the schema {@code nokv}, with its key. */
+    private static void hide(String name, List<Relation> all, List<Constraint> constraints) {
+        long oid = BUILT_IN.find(Schema.NOKV, name).orElseThrow().oid();
+        all.removeIf(each -> each.oid() == oid || (each.index() != null && each.index().table().oid() == oid));
+        constraints.removeIf(each -> each.table().oid() == oid);
     }
 
     private static void addForeignKeys(List<Relation> all, Oids oids, List<Constraint> constraints) {

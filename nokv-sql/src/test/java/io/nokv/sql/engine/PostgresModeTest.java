@@ -65,6 +65,22 @@ final class PostgresModeTest {
     }
 
     @Test
+    void aTableOfAnEarlierReleaseKeepsANameThatIsNowBuiltIn() {
+        check("0", "SELECT count(*) FROM imports");
+        execute("CREATE USER root SUPERUSER", "CREATE USER ada", "CREATE TABLE imports (tons int PRIMARY KEY)",
+                "INSERT INTO imports VALUES (7)",
+                "CREATE VIEW heavy AS SELECT tons FROM imports", "ALTER TABLE imports OWNER TO ada");
+        check("7", "SELECT tons FROM nokv.imports");
+        check("0", "SELECT count(address) FROM all_mounts.imports");
+        check("1", "SELECT count(*) FROM pg_class WHERE relname = 'imports' AND relnamespace = 'nokv'::regnamespace");
+        enable();
+        execute("UPDATE imports SET tons = 8");
+        check("8", "SELECT tons FROM imports");
+        check("8", "SELECT tons FROM heavy");
+        check("0", "SELECT count(address) FROM nokv.imports");
+    }
+
+    @Test
     void itWaitsForTheUpgradeOfAllNodes() {
         try (SqlUnderTest mixed = SqlUnderTest.earlier(
                 NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {

@@ -225,7 +225,7 @@ final class RelationStatementParser {
             throw SqlState.INVALID_TABLE_DEFINITION.failure("cannot create a " + (temporary ? "temporary " : "")
                     + "relation in schema " + name.schema() + "; omit the schema name", start);
         }
-        if ("nokv".equals(name.schema()) && Catalog.isShareable(name.name())
+        if ("nokv".equals(name.schema()) && Catalog.isShareable(name.name()) && !Catalog.yields(name.name())
                 && (!ofView || Catalog.isReserved(Catalog.SCHEMA, name.name()))) {
             throw SqlState.DUPLICATE_TABLE.failure("relation \"" + name.name() + "\" already exists")
                     .withHint("it is built in; choose another name");

@@ -124,6 +124,17 @@ final class RandomRequests {
             entry("PatchStep.path", Arguments::newName), entry("PatchStep.target", Arguments::newName),
             entry("Store.url", _ -> "/blobs"), entry("Store.endpoint", _ -> ""), entry("Store.region", _ -> ""),
             entry("MoveBlobsRequest.sequence", Arguments::small), entry("ListBlobsRequest.token", _ -> ""),
+            entry("SourceFactsInfo.source", Arguments::small), entry("Finish.number", Arguments::small),
+            entry("Coverage.started_at_ms", _ -> 0),
+            entry("Coverage.entries", Arguments::small), entry("stale_entries", Arguments::small),
+            entry("unread_directories", Arguments::small),
+            entry("unread_paths", Arguments::name), entry("capacity_bytes", Arguments::small),
+            entry("free_bytes", Arguments::small),
+            entry("Departure.path", Arguments::name), entry("Departure.names", _ -> "user.a"),
+            entry("heir", Arguments::inode), entry("not_before_ms", _ -> 0),
+            entry("Keep.imported", _ -> "user.imported"), entry("match", Arguments::small),
+            entry("matches", Arguments::small),
+            entry("suspend_grants", Arguments::directory), entry("ListKeptAttributesRequest.after", _ -> ""),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}

@@ -62,7 +62,8 @@ final class EarlierServersTest {
         Release release = Release.of("0.7.0");
         Path source = Files.createDirectory(directory.resolve("source"));
         Files.writeString(Files.createDirectory(source.resolve("sub")).resolve("stays"), "a");
-        try (ReleasedServer earlier = new ReleasedServer(release, directory); LocalServer current = LocalServer.start(directory.resolve("current"))) {
+        try (ReleasedServer earlier = new ReleasedServer(release, directory);
+                LocalServer current = LocalServer.start(directory.resolve("current"))) {
             for (String address : List.of(earlier.endpoints().grpc(), current.grpcAddress())) {
                 String[] command = {"import", source.toString(), "--delete", "--addr", address};
                 Path first = Files.writeString(source.resolve("first"), "b");
