@@ -86,6 +86,8 @@ public final class AccessChoice implements StreamingOperator {
             case Candidate.Totals(FileCounts counts) -> counts == null || counts.isAvailable(x);
             case Candidate.ProbedIndex(IndexSelector selector) -> selector.select(x, bias == Bias.FOR);
             case Candidate.StreamedIndex index -> index.scan().isAvailable(x);
+            // An index returns the order of a walk. The order of a scan's groups and ties would reveal that hidden entries have ruled it out.
+            case Candidate.MountScan _ when bias != Bias.FOR && IndexSelector.hasConcealedChoice(x) -> false;
             case Candidate.MountScan(TreeScan scan) -> switch (form) {
                 case ORDERED_ROWS -> false;
                 // A walk gets the paths of all rows almost for free.

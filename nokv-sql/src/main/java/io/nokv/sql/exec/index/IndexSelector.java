@@ -42,6 +42,8 @@ public final class IndexSelector {
     private static final long FIRST_KEYS = 16;
     private static final long MAX_KEYS = 100_000;
     private static final long KEY_BYTES = 96;
+    /** The owner of the mark for {@link #hasConcealedChoice}. */
+    private static final Object CONCEALED = new Object();
 
     /**
      * The table that is read.
@@ -136,11 +138,19 @@ public final class IndexSelector {
         if (source != null) {
             try (Probes probes = new Probes()) {
                 open(source, probes);
+                if (!probes.suitable.isEmpty() && source.isRestricted()) {
+                    x.memos().stateOf(CONCEALED, () -> true);
+                }
                 IndexProbe winner = probes.competing.isEmpty() ? null : race(source, probes.competing, atAnyCost);
                 state.selection = winner == null ? null : sorted(source, winner);
             }
         }
         return state.selection != null;
+    }
+
+    /** Returns whether a choice of this execution may have depended on entries that the user cannot see. */
+    public static boolean hasConcealedChoice(Execution x) {
+        return x.memos().stateIfPresent(CONCEALED) != null;
     }
 
     /** Returns the names of the indexes that might serve a user who sees only a part of the mount. Returns null for any other user. */
