@@ -40,6 +40,17 @@ enum Caller {
         return (pending & INT_QUIT_TERM) != 0 ? INTERRUPTED : WAITING;
     }
 
+    /** Returns whether a thread has a supplementary group. Returns false for a thread that this process cannot see. */
+    static boolean hasGroup(int thread, int gid) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + thread + "/status"), StandardCharsets.ISO_8859_1).stream()
+                    .anyMatch(line -> line.startsWith("Groups:")
+                            && (line.replace('\t', ' ') + " ").contains(" " + Integer.toUnsignedString(gid) + " "));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private static long mask(String status, String field) {
         String label = "\n" + field + ":\t";
         int start = status.indexOf(label);

@@ -121,6 +121,7 @@ final class FileData {
     /** Reads into a buffer from its index 0, and returns the number of bytes. */
     private int fill(Node node, long handle, long offset, ByteBuffer bytes) throws IOException {
         FileState file = node.file();
+        file.mayHavePages = true;
         file.lock.readLock().lock();
         try {
             file.reader.read(attributes -> open(file, attributes), node.known(), handle, offset, bytes);

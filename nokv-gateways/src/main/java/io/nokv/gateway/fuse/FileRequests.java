@@ -76,13 +76,14 @@ final class FileRequests implements KernelMount.FileSystem {
         });
         ByteBuffer out = r.answer();
         r.putEntry(out, created.attributes(), nameCache);
-        putOpened(out, created.handle());
+        putOpened(out, node, created.handle(), flags);
     }
 
     /** Provides close-to-open consistency: the kernel's caches are dropped before the reply if the file has changed. */
     private void open(Request r) {
         Node node = inodes.pin(r);
-        int access = r.nextInt() & O_ACCMODE;
+        int flags = r.nextInt();
+        int access = flags & O_ACCMODE;
         boolean writes = access != 0;
         if (!writes) {
             data.prefetch(node, kernel::runLater);
@@ -91,7 +92,7 @@ final class FileRequests implements KernelMount.FileSystem {
         long handle = files.open(node, access != O_WRONLY, writes);
         r.reply().ifAbandoned(() -> files.release(node, handle));
         cache.refresh(node, data::readCurrent);
-        putOpened(r.answer(), handle);
+        putOpened(r.answer(), node, handle, flags);
     }
 
     /**
@@ -124,8 +125,11 @@ final class FileRequests implements KernelMount.FileSystem {
         files.unlinked(inode, inodeRemoved);
     }
 
-    private static void putOpened(ByteBuffer out, long handle) {
-        out.putLong(handle).putInt(Protocol.OPEN_KEEP_CACHE).putInt(0);
+    /** Lets an appender bypass the kernel's pages. The kernel would split a write at the end of a page, and a commit could separate the pieces. */
+    private static void putOpened(ByteBuffer out, Node node, long handle, int flags) {
+        boolean isDirect = (flags & (O_ACCMODE | O_APPEND)) == (O_WRONLY | O_APPEND);
+        node.file().handle(handle).isDirect = isDirect;
+        out.putLong(handle).putInt(Protocol.OPEN_KEEP_CACHE | (isDirect ? Protocol.OPEN_DIRECT_IO : 0)).putInt(0);
     }
 
     private void write(Request r) throws IOException {
@@ -144,6 +148,13 @@ final class FileRequests implements KernelMount.FileSystem {
         r.reply().enter(PendingReply.Stage.REPEATABLE);
         data.dropPrivileges(node, (flags & Protocol.WRITE_KILL_SUIDGID) != 0, r.reply());
         data.write(node, handle, r.next(size), offset, (openFlags & O_APPEND) != 0 && !isWriteBack, r.reply());
+        FileState file = node.file();
+        if (isWriteBack || !file.handle(handle).isDirect) {
+            file.mayHavePages = true;
+        } else if (file.mayHavePages) {
+            // The reply extends the file, and a reader would get the zeros at the end of the old last page.
+            kernel.forgetPages(node.inode(), offset, size);
+        }
         if ((openFlags & O_DSYNC) != 0) {
             data.sync(node, handle, r.reply());
         }

@@ -24,6 +24,8 @@ final class FileState {
         final AtomicInteger syncError = new AtomicInteger();
         final boolean reads;
         volatile boolean hasWritten;
+        /** Whether the writes through this handle bypass the kernel's pages. */
+        volatile boolean isDirect;
 
         Handle(long restoreId, boolean reads) {
             this.reads = reads;
@@ -66,6 +68,8 @@ final class FileState {
 
     /** The kernel's pages and attributes include all changes up to this version. */
     final AtomicLong cachedVersion = new AtomicLong();
+    /** Whether the kernel may have pages of the file. It is set before their bytes are read. */
+    volatile boolean mayHavePages;
     /** Held during an invalidation, which waits for reads and writes. A thread that holds {@link #lock} must therefore not take it. */
     final Object cacheLock = new Object();
 

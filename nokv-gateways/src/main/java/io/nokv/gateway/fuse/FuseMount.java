@@ -71,11 +71,12 @@ public final class FuseMount implements AutoCloseable {
     /** Works like {@link #mount(Namespace, Runnable, String, long, MountContents, Path, Duration)}, with all options. */
     public static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root,
             MountContents contents, Path mountPoint, Options options) throws IOException {
-        return mount(durable, stopRetries, mount, root, contents, mountPoint, options, System::nanoTime);
+        return mount(durable, stopRetries, mount, root, contents, mountPoint, options, System::nanoTime,
+                Protocol.ALL_FEATURES);
     }
 
     static FuseMount mount(Namespace durable, Runnable stopRetries, String mount, long root, MountContents contents,
-            Path mountPoint, Options options, LongSupplier clockNanos) throws IOException {
+            Path mountPoint, Options options, LongSupplier clockNanos, int allowedFeatures) throws IOException {
         Namespace asynchronous = AsynchronousCommits.forOpenFiles(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
@@ -107,7 +108,8 @@ public final class FuseMount implements AutoCloseable {
                 metrics.observe(GatewayMetric.DROPPED_WRITES,
                         data::droppedBatches);
                 kernel.serve(new NamespaceFiles(durable, mount, contents, inodes,
-                        new FileRequests(inodes, files, data, locks, kernel, cache), data, options.nameCache), metrics);
+                        new FileRequests(inodes, files, data, locks, kernel, cache), data, kernel, options.nameCache),
+                        metrics, allowedFeatures);
             } finally {
                 parts.push(kernel::close);
             }
@@ -136,7 +138,7 @@ public final class FuseMount implements AutoCloseable {
         SnapshotFiles files = new SnapshotFiles(namespace, snapshot, contents, lease);
         KernelMount kernel = KernelMount.on(mountPoint, "nokv:" + snapshot.mount() + "@" + snapshot.version(),
                 snapshot.root().inode(), true, () -> namespace.mount(snapshot.mount()).has(MountOption.POSIX_DEFAULTS));
-        kernel.serve(files, metrics);
+        kernel.serve(files, metrics, Protocol.ALL_FEATURES);
         lease.start(() -> files.invalidate(kernel));
         return new FuseMount(kernel, new ArrayDeque<>(List.of(lease::close, stopRetries, kernel::close)), true);
     }

@@ -63,7 +63,7 @@ final class KernelMount implements AutoCloseable {
     private static final int UNMOUNT_FORCE = 1;
     private static final int UNMOUNT_DETACH = 2;
     /** Without FUSE_EXPLICIT_INVAL_DATA, the kernel drops a file's pages when a lookup changes its size. It would otherwise extend them with zeros. */
-    private static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
+    static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
             | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
             | Protocol.MAX_PAGES | Protocol.CACHE_SYMLINKS | Protocol.HANDLE_KILLPRIV_V2
             | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL | Protocol.DONT_MASK;
@@ -92,6 +92,8 @@ final class KernelMount implements AutoCloseable {
     private boolean closed;
     /** Once the device is closed, its descriptor may belong to another file. */
     private volatile boolean deviceClosed;
+    /** The flags that may be agreed on, and after INIT those that have been. */
+    private volatile int features;
 
     private KernelMount(String directory, int device, boolean byRoot, long root, boolean isReadOnly,
             @Nullable Integer shownOwner) {
@@ -155,7 +157,9 @@ final class KernelMount implements AutoCloseable {
         }
     }
 
-    void serve(FileSystem files, GatewayMetrics metrics) {
+    /** @param allowedFeatures the flags of INIT that may be used if the kernel offers them */
+    void serve(FileSystem files, GatewayMetrics metrics, int allowedFeatures) {
+        features = allowedFeatures;
         metrics.observe(GatewayMetric.REQUESTS_IN_FLIGHT, replies::count);
         metrics.observe(GatewayMetric.STALLED_REQUESTS,
                 replies::stalledCount);
@@ -276,12 +280,18 @@ final class KernelMount implements AutoCloseable {
         if (major != Protocol.MAJOR || minor < 31) {
             throw new IllegalStateException("the kernel speaks FUSE " + major + "." + minor + ", 7.31 is needed");
         }
+        int agreed = features & offered & (WANTED | (isReadOnly ? 0 : LOCKS) | files.listingFlags());
+        features = agreed;
         ByteBuffer out = request.answer();
-        out.putInt(Protocol.MAJOR).putInt(Protocol.MINOR).putInt(readAhead)
-                .putInt(offered & (WANTED | (isReadOnly ? 0 : LOCKS) | files.listingFlags()));
+        out.putInt(Protocol.MAJOR).putInt(Protocol.MINOR).putInt(readAhead).putInt(agreed);
         out.putShort((short) files.threads()).putShort((short) files.threads()).putInt(MOST_PAGES * PAGE_BYTES)
                 .putInt(1);
         out.putShort((short) MOST_PAGES).putShort((short) 0).put(new byte[32]);
+    }
+
+    /** Returns whether INIT has agreed on a flag. The layout of some requests depends on that. */
+    boolean has(int feature) {
+        return (features & feature) != 0;
     }
 
     // ---- what the kernel keeps ------------------------------------------------------------------------------------
@@ -296,6 +306,11 @@ final class KernelMount implements AutoCloseable {
         notify(Protocol.NOTIFY_INVAL_INODE,
                 out -> out.putLong(Request.kernelNumber(inode, root)).putLong(contents ? 0 : -1)
                         .putLong(0));
+    }
+
+    /** Drops the pages that overlap a range. It waits for their reads. */
+    void forgetPages(long inode, long offset, long length) {
+        notify(Protocol.NOTIFY_INVAL_INODE, out -> out.putLong(inode).putLong(offset).putLong(length));
     }
 
     /** Raises the kernel's size of a file to at least {@code size}. The kernel accepts that only together with the last byte. */

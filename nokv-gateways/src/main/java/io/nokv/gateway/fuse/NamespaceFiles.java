@@ -42,7 +42,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     /** @param nameCache how long the kernel may use a name without looking it up again */
     NamespaceFiles(Namespace namespace, String mount, MountContents contents, Inodes inodes, FileRequests files,
-            FileData data, Duration nameCache) {
+            FileData data, KernelMount kernel, Duration nameCache) {
         this.nameCache = nameCache;
         this.namespace = namespace;
         this.mount = mount;
@@ -52,7 +52,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
         this.lookups = new SharedLookups(namespace, mount, LOOKUP_WAIT_MILLIS);
-        this.xattrs = new XattrRequests(namespace, mount, inodes, data);
+        this.xattrs = new XattrRequests(namespace, mount, inodes, data, kernel);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import java.time.Instant;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An inode that the kernel knows: its latest attributes, with the size and times of the writes that are not committed yet. Thread-safe. */
@@ -40,8 +41,7 @@ final class Node {
     private boolean mayBeCapable = true;
     /** Counts the events after which the extended attributes may differ. */
     private int xattrEpoch;
-    private int epochWithoutXattrs = -1;
-    private int epochWithoutAcl = -1;
+    private CachedXattrs xattrs = CachedXattrs.UNKNOWN;
     /** The inodes that were listed with this one, until their extended attributes are read. */
     private long @Nullable [] siblings;
     /** Null until the file is first opened or changed. */
@@ -93,7 +93,9 @@ final class Node {
             grownSize = fresh.size() > Math.max(stored.size(), pendingEnd)
                     ? fresh.size()
                     : Math.min(grownSize, fresh.size());
-            xattrEpoch += fresh.version() == stored.version() ? 0 : 1;
+            if (fresh.version() != stored.version()) {
+                dropXattrs();
+            }
             stored = fresh;
             removed = false;
         }
@@ -127,7 +129,7 @@ final class Node {
     /** Makes the next attributes from the server count as newer, because a crash may have undone the cached ones. */
     synchronized void doubt() {
         firstVersion = 0;
-        xattrEpoch++;
+        dropXattrs();
         Attributes a = stored;
         stored = new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), a.linkCount(), a.size(), a.rdev(),
                 a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), 0, a.target());
@@ -204,29 +206,30 @@ final class Node {
 
     synchronized void mayBeCapable(boolean now) {
         mayBeCapable = now;
-        xattrEpoch += now ? 1 : 0;
+        if (now) {
+            dropXattrs();
+        }
+    }
+
+    private void dropXattrs() {
+        xattrEpoch++;
+        xattrs = CachedXattrs.UNKNOWN;
     }
 
     synchronized int xattrEpoch() {
         return xattrEpoch;
     }
 
-    /** Records the empty result of a call that began in this epoch. */
-    synchronized void hadNoXattrs(int epoch) {
-        epochWithoutXattrs = epoch;
+    synchronized CachedXattrs xattrs() {
+        return xattrs;
     }
 
-    /** Records that a call that began in this epoch has found no access ACL. */
-    synchronized void hadNoAcl(int epoch) {
-        epochWithoutAcl = epoch;
-    }
-
-    synchronized boolean hasNoAcl() {
-        return epochWithoutAcl == xattrEpoch;
-    }
-
-    synchronized boolean hasNoXattrs() {
-        return epochWithoutXattrs == xattrEpoch;
+    /** Caches the result of a call that began in {@code epoch}, unless it is outdated or too large. */
+    synchronized void sawXattrs(int epoch, UnaryOperator<CachedXattrs> update) {
+        CachedXattrs updated = update.apply(xattrs);
+        if (epoch == xattrEpoch && !updated.isTooLarge()) {
+            xattrs = updated;
+        }
     }
 
     /** Sets the inodes that were listed with this one, and returns the previous ones. */

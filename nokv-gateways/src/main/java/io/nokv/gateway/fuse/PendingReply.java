@@ -28,7 +28,8 @@ final class PendingReply {
 
     final long unique;
     final int opcode;
-    private final int thread;
+    /** The id of the calling thread, or 0 if it is in another PID namespace. */
+    final int thread;
     private final long startNanos = System.nanoTime();
     private Stage stage = Stage.UNINTERRUPTIBLE;
     private boolean ignoresSignals;

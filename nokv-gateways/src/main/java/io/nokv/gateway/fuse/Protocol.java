@@ -62,6 +62,7 @@ final class Protocol {
     static final int CACHE_SYMLINKS = 1 << 23;
     static final int HANDLE_KILLPRIV_V2 = 1 << 28;
     static final int SETXATTR_EXT = 1 << 29;
+    static final int ALL_FEATURES = -1;
 
     // Which values SETATTR has.
     static final int SET_MODE = 1;
@@ -79,6 +80,7 @@ final class Protocol {
     static final int SETXATTR_KILL_SGID = 1;
     static final int WRITE_CACHE = 1;
     static final int WRITE_KILL_SUIDGID = 1 << 2;
+    static final int OPEN_DIRECT_IO = 1;
     static final int OPEN_KEEP_CACHE = 1 << 1;
     static final int OPEN_CACHE_DIR = 1 << 3;
 

@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
@@ -11,48 +12,58 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The requests about extended attributes. {@code ls -l} sends one for each file, so the first request after a listing with attributes finds all of its
- * inodes that have none. That is cached like their other attributes. Thread-safe.
+ * The requests about extended attributes, which are cached by the version of their inode. {@code ls -l} sends one for each file, so the first request
+ * after a listing with attributes reads those of all its inodes. Thread-safe.
  */
 final class XattrRequests {
     private final Namespace namespace;
     private final String mount;
     private final Inodes inodes;
     private final FileData data;
+    private final KernelMount kernel;
 
-    XattrRequests(Namespace namespace, String mount, Inodes inodes, FileData data) {
+    XattrRequests(Namespace namespace, String mount, Inodes inodes, FileData data, KernelMount kernel) {
+        this.kernel = kernel;
         this.namespace = namespace;
         this.mount = mount;
         this.inodes = inodes;
         this.data = data;
     }
 
-    /** Returns whether an inode is known to have no extended attributes. */
-    private boolean hasNone(Node node) {
+    /** Returns the cached attributes of an inode, after reading those of all that were listed with it. */
+    private CachedXattrs cached(Node node) {
         long[] siblings = node.swapSiblings(null);
-        if (siblings != null && !node.hasNoXattrs()) {
+        if (siblings != null && !node.xattrs().isComplete()) {
             List<Node> nodes = new ArrayList<>(List.of(node));
             for (long inode : siblings) {
                 Node sibling = inodes.find(inode);
-                if (sibling != null && sibling.swapSiblings(null) != null && !sibling.hasNoXattrs()) {
+                if (sibling != null && sibling.swapSiblings(null) != null && !sibling.xattrs().isComplete()) {
                     nodes.add(sibling);
                 }
             }
             int[] epochs = nodes.stream().mapToInt(Node::xattrEpoch).toArray();
             List<List<Xattr>> found = namespace.batchListXattrs(mount, nodes.stream().map(Node::inode).toList(), 0);
             for (int i = 0; i < found.size(); i++) {
-                if (found.get(i).isEmpty()) {
-                    nodes.get(i).hadNoXattrs(epochs[i]);
-                }
+                CachedXattrs all = CachedXattrs.of(found.get(i));
+                nodes.get(i).sawXattrs(epochs[i], _ -> all);
             }
         }
-        return node.hasNoXattrs();
+        return node.xattrs();
     }
 
     void list(Request r) {
-        Xattrs.putNames(r, hasNone(inodes.get(r.inode())) ? List.of() : namespace.listXattrs(mount, r.inode(), 0));
+        Node node = inodes.get(r.inode());
+        CachedXattrs cached = cached(node);
+        int epoch = node.xattrEpoch();
+        if (!cached.isComplete()) {
+            CachedXattrs all = CachedXattrs.of(namespace.listXattrs(mount, r.inode(), 0));
+            node.sawXattrs(epoch, _ -> all);
+            cached = all;
+        }
+        Xattrs.putNames(r, cached.present());
     }
 
     void get(Request r) {
@@ -60,34 +71,46 @@ final class XattrRequests {
         r.skip(4);
         XattrName name = Xattrs.nextName(r);
         Node node = inodes.get(r.inode());
-        boolean ofCapability = name.equals(Inodes.CAPABILITY); // asked for before each file is written to
-        boolean ofAcl = name.equals(PosixAcl.ACCESS); // The kernel requests it after each lookup, except for the owner.
-        if ((ofCapability && !node.mayBeCapable()) || (ofAcl && node.hasNoAcl()) || hasNone(node)) {
+        boolean ofCapability = name.equals(Inodes.CAPABILITY); // The kernel requests it before each write.
+        if (ofCapability && !node.mayBeCapable()) {
             throw Xattrs.missing(name);
         }
-        int epoch = node.xattrEpoch();
-        try {
-            Xattrs.put(r, room, namespace.getXattr(mount, r.inode(), name, 0));
-        } catch (NamespaceException e) {
-            if (ofAcl && e.reason() == Reason.NOT_FOUND) {
-                // Another client may have replaced the file. The open then fails with ESTALE, and the kernel looks the name up again.
-                throw Xattrs.missing(name);
-            } else if (e.reason() != Reason.XATTR_NOT_FOUND) {
-                throw e;
-            } else if (ofCapability) {
+        CachedXattrs cached = cached(node);
+        byte[] value = cached.knows(name) ? cached.value(name) : read(node, name);
+        if (value == null) {
+            if (ofCapability) {
                 node.mayBeCapable(false);
-            } else if (ofAcl) {
-                node.hadNoAcl(epoch);
             }
             throw Xattrs.missing(name);
+        }
+        Xattrs.put(r, room, value);
+    }
+
+    /** Reads an attribute from the server and caches it. Returns null if it is missing. */
+    private byte @Nullable [] read(Node node, XattrName name) {
+        int epoch = node.xattrEpoch();
+        try {
+            byte[] value = namespace.getXattr(mount, node.inode(), name, 0);
+            node.sawXattrs(epoch, known -> known.with(name, value));
+            return value;
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.XATTR_NOT_FOUND) {
+                node.sawXattrs(epoch, known -> known.with(name, null));
+                return null;
+            } else if (e.reason() == Reason.NOT_FOUND && name.equals(PosixAcl.ACCESS)) {
+                // Another client may have replaced the file. The open then fails with ESTALE, and the kernel looks the name up again.
+                return null;
+            }
+            throw e;
         }
     }
 
     /** Removes an attribute. As on a local disk, removing a missing ACL succeeds. */
     void remove(Request r) {
         XattrName name = Xattrs.nextName(r);
+        Node node = inodes.get(r.inode());
         try {
-            inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), name));
+            node.saw(inodes.apply(new Mutation.RemoveXattr(mount, r.inode(), name)).entry().attributes());
         } catch (NamespaceException e) {
             if (e.reason() != Reason.XATTR_NOT_FOUND || !PosixAcl.isAcl(name)) {
                 throw e;
@@ -95,11 +118,22 @@ final class XattrRequests {
         }
     }
 
+    /** Returns whether an ACL from this caller clears the set-group-ID bit. Only the extended request has that field. */
+    private boolean nextClearsSetgid(Request r, Attributes inode) {
+        if (kernel.has(Protocol.SETXATTR_EXT)) {
+            int flags = r.nextInt();
+            r.skip(4);
+            return (flags & Protocol.SETXATTR_KILL_SGID) != 0;
+        }
+        return (inode.mode() & Node.SETGID) != 0 && r.uid() != 0 && r.gid() != inode.gid()
+                && !Caller.hasGroup(r.reply().thread, inode.gid());
+    }
+
     void set(Request r) {
         int size = r.nextInt();
         int flags = r.nextInt();
-        boolean clearsSetgid = (r.nextInt() & Protocol.SETXATTR_KILL_SGID) != 0;
-        r.skip(4);
+        Node node = inodes.get(r.inode());
+        boolean clearsSetgid = nextClearsSetgid(r, node.known());
         XattrName name = Xattrs.nextName(r);
         Mutation.XattrMode how = switch (flags) {
             case 0 -> Mutation.XattrMode.ANY;
@@ -107,7 +141,6 @@ final class XattrRequests {
             case 2 -> Mutation.XattrMode.REPLACE;
             default -> throw new Errno.Refusal(Errno.EINVAL);
         };
-        Node node = inodes.get(r.inode());
         Mutation set = new Mutation.SetXattr(mount, r.inode(), name, r.nextBytes(size), how);
         if (node.isOpen() && UploadHeaders.describesBytes(name)) {
             data.flush(node); // A later commit of earlier writes would remove the attribute.

@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Change;
@@ -8,13 +9,16 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.ServedSnapshot;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 class MountAclsTest {
     /** user::rwx, user:7:r-x, group::---, mask::r-x, other::--- */
-    private static final byte[] ACL = HexFormat.of().parseHex("02000000" + "01000700ffffffff" + "0200050007000000"
+    static final byte[] ACL = HexFormat.of().parseHex("02000000" + "01000700ffffffff" + "0200050007000000"
             + "04000000ffffffff" + "10000500ffffffff" + "20000000ffffffff");
     /** Prints the files that user 7 can read, and then those that a member of their group can read. */
     private static final String READABLE = "for u in 7:7 8:0; do for f in * */*; do"
@@ -61,6 +65,31 @@ class MountAclsTest {
                     ServedSnapshot.resolve(t.client, MOUNT, EntryPath.of("/"), "v1"))) {
                 assertReadable(old, expected);
             }
+        }
+    }
+
+    @Test
+    void anAclIsReadOnceForEachVersionOfItsInode(@TempDir Path scratch) throws Exception {
+        TestMount.assumeMountable();
+        AtomicInteger reads = new AtomicInteger();
+        Path mounted = scratch.resolve("mounted");
+        try (TestServer server = TestServer.standalone(scratch);
+                TestMount _ = TestMount.on(mounted, ObservedClient.of(server.client(), (method, _) -> {
+                    if (method.contains("Xattr")) {
+                        reads.incrementAndGet();
+                    }
+                }), new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE), Protocol.ALL_FEATURES)) {
+            run(mounted, "mkdir -p a/b; touch a/b/f");
+            setAcl(server.client(), "/a", PosixAcl.ACCESS);
+            setAcl(server.client(), "/a/b", PosixAcl.ACCESS);
+            String asUser = "setpriv --reuid 7 --regid 7 --clear-groups bash -ec ";
+            reads.set(0);
+            run(mounted, asUser + "'for i in {1..50}; do test -e a/b/f; done'");
+            // The root and both directories, and each of the latter again after the event of its change.
+            assertTrue(reads.get() <= 5, reads + " reads");
+            server.client().apply(Change.of(new Mutation.RemoveXattr(MOUNT, 0, PosixAcl.ACCESS))
+                    .at(EntryPath.of("/a/b")), null);
+            run(mounted, asUser + "'! test -e a/b/f'");
         }
     }
 }

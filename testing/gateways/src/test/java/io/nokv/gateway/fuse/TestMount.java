@@ -39,14 +39,25 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
 
     static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout,
             Duration nameCache, LongSupplier clockNanos) throws IOException {
+        return on(mountPoint, client, root, blobDirectory, timeout,
+                new FuseMount.Options(nameCache, false, GatewayMetrics.NONE), clockNanos, Protocol.ALL_FEATURES);
+    }
+
+    /** Mounts the root as a kernel would that offers only some flags of INIT. */
+    static TestMount on(Path mountPoint, Namespace client, FuseMount.Options options, int features) throws IOException {
+        return on(mountPoint, client, Namespace.ROOT_INODE, null, Duration.ofMinutes(1), options, System::nanoTime,
+                features);
+    }
+
+    static TestMount on(Path mountPoint, Namespace client, long root, Path blobDirectory, Duration timeout,
+            FuseMount.Options options, LongSupplier clockNanos, int features) throws IOException {
         assumeMountable();
         RetryPolicy retries = RetryPolicy.persistent(timeout);
         Namespace server = client instanceof NamespaceClient remote ? remote.withRetries(retries) : client;
         MountContents contents = MountContents.open(server, MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
         return of(contents, () -> FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
-                Files.createDirectories(mountPoint), new FuseMount.Options(nameCache, false, GatewayMetrics.NONE),
-                clockNanos));
+                Files.createDirectories(mountPoint), options, clockNanos, features));
     }
 
     static TestMount of(Path mountPoint, Namespace client, ServedSnapshot snapshot) throws IOException {
