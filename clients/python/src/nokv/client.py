@@ -19,6 +19,7 @@ from nokv.drafts import DraftCalls
 from nokv.errors import AlreadyExists, NokvError, NotADirectory, NotFound
 from nokv.fsmeta.v1 import fsmeta_pb2 as pb
 from nokv.journal import JournalCalls
+from nokv.leases import LeaseCalls
 from nokv.model import Content, Cursor, Entry, Extent, Identity, PathLike, Usage, decode, encode, enum_name, following, path_message
 from nokv.patches import PatchCalls
 from nokv.sessions import SessionCalls
@@ -49,7 +50,7 @@ def content_steps(path: PathLike, content: Content, when: Sequence[Condition] = 
     return [first, *rest] + ([steps.set_checksum(path, content.checksum)] if rest and content.checksum else [])
 
 
-class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls):
+class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls, LeaseCalls):
     """A mount of a NoKV server or cluster. Thread-safe, picklable, and usable after a fork; create one for the whole program.
 
     `servers` is "HOST[:PORT],...", a list, or a URL nokv://SERVERS/MOUNT. Without it, the client uses NOKV_URL, or else the server of the

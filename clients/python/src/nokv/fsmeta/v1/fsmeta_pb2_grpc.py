@@ -480,6 +480,16 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetLockRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetLockResponse.FromString,
                 )
+        self.LeaseDirectory = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/LeaseDirectory',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.LeaseDirectoryRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.LeaseDirectoryResponse.FromString,
+                )
+        self.RenewDirectoryLeases = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/RenewDirectoryLeases',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RenewDirectoryLeasesRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RenewDirectoryLeasesResponse.FromString,
+                )
         self.SnapshotDiff = channel.unary_stream(
                 '/nokv.fsmeta.v1.FSMetadata/SnapshotDiff',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SnapshotDiffRequest.SerializeToString,
@@ -1347,6 +1357,23 @@ class FSMetadataServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def LeaseDirectory(self, request, context):
+        """Reads a directory, and leases it unless another client has just changed it. While the lease is valid, no commit of another
+        client changes the directory's name, attributes or entries. Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, and
+        UNSUPPORTED if the server grants no leases, or the caller has an identity.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def RenewDirectoryLeases(self, request, context):
+        """Registers a holder of directory leases or extends all its leases, releases some, and returns the recalled ones. Errors:
+        MOUNT_NOT_FOUND, UNSUPPORTED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def SnapshotDiff(self, request, context):
         """Streams the differences in a directory tree, including the directory itself, between two readable versions, such as those of
         snapshots. They are ordered by inode number, and the call has no time limit. Errors: NOT_FOUND and NOT_A_DIRECTORY (also if
@@ -2088,6 +2115,16 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.GetLock,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetLockRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetLockResponse.SerializeToString,
+            ),
+            'LeaseDirectory': grpc.unary_unary_rpc_method_handler(
+                    servicer.LeaseDirectory,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.LeaseDirectoryRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.LeaseDirectoryResponse.SerializeToString,
+            ),
+            'RenewDirectoryLeases': grpc.unary_unary_rpc_method_handler(
+                    servicer.RenewDirectoryLeases,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RenewDirectoryLeasesRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RenewDirectoryLeasesResponse.SerializeToString,
             ),
             'SnapshotDiff': grpc.unary_stream_rpc_method_handler(
                     servicer.SnapshotDiff,
@@ -3843,6 +3880,40 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetLock',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetLockRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetLockResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def LeaseDirectory(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/LeaseDirectory',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.LeaseDirectoryRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.LeaseDirectoryResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def RenewDirectoryLeases(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/RenewDirectoryLeases',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RenewDirectoryLeasesRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.RenewDirectoryLeasesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -16,6 +16,7 @@ public enum GatewayMetric {
     BUFFER_BYTES(Type.GAUGE, "Memory of uncommitted writes and read-ahead."),
     BUFFER_LIMIT_BYTES(Type.GAUGE, "The limit on the memory of buffers."),
     INODES(Type.GAUGE, "FUSE, except snapshots: the inodes that the kernel has cached."),
+    LEASED_BYTES(Type.GAUGE, "FUSE, except snapshots: the memory of the copies of leased directories."),
     DIRTY_FILES(Type.GAUGE, "FUSE, except snapshots: the files with uncommitted writes."),
     DROPPED_WRITES(Type.COUNTER, "FUSE, except snapshots: how often the uncommitted writes of a file were dropped."),
     REQUESTS_IN_FLIGHT(Type.GAUGE, "FUSE: the requests that are being served."),

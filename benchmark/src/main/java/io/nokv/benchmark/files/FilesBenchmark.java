@@ -3,7 +3,9 @@ package io.nokv.benchmark.files;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.Quiet;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,6 +54,14 @@ public final class FilesBenchmark implements Callable<Integer> {
     @Option(names = "--latency-millis", description = "The delay of each round trip to the slow blob store (default: ${DEFAULT-VALUE}).")
     private int latencyMillis = 20;
 
+    @Option(names = "--round-trip-millis", description = "The time that a proxy adds to each round trip between a mount and its servers. With more than 0, "
+            + "NoKV's server also carries the blobs (default: ${DEFAULT-VALUE}).")
+    private double roundTripMillis;
+
+    @Option(names = "--uid", description = "The user id of the programs on the mounts. Unless it is 0, NoKV's database user is no superuser either "
+            + "(default: ${DEFAULT-VALUE}).")
+    private int uid;
+
     @Option(names = "--directory", description = "A directory on the disk to measure (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
@@ -60,16 +70,17 @@ public final class FilesBenchmark implements Callable<Integer> {
         if (files < 1 || files > S3Connection.MAX_KEYS || mebibytes < 1 || mebibytes > MAX_MEBIBYTES) {
             throw new IllegalArgumentException("--files must be between 1 and " + S3Connection.MAX_KEYS
                     + ", and --mebibytes between 1 and " + MAX_MEBIBYTES);
-        } else if (Collections.min(clients) < 1 || seconds < 0 || warmUpSeconds < 0 || latencyMillis < 0) {
-            throw new IllegalArgumentException("--clients must be positive, and times must not be negative");
+        } else if (Collections.min(clients) < 1 || seconds < 0 || warmUpSeconds < 0 || latencyMillis < 0
+                || roundTripMillis < 0 || uid < 0) {
+            throw new IllegalArgumentException("--clients must be positive, and times and --uid must not be negative");
         }
         for (Gateway gateway : gateways) {
             try (Daemons daemons = new Daemons(directory)) {
                 Peers peers = new Peers(daemons, Path.of(NokvProgram.ownLauncher()).resolveSibling(".nokv-build"));
                 NokvTargets nokv = new NokvTargets(peers, Duration.ofMillis(latencyMillis));
                 if (gateway == Gateway.FUSE) {
-                    measure(startMounts(nokv, peers),
-                            new MountWorkloads(daemons.directory("local"), files, mebibytes).all());
+                    Account account = new Account(uid);
+                    measure(startMounts(nokv, peers, account), new MountWorkloads(account, daemons.directory("local"), files, mebibytes).all());
                 } else {
                     measure(startServices(nokv, peers), new ObjectWorkloads(files, mebibytes).all());
                 }
@@ -78,13 +89,20 @@ public final class FilesBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private List<Target<Path>> startMounts(NokvTargets nokv, Peers peers) throws IOException {
+    private List<Target<Path>> startMounts(NokvTargets nokv, Peers peers, Account account) throws IOException {
+        Duration roundTrip = Duration.ofNanos(Math.round(roundTripMillis * 1e6));
         List<Target<Path>> started = new ArrayList<>();
         for (Target.Kind kind : EnumSet.copyOf(targets)) {
             if (kind.isNokv()) {
-                started.add(nokv.mount(kind));
+                started.add(nokv.mount(kind, roundTrip, account));
             } else if (kind.isMooseFs()) {
-                started.add(peers.mooseFs(kind));
+                started.add(peers.mooseFs(kind, roundTrip));
+            }
+        }
+        if (!account.isRoot()) {
+            Files.setPosixFilePermissions(peers.daemons().directory(""), PosixFilePermissions.fromString("rwx--x--x"));
+            for (Target<Path> target : started) {
+                account.takeOver(target.access());
             }
         }
         return started;

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.UUID;
 /** A server with one user, and a mount and a gateway for each of NoKV's settings. All start through the launcher. */
 final class NokvTargets {
     private static final String USER = "benchmark";
+    private static final String LOOPBACK = "127.0.0.1";
 
     private final Daemons daemons;
     private final Peers peers;
@@ -56,22 +58,67 @@ final class NokvTargets {
         client = daemons.own(NamespaceClient.connect(NamespaceClientOptions.of(address, 1).withLogin(USER, password)));
     }
 
-    Target<Path> mount(Target.Kind kind) throws IOException {
+    Target<Path> mount(Target.Kind kind, Duration roundTrip, Account account) throws IOException {
         Path root = daemons.directory(kind + "/mounted");
         ProcessBuilder command = Daemons.command(NokvProgram.ownLauncher(), "fuse", root);
         if (kind != Target.Kind.DEFAULTS) {
             command.command().addAll(List.of("--name-cache", "1s"));
         }
         List<ProcessHandle> processes = createMount(kind, command);
+        String reached = address;
+        if (!roundTrip.isZero()) {
+            int port = daemons.freePort();
+            DelayProcess.start(daemons, List.of(), roundTrip, LOOPBACK, LOOPBACK, port,
+                    Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+            reached = LOOPBACK + ":" + port;
+        }
+        if (!roundTrip.isZero() && kind != Target.Kind.LATENCY) {
+            // The bytes cross the network too, as those of MooseFS do.
+            Daemons.run(asSuperuser("blobs", "claim", "--mount", mountOf(kind)));
+            Daemons.run(asSuperuser("mount", "set-storage", mountOf(kind), "--serve-blobs=true"));
+            command.environment().put("NOKV_BLOB_ACCESS", "server");
+        }
+        logIn(command, reached, account.isRoot() ? USER : createWriter(mountOf(kind)));
         processes.add(daemons.mount(command, root));
         return new Target<>(kind, root, processes);
+    }
+
+    private static String mountOf(Target.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private String jdbcUrl() {
+        return "jdbc:nokv://" + server.addresses().get("jdbc") + "?user=" + USER + "&passwordFile=" + secret;
+    }
+
+    private ProcessBuilder asSuperuser(String... words) throws IOException {
+        ProcessBuilder command = Daemons.command(NokvProgram.ownLauncher());
+        command.command().addAll(List.of(words));
+        logIn(command, address, USER);
+        return command;
+    }
+
+    private void logIn(ProcessBuilder command, String at, String user) {
+        command.command().addAll(List.of("--addr", at, "--user", user, "--password-file", secret.toString()));
+    }
+
+    /** Creates a user who may write one mount, and returns its name. */
+    private String createWriter(String mount) throws IOException {
+        String user = mount + "_writer";
+        try (Connection sql = DriverManager.getConnection(jdbcUrl()); Statement statement = sql.createStatement()) {
+            statement.execute("CREATE USER " + user + " PASSWORD '" + Files.readString(secret) + "'");
+            statement.execute("GRANT ALL ON MOUNT \"" + mount + "\" TO " + user);
+        } catch (SQLException e) {
+            throw new IOException("cannot create the user " + user, e);
+        }
+        return user;
     }
 
     Target<S3Connection.Endpoint> gateway(Target.Kind kind) throws IOException {
         JsonNode key = new ObjectMapper()
                 .readTree(Daemons.run(NokvProgram.ownLauncher(), "user", "create-key", USER, "--key-file", secret,
                         "--json", "--url",
-                        "jdbc:nokv://" + server.addresses().get("jdbc") + "?user=" + USER + "&passwordFile=" + secret))
+                        jdbcUrl()))
                 .get(0);
         S3Connection.Endpoint endpoint = new S3Connection.Endpoint(daemons.freePort(),
                 key.get("access_key_id").asText(),
@@ -79,6 +126,7 @@ final class NokvTargets {
         ProcessBuilder command = Daemons.command(NokvProgram.ownLauncher(), "s3", "--port", endpoint.port(),
                 "--key-file", secret);
         List<ProcessHandle> processes = createMount(kind, command);
+        logIn(command, address, USER);
         processes.add(daemons.start(command, log -> log.contains("serving mount")));
         endpoint.createBucket();
         return new Target<>(kind, endpoint, processes);
@@ -87,9 +135,8 @@ final class NokvTargets {
     /** Creates a mount with its blob store, and points a gateway's command at it. Returns the processes behind that gateway. */
     private List<ProcessHandle> createMount(Target.Kind kind, ProcessBuilder gateway) throws IOException {
         List<ProcessHandle> processes = new ArrayList<>(List.of(server.handle()));
-        String mount = client.registerMount(kind.name().toLowerCase(Locale.ROOT)).name();
-        gateway.command().addAll(
-                List.of("--addr", address, "--mount", mount, "--user", USER, "--password-file", secret.toString()));
+        String mount = client.registerMount(mountOf(kind)).name();
+        gateway.command().addAll(List.of("--mount", mount));
         MountStorage storage;
         if (kind == Target.Kind.LATENCY) {
             MinioServer minio = peers.startMinio(kind + "/store");

@@ -4,13 +4,23 @@ import io.nokv.benchmark.spark.MinioServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The start of the other systems, each with one copy of the data and with its settings for syncing writes. */
 record Peers(Daemons daemons, Path tools) {
     /** MooseFS accepts no address in 127.0.0.0/8. This one is on the loopback interface of a network namespace that has no other interface. */
     private static final String MOOSEFS_HOST = "192.0.2.1";
+
+    /** The two ends of the link between the namespaces of a MooseFS client and of its servers. */
+    private static final String SERVER_END = "198.51.100.1";
+    private static final String CLIENT_END = "198.51.100.2";
+    private static final int MASTER_PORT = 9_421;
+    private static final int CHUNK_PORT = 9_422;
+    private static final List<Object> IN_NEW_NETWORK = List.of("unshare", "--net", "sh", "-c",
+            "ip link set lo up && ip address add " + MOOSEFS_HOST + "/32 dev lo && exec \"$@\"", "sh");
 
     private Path tool(String name) throws IOException {
         Path file = tools.resolve(name).toAbsolutePath();
@@ -20,7 +30,7 @@ record Peers(Daemons daemons, Path tools) {
         return file;
     }
 
-    Target<Path> mooseFs(Target.Kind kind) throws IOException {
+    Target<Path> mooseFs(Target.Kind kind, Duration roundTrip) throws IOException {
         Path home = daemons.directory(kind.name());
         Files.copy(tool("moosefs/var/lib/mfs/metadata.mfs.empty"), home.resolve("metadata.mfs"));
         Path settings = Files.writeString(home.resolve("mfs.cfg"),
@@ -39,13 +49,12 @@ record Peers(Daemons daemons, Path tools) {
                         Files.writeString(home.resolve("exports.cfg"), "* / rw,alldirs,admin,maproot=0:0\n"),
                         Files.writeString(home.resolve("hdd.cfg"), daemons.directory(kind + "/chunks") + "\n")));
         Daemons.Readiness initialized = log -> log.contains("initialized properly");
-        ProcessHandle master = daemons.start(Daemons.command("unshare", "--net", "sh", "-c",
-                "ip link set lo up && ip address add " + MOOSEFS_HOST + "/32 dev lo && exec \"$@\"", "sh",
-                tool("moosefs/usr/sbin/mfsmaster"), "-f", "-c", settings), initialized);
-        String network = "--net=/proc/" + master.pid() + "/ns/net";
+        ProcessHandle master = daemons.start(Daemons.command(Stream.concat(IN_NEW_NETWORK.stream(),
+                Stream.of(tool("moosefs/usr/sbin/mfsmaster"), "-f", "-c", settings)).toArray()), initialized);
         ProcessHandle chunks = daemons.start(
-                Daemons.command("nsenter", network, tool("moosefs/usr/sbin/mfschunkserver"), "-f", "-c", settings),
+                Daemons.command("nsenter", networkOf(master), tool("moosefs/usr/sbin/mfschunkserver"), "-f", "-c", settings),
                 initialized);
+        String network = networkOf(roundTrip.isZero() ? master : startDelay(master, roundTrip));
         Path root = daemons.directory(kind + "/mounted");
         ProcessHandle client = daemons
                 .mount(Daemons.command("nsenter", network, tool("moosefs/usr/bin/mfsmount"), root, "-f", "-H",
@@ -56,6 +65,21 @@ record Peers(Daemons daemons, Path tools) {
         Daemons.run("nsenter", network, tool("moosefs/usr/bin/mfssetgoal"), 1, root);
         Files.writeString(root.resolve("ready"), "This write waits until the chunk server has registered.");
         return new Target<>(kind, root, List.of(master, chunks, client));
+    }
+
+    private static String networkOf(ProcessHandle process) {
+        return "--net=/proc/" + process.pid() + "/ns/net";
+    }
+
+    /** Starts a proxy in a new network namespace. It has the address that the master announces for itself and the chunk server. */
+    private ProcessHandle startDelay(ProcessHandle master, Duration roundTrip) throws IOException {
+        ProcessHandle proxy = DelayProcess.start(daemons, IN_NEW_NETWORK, roundTrip, MOOSEFS_HOST, SERVER_END,
+                MASTER_PORT, MASTER_PORT, CHUNK_PORT, CHUNK_PORT);
+        Daemons.run("nsenter", networkOf(proxy), "sh", "-ec", "ip link add link0 type veth peer name link1 netns "
+                + master.pid() + "; ip address add " + CLIENT_END + "/30 dev link0; ip link set link0 up");
+        Daemons.run("nsenter", networkOf(master), "sh", "-ec",
+                "ip address add " + SERVER_END + "/30 dev link1; ip link set link1 up");
+        return proxy;
     }
 
     MinioServer startMinio(String name) throws IOException {

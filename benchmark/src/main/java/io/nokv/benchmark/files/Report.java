@@ -46,8 +46,21 @@ final class Report {
         });
         if (!ratios.isEmpty()) {
             print("NoKV's relative speed:", ratios);
+            systems.stream().filter(system -> !system.isNokv()).forEach(this::printSummary);
         }
         print("Units per second; microseconds of CPU time per unit; syncs per unit:", costs);
+    }
+
+    private void printSummary(Target.Kind peer) {
+        double[] ratios = warm.values().stream()
+                .filter(row -> row.containsKey(Target.Kind.DEFAULTS) && row.containsKey(peer))
+                .mapToDouble(row -> Objects.requireNonNull(row.get(Target.Kind.DEFAULTS)).rate()
+                        / Objects.requireNonNull(row.get(peer)).rate())
+                .sorted().toArray();
+        if (ratios.length > 0) {
+            System.out.printf(Locale.ROOT, "%nOver %s: %.2f in the median, and %.2f in the worst row.%n", peer.title,
+                    (ratios[(ratios.length - 1) / 2] + ratios[ratios.length / 2]) / 2, ratios[0]);
+        }
     }
 
     private void print(String title, Map<String, Function<Line, String>> columns) {

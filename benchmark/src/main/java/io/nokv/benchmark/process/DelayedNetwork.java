@@ -3,6 +3,7 @@ package io.nokv.benchmark.process;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ public final class DelayedNetwork implements AutoCloseable {
     private record Chunk(byte[] bytes, long dueNanos) {}
 
     private interface Target {
-        int portFor(Socket client) throws IOException;
+        InetSocketAddress addressFor(Socket client) throws IOException;
     }
 
     private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
@@ -45,12 +46,21 @@ public final class DelayedNetwork implements AutoCloseable {
 
     /** Returns a new port that leads to {@code port}. */
     public int proxy(int port) throws IOException {
-        return listen(_ -> port);
+        return listen(loopback(0), _ -> loopback(port));
+    }
+
+    /** Leads connections from one address of this machine to another. */
+    public void proxy(InetSocketAddress from, InetSocketAddress to) throws IOException {
+        listen(from, _ -> to);
+    }
+
+    private static InetSocketAddress loopback(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     /** Returns the JVM options that send the gRPC connections of a node through this network. */
     public List<String> javaOptions() throws IOException {
-        return List.of("-Dhttps.proxyHost=127.0.0.1", "-Dhttps.proxyPort=" + listen(DelayedNetwork::acceptTunnel),
+        return List.of("-Dhttps.proxyHost=127.0.0.1", "-Dhttps.proxyPort=" + listen(loopback(0), client -> loopback(acceptTunnel(client))),
                 "-Dhttp.nonProxyHosts=");
     }
 
@@ -71,8 +81,8 @@ public final class DelayedNetwork implements AutoCloseable {
         return Integer.parseInt(target.group(1));
     }
 
-    private int listen(Target target) throws IOException {
-        ServerSocket listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+    private int listen(InetSocketAddress address, Target target) throws IOException {
+        ServerSocket listener = new ServerSocket(address.getPort(), BACKLOG, address.getAddress());
         listeners.add(listener);
         threads.execute(() -> {
             try {
@@ -90,7 +100,8 @@ public final class DelayedNetwork implements AutoCloseable {
     }
 
     private void connect(Socket client, Target target) {
-        try (client; Socket server = new Socket(InetAddress.getLoopbackAddress(), target.portFor(client))) {
+        try (client; Socket server = new Socket()) {
+            server.connect(target.addressFor(client));
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             threads.execute(() -> forward(server, client));

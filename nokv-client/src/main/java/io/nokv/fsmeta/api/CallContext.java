@@ -20,9 +20,11 @@ import java.util.function.Supplier;
  *     the earlier attempt cannot commit afterwards
  * @param onBehalfOf the name of whoever caused a change outside NoKV, which a journal records as its {@link JournalEntry#principal}; empty for none.
  *     It is not verified, and grants no rights
+ * @param leaseHolder the holder of {@linkplain DirectoryLease directory leases} that applies a change to its own copies, so that they are not recalled;
+ *     0 for none
  */
 public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
-        ResponseLimit responseLimit, boolean isRetry, String onBehalfOf) {
+        ResponseLimit responseLimit, boolean isRetry, String onBehalfOf, long leaseHolder) {
     /** Ten minutes: well within the time for which versions are kept. */
     public static final long MOST_STALENESS_MILLIS = 600_000;
     /** The limit on the characters of {@link #onBehalfOf}. */
@@ -42,6 +44,12 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the principal of a change must have at most "
                     + MAX_ON_BEHALF_OF_LENGTH + " characters and no NUL; this one has " + onBehalfOf.length());
         }
+    }
+
+    /** Creates a context without a lease holder. */
+    public CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
+            ResponseLimit responseLimit, boolean isRetry, String onBehalfOf) {
+        this(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf, 0);
     }
 
     /** Creates a context whose changes are made on nobody else's behalf. */
@@ -68,43 +76,49 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     /** For {@code who}, and otherwise that of the flow that asks. */
     public static CallContext of(Identity who) {
         return new CallContext(current().asyncLeader, who, current().maxStalenessMillis, current().era,
-                current().actor, current().responseLimit, current().isRetry, current().onBehalfOf);
+                current().actor, current().responseLimit, current().isRetry, current().onBehalfOf,
+                current().leaseHolder);
     }
 
     public CallContext withAsyncLeader(long leader) {
         return leader == asyncLeader
                 ? this
-                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf);
+                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf, leaseHolder);
     }
 
     public CallContext withMaxStalenessMillis(long millis) {
         return millis == maxStalenessMillis
                 ? this
-                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry, onBehalfOf);
+                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry, onBehalfOf, leaseHolder);
     }
 
     public CallContext withEra(long other) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, other, actor, responseLimit, isRetry,
-                onBehalfOf);
+                onBehalfOf, leaseHolder);
     }
 
     public CallContext withActor(Actor other) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, other, responseLimit, isRetry,
-                onBehalfOf);
+                onBehalfOf, leaseHolder);
     }
 
     public CallContext withResponseLimit(ResponseLimit limit) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry, onBehalfOf);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry, onBehalfOf, leaseHolder);
     }
 
     public CallContext withOnBehalfOf(String principal) {
         return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry,
-                principal);
+                principal, leaseHolder);
+    }
+
+    public CallContext withLeaseHolder(long holder) {
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry,
+                onBehalfOf, holder);
     }
 
     /** Returns this context, marked as {@linkplain #isRetry a retry}. */
     public CallContext asRetry() {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true, onBehalfOf);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true, onBehalfOf, leaseHolder);
     }
 
     /** Returns the id of the actor, or {@link Principals#NO_ID} without one. */

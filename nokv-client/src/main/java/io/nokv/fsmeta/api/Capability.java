@@ -42,6 +42,7 @@ public enum Capability {
 
     BLOB_TRANSFERS(8, "a transfer of blobs through the server", "ReadBlobs", "WriteBlobs", "ProbeBlobStore"),
     BLOB_MOVES(8, "listing or moving blobs", "ListBlobs", "MoveBlobs"),
+    DIRECTORY_LEASES(8, "a directory lease", "LeaseDirectory", "RenewDirectoryLeases"),
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
     MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
     ;

@@ -542,6 +542,16 @@ public interface Namespace extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "getLock");
     }
 
+    /** Reads a directory, and leases it unless another client has just changed it. Fails with UNSUPPORTED if the server grants no leases. */
+    default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
+        throw NamespaceException.notImplemented(this, "leaseDirectory");
+    }
+
+    /** Registers a holder of directory leases or extends its leases, and returns the recalled ones. Fails as {@link #leaseDirectory} does. */
+    default DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal) {
+        throw NamespaceException.notImplemented(this, "renewDirectoryLeases");
+    }
+
     // ---- watch ------------------------------------------------------------------------------------------------
 
     /**

@@ -189,6 +189,16 @@ final class ClientConnection {
         return future;
     }
 
+    /** Works like {@link #call(Rpc, Object)} for a request that waits at the server. Other callers can still do their own I/O meanwhile. */
+    <Q, R> R poll(Rpc<Q, R> rpc, Q request) {
+        if (!(loop instanceof CallerRunsLoop) || loop.inEventLoop()) {
+            return call(rpc, request);
+        }
+        Exchange<Q, R> exchange = exchange(rpc, request);
+        send(exchange, null);
+        return exchange.await();
+    }
+
     /** Returns {@code given}, or a random id if it is null. */
     RequestId id(@Nullable RequestId given) {
         ThreadLocalRandom random = ThreadLocalRandom.current();

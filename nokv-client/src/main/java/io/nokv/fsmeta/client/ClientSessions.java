@@ -1,10 +1,12 @@
 package io.nokv.fsmeta.client;
 
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireDirectoryLeases;
 import io.nokv.fsmeta.grpc.wire.WireLocks;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.CreateSessionRequest;
@@ -12,6 +14,7 @@ import io.nokv.proto.fsmeta.v1.DestroySessionRequest;
 import io.nokv.proto.fsmeta.v1.GetLockRequest;
 import io.nokv.proto.fsmeta.v1.GetLockResponse;
 import io.nokv.proto.fsmeta.v1.ListSessionsRequest;
+import io.nokv.proto.fsmeta.v1.RenewDirectoryLeasesRequest;
 import io.nokv.proto.fsmeta.v1.RenewSessionRequest;
 import io.nokv.proto.fsmeta.v1.SetLockRequest;
 import java.util.List;
@@ -61,5 +64,19 @@ public sealed interface ClientSessions extends Namespace permits NamespaceClient
         GetLockResponse held = connection().call(Rpc.GET_LOCK,
                 GetLockRequest.newBuilder().setMount(mount).setLock(WireLocks.lock(wanted)).build());
         return held.hasLock() ? WireLocks.lock(held.getLock()) : null;
+    }
+
+    @Override
+    default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
+        return WireDirectoryLeases
+                .page(connection().call(Rpc.LEASE_DIRECTORY, WireDirectoryLeases.request(mount, request)));
+    }
+
+    @Override
+    default DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal) {
+        RenewDirectoryLeasesRequest request = WireDirectoryLeases.renewal(mount, renewal);
+        return WireDirectoryLeases.status(renewal.waitMillis() == 0
+                ? connection().call(Rpc.RENEW_DIRECTORY_LEASES, request)
+                : connection().poll(Rpc.RENEW_DIRECTORY_LEASES, request));
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.AdvisoryLockSource;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Session;
@@ -59,6 +60,35 @@ interface GuardedSessions extends GuardedCalls {
             part.require(wanted.inode());
             return shown(part, all().getLock(mount, wanted));
         });
+    }
+
+    /** Checks the rights again after the grant. A change of them is then either seen by that check, or recalls the lease. */
+    @Override
+    default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
+        long directory = request.lease().directory();
+        boolean isRestricted = guard().read(mount, 0, () -> false, part -> {
+            rights().requireWholeTrees("a directory lease");
+            part.requireList(directory);
+            return true;
+        });
+        DirectoryLease.Page page = rights().asActor(() -> all().leaseDirectory(mount, new DirectoryLease.Request(
+                request.holder(), request.lease(), request.name(), request.after(), request.limit(), isRestricted)));
+        return guard().read(mount, 0, () -> page, part -> {
+            rights().requireWholeTrees("a directory lease");
+            part.requireList(directory);
+            DirectoryLease.Item own = new DirectoryLease.Item(part.withVisibleName(page.directory().entry()), true,
+                    page.directory().xattrs());
+            return isRestricted
+                    ? new DirectoryLease.Page(page.retryMillis(), own, page.named(), page.entries(), page.isComplete())
+                    : new DirectoryLease.Page(1, own, page.named(), List.of(), false);
+        });
+    }
+
+    @Override
+    default DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal) {
+        rights().requireRead(mount);
+        rights().requireWholeTrees("a directory lease");
+        return rights().asActor(() -> all().renewDirectoryLeases(mount, renewal));
     }
 
     /** Hides the session of another user from a user who cannot list it. */

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Session;
@@ -43,5 +44,15 @@ interface ExecutorSessions extends ExecutorCalls {
     @Override
     default FileLock getLock(String mount, FileLock wanted) {
         return gate().read(mount, 0, reads -> FileLocks.get(reads, wanted));
+    }
+
+    @Override
+    default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
+        return gate().call(() -> parts().directoryLeases.lease(mount, request));
+    }
+
+    @Override
+    default DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal) {
+        return gate().call(() -> parts().directoryLeases.renew(mount, renewal));
     }
 }

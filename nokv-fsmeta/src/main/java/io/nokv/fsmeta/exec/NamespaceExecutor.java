@@ -187,6 +187,16 @@ public final class NamespaceExecutor
         parts.users.keepWhile(cutOff);
     }
 
+    /** Lets clients lease directories, within a limit on the memory of the leases. It has no effect unless the store is an engine of this process alone. */
+    public void grantDirectoryLeases(long maxBytes) {
+        parts.directoryLeases.startGranting(maxBytes);
+    }
+
+    /** Returns the memory that directory leases use. */
+    public long directoryLeaseBytes() {
+        return parts.directoryLeases.bytes();
+    }
+
     /** Returns how long a node may rely on its cached users. */
     public static long usersValidNanos() {
         return UserTable.VALID_NANOS;

@@ -24,6 +24,7 @@ import io.nokv.fsmeta.exec.journal.Claims;
 import io.nokv.fsmeta.exec.journal.JournalReads;
 import io.nokv.fsmeta.exec.journal.JournalService;
 import io.nokv.fsmeta.exec.journal.JournalWorker;
+import io.nokv.fsmeta.exec.lease.DirectoryLeases;
 import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.JobLeases;
@@ -95,6 +96,7 @@ final class NamespaceParts {
     final MigrationState migration;
     final EarlierAnswers earlierAnswers;
     final UserTable users;
+    final DirectoryLeases directoryLeases;
     final LockWaits lockWaits;
     final RowLocks rowLocks;
     final JournalService.Parts journals;
@@ -153,6 +155,7 @@ final class NamespaceParts {
         snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
+        directoryLeases = new DirectoryLeases(runner, given, mounts, () -> !users.isOutdated());
         schedules = new SnapshotSchedules(runner, expiry, attempts, mounts, led, snapshots, users);
         restoreCompletion = new RestoreCompletion(runner, ports, expiry, attempts, policies.numbering());
         users.beforeChange(restoreCompletion::diverge);
@@ -245,5 +248,6 @@ final class NamespaceParts {
         if (columns != null) {
             columns.close();
         }
+        directoryLeases.close();
     }
 }

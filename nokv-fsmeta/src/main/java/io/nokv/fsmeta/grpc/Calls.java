@@ -22,6 +22,7 @@ import io.nokv.proto.fsmeta.v1.DuRequest;
 import io.nokv.proto.fsmeta.v1.FindByXattrRequest;
 import io.nokv.proto.fsmeta.v1.GetContentRequest;
 import io.nokv.proto.fsmeta.v1.GetReadVersionResponse;
+import io.nokv.proto.fsmeta.v1.LeaseDirectoryRequest;
 import io.nokv.proto.fsmeta.v1.ListPathRequest;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ListSubtreeRequest;
@@ -117,7 +118,7 @@ final class Calls {
         boolean takesLong(Q request) {
             int weight = rpc == Rpc.TRANSACT ? CHANGES_LIKE_READS : 1;
             Object listing = request instanceof ListPathRequest byPath ? PathCalls.listing(byPath) : request;
-            int most = listing instanceof ReadDirRequest ? MAX_PAGE_AMONG_OTHERS : MAX_ITEMS_AMONG_OTHERS;
+            int most = listing instanceof ReadDirRequest || listing instanceof LeaseDirectoryRequest ? MAX_PAGE_AMONG_OTHERS : MAX_ITEMS_AMONG_OTHERS;
             return listing instanceof DuRequest || items(request) * weight > most;
         }
 
@@ -129,6 +130,7 @@ final class Calls {
                 case ListXattrsRequest r -> 1 + r.getFurtherInodesCount();
                 case FindByXattrRequest r -> r.getLimit();
                 case ReadChangesRequest r -> r.getLimit();
+                case LeaseDirectoryRequest r -> r.getLimit();
                 case BatchLookupRequest r -> r.getNamesCount();
                 case BatchGetAttrRequest r -> r.getInodesCount();
                 case TransactRequest r -> r.getStepsCount();
@@ -263,9 +265,9 @@ final class Calls {
         Invariant.check(byCase.put(rpc.callCase(), bound) == null, "two handlers for " + rpc);
     }
 
-    /** Renewals are exempt: a user who is over the quota must not lose open files and locks for it. */
+    /** Renewals are exempt: a user who is over the quota must not lose open files and locks for it, or delay the writers of a leased directory. */
     private <Q, R> Handler<Q, R> admitted(Rpc<Q, R> rpc, Handler<Q, R> handler) {
-        return admission == Admission.ALL || rpc == Rpc.RENEW_SESSION ? handler : request -> {
+        return admission == Admission.ALL || rpc == Rpc.RENEW_SESSION || rpc == Rpc.RENEW_DIRECTORY_LEASES ? handler : request -> {
             admission.admitRequest();
             try {
                 return handler.handle(request);

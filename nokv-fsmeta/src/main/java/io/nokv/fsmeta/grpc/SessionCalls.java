@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireDirectoryLeases;
 import io.nokv.fsmeta.grpc.wire.WireLocks;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -28,6 +29,10 @@ final class SessionCalls {
         binder.bind(Rpc.DESTROY_SESSION, this::destroy);
         binder.bind(Rpc.LIST_SESSIONS, this::list);
         binder.bind(Rpc.GET_LOCK, this::getLock);
+        binder.bind(Rpc.LEASE_DIRECTORY, q -> WireDirectoryLeases
+                .page(namespace.leaseDirectory(WireRequests.mount(q.getMount()), WireDirectoryLeases.request(q))));
+        binder.bind(Rpc.RENEW_DIRECTORY_LEASES, q -> WireDirectoryLeases.status(
+                namespace.renewDirectoryLeases(WireRequests.mount(q.getMount()), WireDirectoryLeases.renewal(q))));
     }
 
     SessionInfo create(CreateSessionRequest q) {

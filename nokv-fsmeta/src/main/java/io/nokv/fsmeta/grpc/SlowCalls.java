@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc;
 
 import com.google.protobuf.Message;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.proto.fsmeta.v1.RenewDirectoryLeasesRequest;
 
 /**
  * Who hears of calls that took long.
@@ -20,7 +21,8 @@ public record SlowCalls(long fromNanos, Listener listener) {
     }
 
     void ended(String rpc, Object request, long nanos, Reason refusal) {
-        if (nanos >= fromNanos) {
+        // A renewal of directory leases waits for recalls on purpose.
+        if (nanos >= fromNanos && !(request instanceof RenewDirectoryLeasesRequest)) {
             listener.took(rpc, (Message) request, nanos, refusal);
         }
     }

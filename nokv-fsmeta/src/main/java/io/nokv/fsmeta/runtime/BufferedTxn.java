@@ -43,6 +43,11 @@ class BufferedTxn implements Txn {
         this.view = view;
     }
 
+    /** Returns the state at the transaction's version, without its writes. */
+    final View stored() {
+        return view;
+    }
+
     /** Returns {@code view} with the writes that {@link #uncommitted} has encoded. */
     static View withWrites(View view, byte[] writes) {
         if (writes.length == 0) {

@@ -6,6 +6,7 @@ import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
+import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.RowRun;
@@ -17,6 +18,7 @@ import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.MutationRefusal;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.WriteSet;
@@ -49,6 +51,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
     private record TopicCheck(Supplier<byte[]> key, long topic) {}
 
     private final TransactionalStore kv;
+    private final CommitGate gate;
     /** Null unless a failed commit leaves the transaction open. */
     private @Nullable Attempt attempt;
     /** Null until the writes exceed the allowance. */
@@ -68,8 +71,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** The size up to which the transaction need not be measured. */
     private long allowedBytes;
 
-    KvTxn(TransactionalStore kv, View view, SafePoint.Hold hold) {
+    KvTxn(TransactionalStore kv, View view, SafePoint.Hold hold, CommitGate gate) {
         super(view);
+        this.gate = gate;
         this.kv = kv;
         this.hold = hold;
     }
@@ -320,7 +324,12 @@ final class KvTxn extends BufferedTxn implements Spillable {
             return new CommitOutcome.Conflict(relay.keys().getFirst());
         }
         if (large != null) {
-            return outcome(large.commit(writes(topics())));
+            LargeCommit staged = large;
+            WriteSet rest = writes(topics());
+            return outcome(throughGate(rows -> {
+                staged.passWrites(rows);
+                passWrites(rest, rows);
+            }, () -> staged.commit(rest)));
         }
         WriteSet writes = writes(withKeyTopics());
         kv.requireSpace(tolerated, () -> writes.keys().iterator());
@@ -338,7 +347,35 @@ final class KvTxn extends BufferedTxn implements Spillable {
         if (relay != null) {
             return ((ClusterKv) kv).commitThrough(writes, new ClusterRegionCalls.StoreRelay(relay));
         }
-        return durability == null ? kv.commit(writes, ordered) : kv.commitDeferred(writes, durability);
+        return throughGate(rows -> passWrites(writes, rows),
+                () -> durability == null ? kv.commit(writes, ordered) : kv.commitDeferred(writes, durability));
+    }
+
+    private CommitAnswer throughGate(Consumer<CommitGate.Rows> writes, Supplier<CommitAnswer> commit) {
+        CommitGate.Pass pass = gate.enter(writes, stored());
+        long version = 0;
+        try {
+            CommitAnswer answer = commit.get();
+            version = answer instanceof CommitAnswer.Committed(Timestamp commitTs) ? commitTs.value() : 0;
+            return answer;
+        } finally {
+            pass.leave(version);
+        }
+    }
+
+    private static void passWrites(WriteSet writes, CommitGate.Rows rows) {
+        writes.mutations().forEach(mutation -> passWrite(mutation, rows));
+    }
+
+    static void passWrite(Mutation mutation, CommitGate.Rows rows) {
+        switch (mutation) {
+            case Mutation.Put put -> rows.written(put.key(), put.value());
+            case Mutation.Insert insert -> rows.written(insert.key(), insert.value());
+            case Mutation.Delete _,Mutation.Add _ -> rows.written(mutation.key(), null);
+            case Mutation.Check _,Mutation.CheckAbsent _ -> {
+                // They write nothing.
+            }
+        }
     }
 
     private WriteSet writes(Topics topics) {

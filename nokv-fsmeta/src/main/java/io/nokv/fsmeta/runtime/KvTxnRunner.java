@@ -8,6 +8,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.LocalStamp;
@@ -39,6 +40,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     private final FormatGate format;
     private final History history;
     private final CommitLog commitLog;
+    private volatile CommitGate gate = CommitGate.OPEN;
 
     /** Takes over {@code kv}: closing this closes it. */
     public KvTxnRunner(TransactionalStore kv) {
@@ -81,6 +83,14 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     @Override
     public @Nullable LocalStamp localStamp() {
         return kv instanceof LocalKv local ? new EngineStamp(local.engine()) : null;
+    }
+
+    @Override
+    public boolean commitThrough(CommitGate next) {
+        if (kv instanceof LocalKv) {
+            gate = next;
+        }
+        return kv instanceof LocalKv;
     }
 
     @Override
@@ -144,7 +154,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     public Txn begin(long version) {
         SafePoint.Hold hold = holdFor(new Timestamp(version));
         try {
-            return new KvTxn(kv, view(kv.readerAt(hold.version())), hold);
+            return new KvTxn(kv, view(kv.readerAt(hold.version())), hold, gate);
         } catch (RuntimeException e) {
             hold.close();
             throw e;
@@ -178,7 +188,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
             Timestamp version = present.get();
             try {
                 SafePoint.Hold hold = kv.hold(version, "transaction");
-                return new KvTxn(kv, view(reader.apply(version)), hold);
+                return new KvTxn(kv, view(reader.apply(version)), hold, gate);
             } catch (NokvException e) {
                 // The safe point passed between the two calls, which takes a retention of next to nothing.
                 if (e.code() != FailureCode.VERSION_TOO_OLD) {

@@ -5,6 +5,7 @@ import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.runtime.WriteBuffer.Change;
+import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.kv.Staging;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.percolator.Mutation;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class LargeCommit implements AutoCloseable {
     private final List<Mutation> unstaged = new ArrayList<>();
     private List<Mutation> batch = new ArrayList<>();
     private int batchBytes;
+    private @Nullable SpilledChanges staged;
 
     LargeCommit(Staging staging, Timestamp readTs) {
         this.staging = staging;
@@ -43,6 +46,7 @@ final class LargeCommit implements AutoCloseable {
     /** Returns null on success, otherwise why the transaction cannot commit. */
     @Nullable
     CommitAnswer stage(SpilledChanges changes, Runnable tick) {
+        staged = changes;
         List<Map.Entry<byte[], Change>> counters = new ArrayList<>();
         CommitAnswer failure = stage(0, changes.iterator(), counters, tick);
         return failure != null || counters.isEmpty()
@@ -101,6 +105,15 @@ final class LargeCommit implements AutoCloseable {
             }
             patience.pause();
         }
+    }
+
+    /** Reads the temporary file again, and passes its writes to {@code rows}. */
+    void passWrites(CommitGate.Rows rows) {
+        Objects.requireNonNull(staged).iterator().forEachRemaining(change -> {
+            if (!change.getValue().isDiscarded()) {
+                KvTxn.passWrite(change.getValue().toMutation(change.getKey()), rows);
+            }
+        });
     }
 
     CommitAnswer commit(WriteSet rest) {

@@ -113,6 +113,15 @@ public interface TxnRunner extends FormatGate, AutoCloseable {
         return null;
     }
 
+    /**
+     * Makes the transactions that begin from now on commit through a gate, which replaces any earlier one.
+     *
+     * @return false, and does nothing, unless this process alone stores the rows, in its own engine
+     */
+    default boolean commitThrough(CommitGate gate) {
+        return false;
+    }
+
     /** Returns null if the store can delete rows only one by one. May wait. */
     default @Nullable RowErasure rowErasure() {
         return null;

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Entry;
@@ -453,6 +454,16 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public FileLock getLock(String mount, FileLock wanted) {
         return call("getLock", mount, wanted);
+    }
+
+    @Override
+    public DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
+        return call("leaseDirectory", mount, request);
+    }
+
+    @Override
+    public DirectoryLease.Status renewDirectoryLeases(String mount, DirectoryLease.Renewal renewal) {
+        return call("renewDirectoryLeases", mount, renewal);
     }
 
     @Override

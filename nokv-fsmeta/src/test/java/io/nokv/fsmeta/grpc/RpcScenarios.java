@@ -35,6 +35,7 @@ import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Entry;
@@ -286,6 +287,17 @@ final class RpcScenarios {
         all.add(scenario(Rpc.SET_LOCK, call("setLock", MOUNT, wanted, 99L),
                 new LockResult(LockResult.Outcome.DEADLOCK, held), c -> c.setLock(MOUNT, wanted, 99)));
         all.add(scenario(Rpc.GET_LOCK, call("getLock", MOUNT, wanted), held, c -> c.getLock(MOUNT, wanted)));
+        DirectoryLease lease = new DirectoryLease(ROOT, Long.MAX_VALUE);
+        DirectoryLease.Request leasing = new DirectoryLease.Request(7, lease, name("f"), name("e"), 9);
+        DirectoryLease.Item covered = new DirectoryLease.Item(entry(ROOT, "f", ROOT + 9), true,
+                List.of(new Xattr(XattrName.of("user.a"), new byte[]{1})));
+        all.add(scenario(Rpc.LEASE_DIRECTORY, call("leaseDirectory", MOUNT, leasing),
+                new DirectoryLease.Page(3, new DirectoryLease.Item(new Entry(ROOT, null, directory(ROOT)), true, List.of()),
+                        covered, List.of(covered, new DirectoryLease.Item(entry(ROOT, "g", ROOT + 8), false, null)), true),
+                c -> c.leaseDirectory(MOUNT, leasing)));
+        DirectoryLease.Renewal renewal = new DirectoryLease.Renewal(7, DirectoryLease.Action.POLL, List.of(lease), 250);
+        all.add(scenario(Rpc.RENEW_DIRECTORY_LEASES, call("renewDirectoryLeases", MOUNT, renewal),
+                new DirectoryLease.Status(7, 999, List.of(lease)), c -> c.renewDirectoryLeases(MOUNT, renewal)));
         all.add(scenario(Rpc.SYNC, call("sync", MOUNT, Long.MAX_VALUE, 7L), 9L, c -> c.sync(MOUNT, Long.MAX_VALUE, 7)));
         Session session = new Session(MOUNT, Long.MAX_VALUE, "gateway \u20ac", 5, 7);
         all.add(scenario(Rpc.CREATE_SESSION, call("createSession", MOUNT, "gateway", 7L, 0L), session,

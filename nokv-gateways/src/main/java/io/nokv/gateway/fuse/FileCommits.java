@@ -73,7 +73,7 @@ final class FileCommits {
                     batch.needsBlobs = true;
                 } else if (e.reason() == Reason.INVALID_ARGUMENT && !rejected.isInline()) {
                     // Another client has stored the file inline since the first of these writes.
-                    node.saw(contents.requireExtents(node.inode()));
+                    node.saw(inodes.requireExtents(contents, node.inode()));
                 } else if (attributes != null || rejected.attributes() == null) {
                     throw e;
                 }

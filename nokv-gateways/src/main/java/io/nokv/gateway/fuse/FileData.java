@@ -231,7 +231,7 @@ final class FileData {
         FileState file = node.file();
         if (file.extentsVersion != node.known().version()) {
             try {
-                Attributes converted = contents.requireExtents(node.inode());
+                Attributes converted = inodes.requireExtents(contents, node.inode());
                 node.saw(converted);
                 file.extentsVersion = converted.version();
             } catch (NamespaceException e) {
@@ -406,7 +406,7 @@ final class FileData {
     /** Changes attributes after the pending writes, and returns the result. A new size truncates or extends the content. */
     Attributes set(Node node, Mutation.SetAttr change, PendingReply reply) throws IOException {
         if (node.isUnchangedBy(change)) {
-            Attributes current = inodes.attributes(node.inode());
+            Attributes current = inodes.leasedAttributes(node.inode());
             if (node.isUnchangedBy(change)) {
                 return current;
             }

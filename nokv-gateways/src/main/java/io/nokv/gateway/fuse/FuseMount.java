@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.RetryingNamespace;
@@ -24,8 +25,16 @@ public final class FuseMount implements AutoCloseable {
      *
      * @param nameCache how long the kernel may use a name without looking it up again
      * @param isReadOnly whether the kernel rejects changes even if the user may make them
+     * @param leasesDirectories whether the mount leases directories if the server grants that
      */
-    public record Options(Duration nameCache, boolean isReadOnly, GatewayMetrics metrics) {}
+    public record Options(Duration nameCache, boolean isReadOnly, GatewayMetrics metrics, boolean leasesDirectories) {
+        /** Creates options with directory leases. */
+        public Options(Duration nameCache, boolean isReadOnly, GatewayMetrics metrics) {
+            this(nameCache, isReadOnly, metrics, true);
+        }
+    }
+
+    private static final int LEASE_HEAP_DIVISOR = 8;
 
     /** The interval at which the writes to files that stay open are committed. */
     private static final Duration WRITE_BACK = Duration.ofSeconds(30);
@@ -80,7 +89,10 @@ public final class FuseMount implements AutoCloseable {
         Namespace asynchronous = AsynchronousCommits.forOpenFiles(durable);
         Deque<Runnable> parts = new ArrayDeque<>();
         try {
-            Inodes inodes = new Inodes(durable, asynchronous, mount, root);
+            KernelNames names = new KernelNames();
+            LeasedDirectories leases = new LeasedDirectories(durable, mount, names,
+                    options.leasesDirectories ? Runtime.getRuntime().maxMemory() / LEASE_HEAP_DIVISOR : 0);
+            Inodes inodes = new Inodes(durable, asynchronous, leases, mount, root);
             MountSession session = new MountSession(asynchronous, mount, root, inodes::doubt);
             parts.push(session::close);
             Syncs syncs = new Syncs(asynchronous, mount);
@@ -91,6 +103,8 @@ public final class FuseMount implements AutoCloseable {
                     () -> durable.mount(mount).has(MountOption.POSIX_DEFAULTS));
             Runnable startWriteBack;
             try {
+                names.attach(kernel);
+                parts.push(leases::close);
                 KernelCache cache = new KernelCache(kernel);
                 FileData data = new FileData(mount, contents, inodes, cache, session, clockNanos);
                 OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs, closes);
@@ -104,11 +118,12 @@ public final class FuseMount implements AutoCloseable {
                 contents.repeat("write back the open files", WRITE_BACK, startWriteBack::run);
                 GatewayMetrics metrics = options.metrics;
                 metrics.observe(GatewayMetric.INODES, inodes::count);
+                metrics.observe(GatewayMetric.LEASED_BYTES, leases::bytes);
                 metrics.observe(GatewayMetric.DIRTY_FILES, data::dirtyFiles);
                 metrics.observe(GatewayMetric.DROPPED_WRITES,
                         data::droppedBatches);
                 kernel.serve(new NamespaceFiles(durable, mount, contents, inodes,
-                        new FileRequests(inodes, files, data, locks, kernel, cache), data, kernel, options.nameCache),
+                        new FileRequests(inodes, files, data, locks, kernel, cache), data, kernel, leases, names, options.nameCache),
                         metrics, allowedFeatures);
             } finally {
                 parts.push(kernel::close);

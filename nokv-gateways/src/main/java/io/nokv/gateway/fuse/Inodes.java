@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
@@ -10,6 +11,9 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.client.lease.LeasedDirectories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +33,7 @@ final class Inodes {
     private final Namespace asynchronous;
     private final long root;
     private final String mount;
+    private final LeasedDirectories leases;
     private final QuotaRetries quotaRetries = new QuotaRetries();
     private final Map<Long, Known> known = new ConcurrentHashMap<>();
     final InodeLimit<Known> limit = new InodeLimit<>(known, INODE_BYTES, k -> k.node.isOpen() ? null : k.node.entry());
@@ -41,7 +46,8 @@ final class Inodes {
      * @param asynchronous opens files
      * @param root the directory that is mounted
      */
-    Inodes(Namespace durable, Namespace asynchronous, String mount, long root) {
+    Inodes(Namespace durable, Namespace asynchronous, LeasedDirectories leases, String mount, long root) {
+        this.leases = leases;
         this.durable = durable;
         this.root = root;
         this.asynchronous = asynchronous;
@@ -117,6 +123,13 @@ final class Inodes {
 
     // ---- attributes ---------------------------------------------------------------------------------------------
 
+    /** Returns the current attributes, from a leased directory if possible. */
+    Attributes leasedAttributes(long inode) {
+        Attributes leased = leases.attributes(inode);
+        return leased == null ? attributes(inode) : get(inode).saw(leased);
+    }
+
+    /** Reads the attributes from the server. */
     Attributes attributes(long inode) {
         Node node = get(inode);
         try {
@@ -166,7 +179,9 @@ final class Inodes {
         if (mutation instanceof Mutation.Open) {
             return asynchronous.apply(mutation, null);
         }
-        MutationResult result = quotaRetries.call(() -> durable.apply(mutation, null));
+        MutationResult result = quotaRetries.call(() -> leases.change(List.of(mutation),
+                all -> all.size() == 1 ? List.of(durable.apply(mutation, null)) : durable.transact(all, null)))
+                .getFirst();
         changes.add(result.version());
         return result;
     }
@@ -177,9 +192,24 @@ final class Inodes {
     }
 
     List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
-        List<MutationResult> results = quotaRetries.call(() -> durable.transact(steps, id));
+        List<MutationResult> results = quotaRetries.call(() -> leases.change(steps, all -> durable.transact(all, id)));
         changes.add(results.getLast().version());
         return results;
+    }
+
+    /** Converts the content of a file to extents unless it has them, and returns its attributes. */
+    Attributes requireExtents(MountContents contents, long inode) throws IOException {
+        try {
+            return leases.changeContent(inode, () -> {
+                try {
+                    return contents.requireExtents(inode);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     boolean isOwn(long version) {

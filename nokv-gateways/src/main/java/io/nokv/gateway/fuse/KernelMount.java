@@ -94,6 +94,7 @@ final class KernelMount implements AutoCloseable {
     private volatile boolean deviceClosed;
     /** The flags that may be agreed on, and after INIT those that have been. */
     private volatile int features;
+    private volatile boolean canExpireNames;
 
     private KernelMount(String directory, int device, boolean byRoot, long root, boolean isReadOnly,
             @Nullable Integer shownOwner) {
@@ -282,6 +283,7 @@ final class KernelMount implements AutoCloseable {
         }
         int agreed = features & offered & (WANTED | (isReadOnly ? 0 : LOCKS) | files.listingFlags());
         features = agreed;
+        canExpireNames = minor >= Protocol.EXPIRE_ONLY_MINOR;
         ByteBuffer out = request.answer();
         out.putInt(Protocol.MAJOR).putInt(Protocol.MINOR).putInt(readAhead).putInt(agreed);
         out.putShort((short) files.threads()).putShort((short) files.threads()).putInt(MOST_PAGES * PAGE_BYTES)
@@ -292,6 +294,11 @@ final class KernelMount implements AutoCloseable {
     /** Returns whether INIT has agreed on a flag. The layout of some requests depends on that. */
     boolean has(int feature) {
         return (features & feature) != 0;
+    }
+
+    /** Returns whether {@link #forgetName} can leave the entry in place. */
+    boolean canExpireNames() {
+        return canExpireNames;
     }
 
     // ---- what the kernel keeps ------------------------------------------------------------------------------------

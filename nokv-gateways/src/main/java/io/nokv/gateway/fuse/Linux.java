@@ -22,7 +22,32 @@ final class Linux {
     private static final MethodHandle READ = function("read", 3);
     private static final MethodHandle WRITE = function("write", 3);
 
+    private static final int CLOCK_BOOTTIME = 7;
+    private static final MethodHandle CLOCK_GETTIME = clockFunction();
+
     private Linux() {}
+
+    @SuppressWarnings("restricted")
+    private static MethodHandle clockFunction() {
+        return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow("clock_gettime"),
+                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
+                Linker.Option.critical(true));
+    }
+
+    /** Returns a monotonic time that also counts while the machine is suspended. */
+    static long bootNanos() {
+        long[] time = new long[2];
+        int result;
+        try {
+            result = (int) CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, MemorySegment.ofArray(time));
+        } catch (Throwable e) {
+            throw unexpected(e);
+        }
+        if (result != 0) {
+            throw new IllegalStateException("cannot read the clock CLOCK_BOOTTIME");
+        }
+        return time[0] * 1_000_000_000L + time[1];
+    }
 
     @SuppressWarnings("restricted")
     private static MethodHandle function(String name, int arguments) {

@@ -10,11 +10,13 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.ListingCookies;
+import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Pieces of a directory as getdents(2) wants them. The place behind "." is 1, behind ".." 2, and behind an entry its cookie. */
 final class Listing {
@@ -24,10 +26,12 @@ final class Listing {
     private final Namespace namespace;
     private final String mount;
     private final Inodes inodes;
+    private final LeasedDirectories leases;
     private final ListingCookies cookies;
     private final AtomicLong handles = new AtomicLong();
 
-    Listing(Namespace namespace, String mount, Inodes inodes) {
+    Listing(Namespace namespace, String mount, Inodes inodes, LeasedDirectories leases) {
+        this.leases = leases;
         this.namespace = namespace;
         this.mount = mount;
         this.inodes = inodes;
@@ -56,13 +60,18 @@ final class Listing {
             }
             node.endsAt(handle, plus
                     ? putPlus(out, directory, namespace.readDirPlus(mount, directory, after, most, 0), nameCache, r)
-                    : putNames(out, directory, namespace.readDir(mount, directory, after, most, 0)));
+                    : putNames(out, directory, names(directory, after, most)));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
             inodes.requireAccess(); // Otherwise another client has removed the directory, so it is empty.
         }
+    }
+
+    private NamePage names(long directory, @Nullable FileName after, int limit) {
+        NamePage leased = leases.list(directory, after, limit);
+        return leased != null ? leased : namespace.readDir(mount, directory, after, limit, 0);
     }
 
     /** The cookie of the last entry of the directory, when that was put; else 0. */

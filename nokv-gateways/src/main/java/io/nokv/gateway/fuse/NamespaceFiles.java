@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,11 +39,15 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private final Listing listing;
     private final SharedLookups lookups;
     private final XattrRequests xattrs;
+    private final LeasedDirectories leases;
+    private final KernelNames names;
     private final Duration nameCache;
 
     /** @param nameCache how long the kernel may use a name without looking it up again */
     NamespaceFiles(Namespace namespace, String mount, MountContents contents, Inodes inodes, FileRequests files,
-            FileData data, KernelMount kernel, Duration nameCache) {
+            FileData data, KernelMount kernel, LeasedDirectories leases, KernelNames names, Duration nameCache) {
+        this.leases = leases;
+        this.names = names;
         this.nameCache = nameCache;
         this.namespace = namespace;
         this.mount = mount;
@@ -50,13 +55,14 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         this.inodes = inodes;
         this.files = files;
         this.data = data;
-        this.listing = new Listing(namespace, mount, inodes);
+        this.listing = new Listing(namespace, mount, inodes, leases);
         this.lookups = new SharedLookups(namespace, mount, LOOKUP_WAIT_MILLIS);
-        this.xattrs = new XattrRequests(namespace, mount, inodes, data, kernel);
+        this.xattrs = new XattrRequests(namespace, mount, inodes, data, kernel, leases);
     }
 
     @Override
     public void limitInodes(KernelMount kernel) {
+        names.sweep();
         inodes.limit.enforce(kernel);
     }
 
@@ -67,9 +73,10 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     @Override
     public boolean answer(Request r) throws IOException {
+        names.received(r);
         switch (r.opcode()) {
             case Protocol.LOOKUP -> lookup(r);
-            case Protocol.GETATTR -> answerAttributes(r, inodes.attributes(r.inode()));
+            case Protocol.GETATTR -> answerAttributes(r, inodes.leasedAttributes(r.inode()));
             case Protocol.SETATTR -> setAttributes(r);
             case Protocol.READLINK -> r.answer().put(inodes.get(r.inode()).known().target());
             case Protocol.MKNOD -> {
@@ -141,17 +148,23 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private void lookup(Request r) {
         byte[] name = r.nextString();
         // An NFS server looks up the dots to find an inode by its handle.
-        Entry found = switch (new String(name, StandardCharsets.ISO_8859_1)) {
-            case "." -> namespace.lookupInode(mount, r.inode(), 0);
-            case ".." ->
-                new Entry(0, null, namespace.getAttr(mount, namespace.lookupInode(mount, r.inode(), 0).parent(), 0));
-            default -> lookups.find(r.inode(), FileName.of(name));
-        };
+        switch (new String(name, StandardCharsets.ISO_8859_1)) {
+            case "." -> answerEntry(r, namespace.lookupInode(mount, r.inode(), 0));
+            case ".." -> answerEntry(r,
+                    new Entry(0, null, namespace.getAttr(mount, namespace.lookupInode(mount, r.inode(), 0).parent(), 0)));
+            default -> lookup(r, FileName.of(name));
+        }
+    }
+
+    private void lookup(Request r, FileName name) {
+        LeasedDirectories.Lookup leased = leases.lookup(r.inode(), name, nameCache.isZero() && names.takesLoans());
+        Duration loan = names.lend(r, leased == null ? null : leased.loan());
+        Entry found = leased == null ? lookups.find(r.inode(), name) : leased.entry();
         if (found == null) {
-            // Not cached, so that a file is found as soon as another client has created it.
+            // The kernel does not cache it, so that a file is found as soon as another client has created it.
             r.putEntry(r.answer(), null, Duration.ZERO);
         } else {
-            answerEntry(r, found);
+            answerEntry(r, found, nameCache.isZero() ? loan : nameCache);
         }
     }
 
@@ -218,17 +231,23 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     private void flushBeforeRename(long parent, FileName name) {
         if (data.hasPendingWrites()) {
-            data.flushBeforeNewName(namespace.lookup(mount, parent, name, 0).inode());
+            LeasedDirectories.Lookup leased = leases.lookup(parent, name, false);
+            Entry entry = leased == null ? null : leased.entry();
+            data.flushBeforeNewName((entry != null ? entry : namespace.lookup(mount, parent, name, 0)).inode());
         }
     }
 
     private void answerEntry(Request r, Entry entry) {
+        answerEntry(r, entry, nameCache);
+    }
+
+    private void answerEntry(Request r, Entry entry, Duration cachedFor) {
         Attributes known = inodes.remember(entry);
         r.reply().ifAbandoned(() -> inodes.forget(known.inode(), 1));
         if (r.opcode() != Protocol.LOOKUP) {
             inodes.get(known.inode()).changedHere(entry.attributes());
         }
-        r.answerEntry(known, files.refreshIfGrown(r, known) ? Duration.ZERO : nameCache, Request.ATTRIBUTE_CACHE);
+        r.answerEntry(known, files.refreshIfGrown(r, known) ? Duration.ZERO : cachedFor, Request.ATTRIBUTE_CACHE);
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------

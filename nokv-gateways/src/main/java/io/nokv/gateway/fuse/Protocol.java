@@ -91,6 +91,7 @@ final class Protocol {
     /** From version 7.45. */
     static final int NOTIFY_PRUNE = 9;
     static final int EXPIRE_ONLY = 1;
+    static final int EXPIRE_ONLY_MINOR = 38;
 
     private Protocol() {}
 

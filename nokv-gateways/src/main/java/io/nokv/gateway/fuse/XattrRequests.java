@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.UploadHeaders;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,11 @@ final class XattrRequests {
     private final Inodes inodes;
     private final FileData data;
     private final KernelMount kernel;
+    private final LeasedDirectories leases;
 
-    XattrRequests(Namespace namespace, String mount, Inodes inodes, FileData data, KernelMount kernel) {
+    XattrRequests(Namespace namespace, String mount, Inodes inodes, FileData data, KernelMount kernel,
+            LeasedDirectories leases) {
+        this.leases = leases;
         this.kernel = kernel;
         this.namespace = namespace;
         this.mount = mount;
@@ -35,6 +39,10 @@ final class XattrRequests {
 
     /** Returns the cached attributes of an inode, after reading those of all that were listed with it. */
     private CachedXattrs cached(Node node) {
+        List<Xattr> leased = leases.xattrs(node.inode());
+        if (leased != null) {
+            return CachedXattrs.of(leased);
+        }
         long[] siblings = node.swapSiblings(null);
         if (siblings != null && !node.xattrs().isComplete()) {
             List<Node> nodes = new ArrayList<>(List.of(node));

@@ -331,9 +331,10 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param maxCallsPerConnection Concurrent calls on one connection.
      * @param replicaPort The replica port of a cluster node for gRPC.
      * @param maxResponseBytes The default response limit.
+     * @param directoryLeases Whether a single server with its own engine lets FUSE mounts lease directories.
      */
     public record GrpcSection(Integer port, Integer maxMessageBytes, Integer maxCallsPerConnection,
-            Integer replicaPort, Integer maxResponseBytes) {
+            Integer replicaPort, Integer maxResponseBytes, Boolean directoryLeases) {
         private static final GrpcServerOptions LAYER = GrpcServerOptions.defaults();
         static final Bounds PORT = Bounds.port("grpc.port", LAYER.port());
         static final Bounds MAX_MESSAGE_BYTES = new Bounds("grpc.maxMessageBytes", LAYER.maxRequestBytes(), 64 << 10,
@@ -350,6 +351,13 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             maxCallsPerConnection = MAX_CALLS_PER_CONNECTION.of(maxCallsPerConnection);
             replicaPort = REPLICA_PORT.of(replicaPort);
             maxResponseBytes = MAX_RESPONSE_BYTES.of(maxResponseBytes);
+            directoryLeases = directoryLeases == null || directoryLeases;
+        }
+
+        /** Creates a section with directory leases. */
+        public GrpcSection(Integer port, Integer maxMessageBytes, Integer maxCallsPerConnection, Integer replicaPort,
+                Integer maxResponseBytes) {
+            this(port, maxMessageBytes, maxCallsPerConnection, replicaPort, maxResponseBytes, null);
         }
 
         /** Creates a section with the default of {@code maxResponseBytes}. */
@@ -358,7 +366,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         }
 
         GrpcSection withPort(int other) {
-            return new GrpcSection(other, maxMessageBytes, maxCallsPerConnection, replicaPort, maxResponseBytes);
+            return new GrpcSection(other, maxMessageBytes, maxCallsPerConnection, replicaPort, maxResponseBytes,
+                    directoryLeases);
         }
     }
 

@@ -45,6 +45,9 @@ public final class FuseCommand extends GatewayCommand {
             + "Use it only if no other client renames or removes files, because a call can then act on the file that had the name before. Default: 0s.")
     private long nameCacheMillis;
 
+    @Option(names = "--no-leases", description = "Leases no directories, so that each name of each path is looked up on the server. This mount then never delays the changes of other clients.")
+    private boolean noLeases;
+
     @Option(names = "--read-only", description = "Rejects all changes through this file system. Locks are then local, and the gateway deletes no released blobs.")
     private boolean readOnly;
 
@@ -88,7 +91,7 @@ public final class FuseCommand extends GatewayCommand {
                 FuseMount fuse = snapshot == null
                         ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
                                 backend.contents().cachingIn(cache), mountPoint,
-                                new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics()))
+                                new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics(), !noLeases))
                         : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
                                 backend.contents().cachingIn(cache), mountPoint, backend.metrics())) {
             if (System.getenv(DETACH) != null) {

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
@@ -57,63 +58,50 @@ public final class Rpc<Q, R> {
     public static final Rpc<LookupRequest, LookupResponse> LOOKUP = new Rpc<>(FSMetadataGrpc.getLookupMethod(),
             Kind.POINT_READ, 1, CallCase.LOOKUP, PipelineCall.Builder::setLookup, PipelineCall::getLookup,
             ReplyCase.LOOKUP, PipelineReply.Builder::setLookup, PipelineReply::getLookup);
-
     public static final Rpc<LookupPathRequest, LookupResponse> LOOKUP_PATH = new Rpc<>(
             FSMetadataGrpc.getLookupPathMethod(), Kind.POINT_READ, 1, CallCase.LOOKUP_PATH,
             PipelineCall.Builder::setLookupPath, PipelineCall::getLookupPath, ReplyCase.LOOKUP,
             PipelineReply.Builder::setLookup, PipelineReply::getLookup);
-
     public static final Rpc<GetAttrRequest, GetAttrResponse> GET_ATTR = new Rpc<>(FSMetadataGrpc.getGetAttrMethod(),
             Kind.POINT_READ, 1, CallCase.GET_ATTR, PipelineCall.Builder::setGetAttr, PipelineCall::getGetAttr,
             ReplyCase.GET_ATTR, PipelineReply.Builder::setGetAttr, PipelineReply::getGetAttr);
-
     public static final Rpc<GetAttrRequest, LookupResponse> LOOKUP_INODE = new Rpc<>(
             FSMetadataGrpc.getLookupInodeMethod(), Kind.POINT_READ, 1, CallCase.LOOKUP_INODE,
             PipelineCall.Builder::setLookupInode, PipelineCall::getLookupInode, ReplyCase.LOOKUP,
             PipelineReply.Builder::setLookup, PipelineReply::getLookup);
-
     public static final Rpc<GetXattrRequest, GetXattrResponse> GET_XATTR = new Rpc<>(FSMetadataGrpc.getGetXattrMethod(),
             Kind.POINT_READ, 1, CallCase.GET_XATTR, PipelineCall.Builder::setGetXattr, PipelineCall::getGetXattr,
             ReplyCase.XATTR, PipelineReply.Builder::setXattr, PipelineReply::getXattr);
-
     public static final Rpc<ListXattrsRequest, ListXattrsResponse> LIST_XATTRS = new Rpc<>(
             FSMetadataGrpc.getListXattrsMethod(), Kind.READ, 1, CallCase.LIST_XATTRS,
             PipelineCall.Builder::setListXattrs, PipelineCall::getListXattrs, ReplyCase.XATTRS,
             PipelineReply.Builder::setXattrs, PipelineReply::getXattrs);
-
     public static final Rpc<ReadDirRequest, ReadDirResponse> READ_DIR = new Rpc<>(FSMetadataGrpc.getReadDirMethod(),
             Kind.READ, Namespace.MAX_PAGE, CallCase.READ_DIR, PipelineCall.Builder::setReadDir,
             PipelineCall::getReadDir, ReplyCase.READ_DIR, PipelineReply.Builder::setReadDir, PipelineReply::getReadDir);
-
     public static final Rpc<ReadDirRequest, ReadDirPlusResponse> READ_DIR_PLUS = new Rpc<>(
             FSMetadataGrpc.getReadDirPlusMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.READ_DIR_PLUS,
             PipelineCall.Builder::setReadDirPlus, PipelineCall::getReadDirPlus, ReplyCase.READ_DIR_PLUS,
             PipelineReply.Builder::setReadDirPlus, PipelineReply::getReadDirPlus);
-
     public static final Rpc<BatchLookupRequest, BatchLookupResponse> BATCH_LOOKUP = new Rpc<>(
             FSMetadataGrpc.getBatchLookupMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_LOOKUP,
             PipelineCall.Builder::setBatchLookup, PipelineCall::getBatchLookup, ReplyCase.BATCH_LOOKUP,
             PipelineReply.Builder::setBatchLookup, PipelineReply::getBatchLookup);
-
     public static final Rpc<BatchGetAttrRequest, BatchGetAttrResponse> BATCH_GET_ATTR = new Rpc<>(
             FSMetadataGrpc.getBatchGetAttrMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_GET_ATTR,
             PipelineCall.Builder::setBatchGetAttr, PipelineCall::getBatchGetAttr, ReplyCase.BATCH_GET_ATTR,
             PipelineReply.Builder::setBatchGetAttr, PipelineReply::getBatchGetAttr);
-
     public static final Rpc<DuRequest, DuResponse> DU = new Rpc<>(FSMetadataGrpc.getDuMethod(), Kind.READ, 1,
             CallCase.DU, PipelineCall.Builder::setDu, PipelineCall::getDu, ReplyCase.DU, PipelineReply.Builder::setDu,
             PipelineReply::getDu);
-
     public static final Rpc<BatchReadDirRequest, BatchReadDirResponse> BATCH_READ_DIR = new Rpc<>(
             FSMetadataGrpc.getBatchReadDirMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_READ_DIR,
             PipelineCall.Builder::setBatchReadDir, PipelineCall::getBatchReadDir, ReplyCase.BATCH_READ_DIR,
             PipelineReply.Builder::setBatchReadDir, PipelineReply::getBatchReadDir);
-
     public static final Rpc<ListSubtreeRequest, ListSubtreeResponse> LIST_SUBTREE = new Rpc<>(
             FSMetadataGrpc.getListSubtreeMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.LIST_SUBTREE,
             PipelineCall.Builder::setListSubtree, PipelineCall::getListSubtree, ReplyCase.SUBTREE,
             PipelineReply.Builder::setSubtree, PipelineReply::getSubtree);
-
     public static final Rpc<GetReadVersionRequest, GetReadVersionResponse> GET_READ_VERSION = new Rpc<>(
             FSMetadataGrpc.getGetReadVersionMethod(), Kind.POINT_READ, 1, CallCase.GET_READ_VERSION,
             PipelineCall.Builder::setGetReadVersion, PipelineCall::getGetReadVersion, ReplyCase.READ_VERSION,
@@ -466,6 +454,16 @@ public final class Rpc<Q, R> {
             Kind.READ, 1, CallCase.GET_LOCK, PipelineCall.Builder::setGetLock, PipelineCall::getGetLock,
             ReplyCase.GET_LOCK, PipelineReply.Builder::setGetLock, PipelineReply::getGetLock);
 
+    public static final Rpc<LeaseDirectoryRequest, LeaseDirectoryResponse> LEASE_DIRECTORY = new Rpc<>(
+            FSMetadataGrpc.getLeaseDirectoryMethod(), Kind.READ, DirectoryLease.MAX_ENTRIES, CallCase.LEASE_DIRECTORY,
+            PipelineCall.Builder::setLeaseDirectory, PipelineCall::getLeaseDirectory, ReplyCase.LEASE_DIRECTORY,
+            PipelineReply.Builder::setLeaseDirectory, PipelineReply::getLeaseDirectory);
+    public static final Rpc<RenewDirectoryLeasesRequest, RenewDirectoryLeasesResponse> RENEW_DIRECTORY_LEASES = new Rpc<>(
+            FSMetadataGrpc.getRenewDirectoryLeasesMethod(), Kind.READ, DirectoryLease.MAX_RELEASES,
+            CallCase.RENEW_DIRECTORY_LEASES, PipelineCall.Builder::setRenewDirectoryLeases,
+            PipelineCall::getRenewDirectoryLeases, ReplyCase.RENEW_DIRECTORY_LEASES,
+            PipelineReply.Builder::setRenewDirectoryLeases, PipelineReply::getRenewDirectoryLeases);
+
     public static final Rpc<SnapshotDiffRequest, SnapshotDiffResponse> SNAPSHOT_DIFF = new Rpc<>(
             FSMetadataGrpc.getSnapshotDiffMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -589,6 +587,7 @@ public final class Rpc<Q, R> {
             CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,
             GET_BLOB_OWNERSHIP, SET_BLOB_OWNERSHIP, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
+            LEASE_DIRECTORY, RENEW_DIRECTORY_LEASES,
             DIFF_TREES, ROLLBACK, CREATE_DRAFT, MERGE_DRAFT, LIST_DRAFTS, ATTACH_DRAFT, DROP_DRAFT,
             STAGE_PATCH, READ_PATCH, PUBLISH_PATCH, MARK_HISTORY, CHECK_HISTORY,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,

@@ -37,18 +37,22 @@ public final class WireContext {
     private static final Metadata.Key<byte[]> ON_BEHALF_OF = Metadata.Key.of("nokv-on-behalf-of-bin",
             Metadata.BINARY_BYTE_MARSHALLER);
 
+    private static final Metadata.Key<String> LEASE_HOLDER = Metadata.Key.of("nokv-lease-holder",
+            Metadata.ASCII_STRING_MARSHALLER);
+
     private WireContext() {}
 
     public static CallContext of(PipelineCall call) {
         if (call.getAsyncLeader() == 0 && !call.hasIdentity() && call.getMaxStalenessMs() == 0 && call.getEra() == 0
-                && call.getPrincipal().isEmpty() && !call.getRetry() && call.getOnBehalfOf().isEmpty()) {
+                && call.getPrincipal().isEmpty() && !call.getRetry() && call.getOnBehalfOf().isEmpty()
+                && call.getLeaseHolder() == 0) {
             return CallContext.PLAIN;
         }
         CallerIdentity who = call.getIdentity();
         return new CallContext(call.getAsyncLeader(), call.hasIdentity()
                 ? new Identity(who.getUid(), who.getGid(), new HashSet<>(who.getGroupsList()), who.getUmask())
                 : null, call.getMaxStalenessMs(), call.getEra(), actor(call.getPrincipal()), null, call.getRetry(),
-                call.getOnBehalfOf());
+                call.getOnBehalfOf(), call.getLeaseHolder());
     }
 
     private static Actor actor(String principal) {
@@ -61,7 +65,7 @@ public final class WireContext {
         }
         PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader()).setEra(context.era())
                 .setMaxStalenessMs(context.maxStalenessMillis()).setRetry(context.isRetry())
-                .setOnBehalfOf(context.onBehalfOf());
+                .setOnBehalfOf(context.onBehalfOf()).setLeaseHolder(context.leaseHolder());
         Identity who = context.identity();
         if (who != null) {
             out.setIdentity(CallerIdentity.newBuilder().setUid(who.uid()).setGid(who.gid()).setUmask(who.umask())
@@ -84,7 +88,8 @@ public final class WireContext {
         byte[] onBehalfOf = headers.get(ON_BEHALF_OF);
         return new CallContext(leader, who, staleness, read(headers, ERA, Long::valueOf, 0L, "a number"),
                 actor(headers.get(PRINCIPAL)), null, read(headers, RETRY, Long::valueOf, 0L, "a number") != 0,
-                onBehalfOf == null ? "" : new String(onBehalfOf, StandardCharsets.UTF_8));
+                onBehalfOf == null ? "" : new String(onBehalfOf, StandardCharsets.UTF_8),
+                read(headers, LEASE_HOLDER, Long::valueOf, 0L, "a number"));
     }
 
     private static <T> T read(Metadata headers, Metadata.Key<String> key, Function<String, T> parser, T absent,
@@ -116,6 +121,9 @@ public final class WireContext {
         }
         if (!context.onBehalfOf().isEmpty()) {
             headers.put(ON_BEHALF_OF, context.onBehalfOf().getBytes(StandardCharsets.UTF_8));
+        }
+        if (context.leaseHolder() != 0) {
+            headers.put(LEASE_HOLDER, Long.toString(context.leaseHolder()));
         }
         if (context.isRetry()) {
             headers.put(RETRY, "1");

@@ -148,7 +148,8 @@ public final class UserTable implements Users {
         known = new Known(newer.users, newer.version, read.atNanos - known.atNanos > 0 ? read.atNanos : known.atNanos);
     }
 
-    private boolean isOutdated() {
+    /** Returns whether a commit has changed users that the cache does not show yet. */
+    public boolean isOutdated() {
         return runner.commitLog().lastChange(TOPIC) > known.version;
     }
 

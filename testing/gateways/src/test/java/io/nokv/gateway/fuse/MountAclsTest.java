@@ -78,7 +78,7 @@ class MountAclsTest {
                     if (method.contains("Xattr")) {
                         reads.incrementAndGet();
                     }
-                }), new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE), Protocol.ALL_FEATURES)) {
+                }), new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE, false), Protocol.ALL_FEATURES)) {
             run(mounted, "mkdir -p a/b; touch a/b/f");
             setAcl(server.client(), "/a", PosixAcl.ACCESS);
             setAcl(server.client(), "/a/b", PosixAcl.ACCESS);

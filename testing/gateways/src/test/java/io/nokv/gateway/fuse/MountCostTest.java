@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
@@ -39,14 +40,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Budgets of calls, syncs and blob requests for ordinary programs, per file of 2 KiB that is five names deep. */
+/** Budgets of calls, syncs and blob requests for ordinary programs, per file of 2 KiB that is five names deep. The mount has no leases, as in a cluster. */
 @Tag(Tier.SYSTEM)
 class MountCostTest {
     private static final int FILES = 100;
     /** The repository is outside the mount, so that only the files count. */
     private static final String GIT = "git --git-dir=../repository --work-tree=.";
     /** The calls of timers, which do not grow with the work. */
-    private static final Set<String> PERIODIC = Set.of("sync", "renewSession", "mount");
+    static final Set<String> PERIODIC = Set.of("sync", "renewSession", "mount");
 
     @TempDir
     static Path scratch;
@@ -78,7 +79,7 @@ class MountCostTest {
             if (!PERIODIC.contains(method)) {
                 calls.merge(ObservedClient.isClose(method, arguments) ? "close" : method, 1, Integer::sum);
             }
-        }), Namespace.ROOT_INODE, null, Duration.ofMinutes(1), nameCache, System::nanoTime);
+        }), new FuseMount.Options(nameCache, false, GatewayMetrics.NONE, false), Protocol.ALL_FEATURES);
     }
 
     private static long syncs() {

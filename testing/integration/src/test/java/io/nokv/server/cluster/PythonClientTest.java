@@ -9,6 +9,7 @@ import io.nokv.fsmeta.grpc.Served;
 import io.nokv.proto.fsmeta.v1.FsmetaProto;
 import io.nokv.server.Programs;
 import io.nokv.server.releases.Release;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Minio;
 import io.nokv.testing.SourceTree;
@@ -163,7 +164,8 @@ class PythonClientTest {
                 config -> config.withTls(Certificates.withAuthority("server", false))
                         .withAdminPasswordFile(password.toString()));
                 NamespaceUnderTest open = NamespaceUnderTest.open(TestStore.KV::open);
-                Served served = new Served(open.namespace())) {
+                Served served = new Served(open.namespace());
+                LocalServer leasing = LocalServer.start(Files.createTempDirectory(directory, "single").resolve("data"))) {
             open.namespace().registerMount("default");
             ProcessBuilder tests = new ProcessBuilder(arguments).directory(directory.toFile())
                     .redirectErrorStream(true);
@@ -171,6 +173,7 @@ class PythonClientTest {
             tests.environment().putAll(Map.of("PYTHONPATH", installation.get().toString(), "NOKV_SERVERS",
                     cluster.grpcAddresses(), "NOKV_CA_FILE", Certificates.file("ca.crt").toString(), "NOKV_OPEN_SERVER",
                     "127.0.0.1:" + served.server.port(), "NOKV_DESCRIPTOR", descriptor.toString()));
+            tests.environment().put("NOKV_SINGLE_SERVER", leasing.grpcAddress());
             tests.environment().put("PYTHONFAULTHANDLER", "1");
             Process process = tests.start();
             // JUnit's timeout cannot interrupt a read from a pipe.

@@ -79,6 +79,11 @@ class SpecificationsTest {
         findsWhatTheConfigurationSays("WatchGap-sent.cfg");
     }
 
+    @Test
+    void findsAStaleAnswerWithoutTheRecallOfLeases() throws Exception {
+        findsWhatTheConfigurationSays("DirectoryLeases-no-recall.cfg");
+    }
+
     @ParameterizedTest
     @MethodSource("regular")
     @Tag("slow")
