@@ -145,7 +145,7 @@ class LeaseCostTest {
         QuietDirectories.await(client);
         try (TestMount _ = mount(true)) {
             check("git -C " + home + "/cloned --no-optional-locks status --short", 0.5);
-            check("ls -lR " + home + "/cloned/src >/dev/null", 0.2);
+            check("ls -lR " + home + "/unpacked >/dev/null", 0.2);
             check(python, 4);
             count(read);
             check(read, 1.5);

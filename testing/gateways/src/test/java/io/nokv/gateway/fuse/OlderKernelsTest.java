@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.gateway.GatewayMetrics;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +34,8 @@ class OlderKernelsTest {
     static void start() throws IOException {
         TestMount.assumeMountable();
         server = TestServer.standalone(scratch);
+        server.client().contents().setStorage(MOUNT,
+                MountStorage.NONE.withBlobStore(Files.createDirectory(scratch.resolve("blobs")).toString()));
     }
 
     @AfterAll

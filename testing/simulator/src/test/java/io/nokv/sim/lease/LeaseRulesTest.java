@@ -160,7 +160,7 @@ class LeaseRulesTest {
             server.run(() -> {
                 large[0] = server.executor.begin();
                 large[0].apply(directoryIn(first));
-                for (int i = 0; i < 6_000; i++) {
+                for (int i = 0; i < LeaseServer.BUFFERED_WRITES; i++) {
                     large[0].apply(new Mutation.Create(MOUNT, second, FileName.of("f" + i), NewInode.file(0644)));
                 }
             });

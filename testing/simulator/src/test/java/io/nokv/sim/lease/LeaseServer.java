@@ -26,6 +26,8 @@ import java.util.function.Function;
 final class LeaseServer {
     static final String MOUNT = "m";
     static final long MILLI = 1_000_000;
+    /** A transaction with more writes moves them to a temporary file. */
+    static final int BUFFERED_WRITES = 256;
     private static final long TIMEOUT_NANOS = 2_000 * MILLI;
 
     final SimDisk disk;
@@ -51,7 +53,7 @@ final class LeaseServer {
     void start() {
         node = disk.boot("server");
         run(() -> {
-            store = KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults(), node.ports());
+            store = KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults().withBufferedWrites(BUFFERED_WRITES), node.ports());
             store.kv().listen((version, _) -> versions.add(version.value()));
             executor = NamespaceExecutor.start(store, node.ports(), ExecutorOptions.DEFAULT);
             executor.grantDirectoryLeases(maxLeaseBytes);
