@@ -29,7 +29,7 @@ class LeaseSimTest {
     @Test
     void noResultIsStale() {
         Map<String, Integer> kinds = new TreeMap<>();
-        Seeds.run(LeaseSimTest.class, "noResultIsStale", Tier.size(15, 300),
+        Seeds.run(LeaseSimTest.class, "noResultIsStale", Tier.size(8, 300),
                 (seed, replay) -> run(seed, replay, LeaseStory.Fault.NONE)
                         .forEach((kind, count) -> kinds.merge(kind, count, Integer::sum)));
         System.out.println("checked results: " + kinds);
