@@ -80,7 +80,8 @@ public final class FilesBenchmark implements Callable<Integer> {
                 NokvTargets nokv = new NokvTargets(peers, Duration.ofMillis(latencyMillis));
                 if (gateway == Gateway.FUSE) {
                     Account account = new Account(uid);
-                    measure(startMounts(nokv, peers, account), new MountWorkloads(account, daemons.directory("local"), files, mebibytes).all());
+                    measure(startMounts(nokv, peers, account),
+                            new MountWorkloads(account, daemons.directory("local"), files, mebibytes).all());
                 } else {
                     measure(startServices(nokv, peers), new ObjectWorkloads(files, mebibytes).all());
                 }

@@ -52,7 +52,8 @@ record Peers(Daemons daemons, Path tools) {
         ProcessHandle master = daemons.start(Daemons.command(Stream.concat(IN_NEW_NETWORK.stream(),
                 Stream.of(tool("moosefs/usr/sbin/mfsmaster"), "-f", "-c", settings)).toArray()), initialized);
         ProcessHandle chunks = daemons.start(
-                Daemons.command("nsenter", networkOf(master), tool("moosefs/usr/sbin/mfschunkserver"), "-f", "-c", settings),
+                Daemons.command("nsenter", networkOf(master), tool("moosefs/usr/sbin/mfschunkserver"), "-f", "-c",
+                        settings),
                 initialized);
         String network = networkOf(roundTrip.isZero() ? master : startDelay(master, roundTrip));
         Path root = daemons.directory(kind + "/mounted");

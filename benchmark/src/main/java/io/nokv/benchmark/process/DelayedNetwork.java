@@ -60,7 +60,8 @@ public final class DelayedNetwork implements AutoCloseable {
 
     /** Returns the JVM options that send the gRPC connections of a node through this network. */
     public List<String> javaOptions() throws IOException {
-        return List.of("-Dhttps.proxyHost=127.0.0.1", "-Dhttps.proxyPort=" + listen(loopback(0), client -> loopback(acceptTunnel(client))),
+        return List.of("-Dhttps.proxyHost=127.0.0.1",
+                "-Dhttps.proxyPort=" + listen(loopback(0), client -> loopback(acceptTunnel(client))),
                 "-Dhttp.nonProxyHosts=");
     }
 

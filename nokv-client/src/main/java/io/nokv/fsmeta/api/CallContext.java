@@ -83,13 +83,15 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     public CallContext withAsyncLeader(long leader) {
         return leader == asyncLeader
                 ? this
-                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf, leaseHolder);
+                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry, onBehalfOf,
+                        leaseHolder);
     }
 
     public CallContext withMaxStalenessMillis(long millis) {
         return millis == maxStalenessMillis
                 ? this
-                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry, onBehalfOf, leaseHolder);
+                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry, onBehalfOf,
+                        leaseHolder);
     }
 
     public CallContext withEra(long other) {
@@ -103,7 +105,8 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     }
 
     public CallContext withResponseLimit(ResponseLimit limit) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry, onBehalfOf, leaseHolder);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry, onBehalfOf,
+                leaseHolder);
     }
 
     public CallContext withOnBehalfOf(String principal) {
@@ -118,7 +121,8 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
 
     /** Returns this context, marked as {@linkplain #isRetry a retry}. */
     public CallContext asRetry() {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true, onBehalfOf, leaseHolder);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true, onBehalfOf,
+                leaseHolder);
     }
 
     /** Returns the id of the actor, or {@link Principals#NO_ID} without one. */

@@ -118,7 +118,9 @@ final class Calls {
         boolean takesLong(Q request) {
             int weight = rpc == Rpc.TRANSACT ? CHANGES_LIKE_READS : 1;
             Object listing = request instanceof ListPathRequest byPath ? PathCalls.listing(byPath) : request;
-            int most = listing instanceof ReadDirRequest || listing instanceof LeaseDirectoryRequest ? MAX_PAGE_AMONG_OTHERS : MAX_ITEMS_AMONG_OTHERS;
+            int most = listing instanceof ReadDirRequest || listing instanceof LeaseDirectoryRequest
+                    ? MAX_PAGE_AMONG_OTHERS
+                    : MAX_ITEMS_AMONG_OTHERS;
             return listing instanceof DuRequest || items(request) * weight > most;
         }
 
@@ -267,15 +269,17 @@ final class Calls {
 
     /** Renewals are exempt: a user who is over the quota must not lose open files and locks for it, or delay the writers of a leased directory. */
     private <Q, R> Handler<Q, R> admitted(Rpc<Q, R> rpc, Handler<Q, R> handler) {
-        return admission == Admission.ALL || rpc == Rpc.RENEW_SESSION || rpc == Rpc.RENEW_DIRECTORY_LEASES ? handler : request -> {
-            admission.admitRequest();
-            try {
-                return handler.handle(request);
-            } catch (WaitFree.WouldWait e) {
-                admission.refundRequest();
-                throw e;
-            }
-        };
+        return admission == Admission.ALL || rpc == Rpc.RENEW_SESSION || rpc == Rpc.RENEW_DIRECTORY_LEASES
+                ? handler
+                : request -> {
+                    admission.admitRequest();
+                    try {
+                        return handler.handle(request);
+                    } catch (WaitFree.WouldWait e) {
+                        admission.refundRequest();
+                        throw e;
+                    }
+                };
     }
 
     /** Returns the response limit for clients that declare none. */

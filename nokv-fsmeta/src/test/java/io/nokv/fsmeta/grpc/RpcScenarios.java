@@ -292,8 +292,10 @@ final class RpcScenarios {
         DirectoryLease.Item covered = new DirectoryLease.Item(entry(ROOT, "f", ROOT + 9), true,
                 List.of(new Xattr(XattrName.of("user.a"), new byte[]{1})));
         all.add(scenario(Rpc.LEASE_DIRECTORY, call("leaseDirectory", MOUNT, leasing),
-                new DirectoryLease.Page(3, new DirectoryLease.Item(new Entry(ROOT, null, directory(ROOT)), true, List.of()),
-                        covered, List.of(covered, new DirectoryLease.Item(entry(ROOT, "g", ROOT + 8), false, null)), true),
+                new DirectoryLease.Page(3,
+                        new DirectoryLease.Item(new Entry(ROOT, null, directory(ROOT)), true, List.of()),
+                        covered, List.of(covered, new DirectoryLease.Item(entry(ROOT, "g", ROOT + 8), false, null)),
+                        true),
                 c -> c.leaseDirectory(MOUNT, leasing)));
         DirectoryLease.Renewal renewal = new DirectoryLease.Renewal(7, DirectoryLease.Action.POLL, List.of(lease), 250);
         all.add(scenario(Rpc.RENEW_DIRECTORY_LEASES, call("renewDirectoryLeases", MOUNT, renewal),

@@ -123,7 +123,8 @@ public final class FuseMount implements AutoCloseable {
                 metrics.observe(GatewayMetric.DROPPED_WRITES,
                         data::droppedBatches);
                 kernel.serve(new NamespaceFiles(durable, mount, contents, inodes,
-                        new FileRequests(inodes, files, data, locks, kernel, cache), data, kernel, leases, names, options.nameCache),
+                        new FileRequests(inodes, files, data, locks, kernel, cache), data, kernel, leases, names,
+                        options.nameCache),
                         metrics, allowedFeatures);
             } finally {
                 parts.push(kernel::close);

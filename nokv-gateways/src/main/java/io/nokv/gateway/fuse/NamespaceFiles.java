@@ -151,7 +151,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         switch (new String(name, StandardCharsets.ISO_8859_1)) {
             case "." -> answerEntry(r, namespace.lookupInode(mount, r.inode(), 0));
             case ".." -> answerEntry(r,
-                    new Entry(0, null, namespace.getAttr(mount, namespace.lookupInode(mount, r.inode(), 0).parent(), 0)));
+                    new Entry(0, null,
+                            namespace.getAttr(mount, namespace.lookupInode(mount, r.inode(), 0).parent(), 0)));
             default -> lookup(r, FileName.of(name));
         }
     }

@@ -91,7 +91,8 @@ public final class FuseCommand extends GatewayCommand {
                 FuseMount fuse = snapshot == null
                         ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
                                 backend.contents().cachingIn(cache), mountPoint,
-                                new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics(), !noLeases))
+                                new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics(),
+                                        !noLeases))
                         : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
                                 backend.contents().cachingIn(cache), mountPoint, backend.metrics())) {
             if (System.getenv(DETACH) != null) {

@@ -34,7 +34,8 @@ final class CachedEntry {
     /** Whether the extended attributes are too large to be cached. */
     final boolean hasLargeXattrs;
 
-    private CachedEntry(@Nullable FileName name, long inode, FileType type, State state, @Nullable Attributes attributes,
+    private CachedEntry(@Nullable FileName name, long inode, FileType type, State state,
+            @Nullable Attributes attributes,
             @Nullable List<Xattr> xattrs, boolean hasLargeXattrs) {
         this.name = name;
         this.inode = inode;

@@ -242,7 +242,8 @@ public final class LeasedDirectories implements AutoCloseable {
                 // Any change since would have replaced the entry, or dropped its copy.
                 if (each.equals(copies.covered(each.entry().inode))) {
                     List<Xattr> all = found.get(i);
-                    copies.put(each.copy(), each.entry().withXattrs(CachedEntry.bytesOf(all) > MAX_XATTR_BYTES ? null : all));
+                    copies.put(each.copy(),
+                            each.entry().withXattrs(CachedEntry.bytesOf(all) > MAX_XATTR_BYTES ? null : all));
                 }
             }
             copies.limit();

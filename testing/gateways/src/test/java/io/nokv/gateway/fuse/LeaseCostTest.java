@@ -130,8 +130,9 @@ class LeaseCostTest {
                 acl[14] = 7; // The named user and the mask get rwx.
                 acl[30] = 7;
                 for (Object name : new Object[]{PosixAcl.ACCESS, PosixAcl.DEFAULT}) {
-                    assertEquals(0, Linux.call("setxattr", scratch.resolve("mounted/" + team).toString(), name.toString(),
-                            acl, acl.length, 0));
+                    assertEquals(0,
+                            Linux.call("setxattr", scratch.resolve("mounted/" + team).toString(), name.toString(),
+                                    acl, acl.length, 0));
                 }
             }
             run("", "mkdir -m 777 mounted/" + home);

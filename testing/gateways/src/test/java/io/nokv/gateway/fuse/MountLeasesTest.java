@@ -103,7 +103,8 @@ class MountLeasesTest {
 
     @Test
     void theNextCallSeesEachChangeOfAnotherClient() throws Exception {
-        try (LocalServer server = LocalServer.start(scratch.resolve("data")); NamespaceClient client = server.connect()) {
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
+                NamespaceClient client = server.connect()) {
             populate(client, "a", "b", "c", "d", "e");
             try (TestMount _ = mount(client, (_, _) -> {});
                     Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress());
@@ -142,7 +143,8 @@ class MountLeasesTest {
 
     @Test
     void aRecallKeepsTheWorkingDirectoryOfAProgram() throws Exception {
-        try (LocalServer server = LocalServer.start(scratch.resolve("data")); NamespaceClient client = server.connect()) {
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
+                NamespaceClient client = server.connect()) {
             populate(client, "a");
             try (TestMount _ = mount(client, (_, _) -> {});
                     ChildProcess shell = new ChildProcess(new ProcessBuilder("bash", "-c", "echo in; read; /bin/pwd -P")
@@ -159,7 +161,8 @@ class MountLeasesTest {
     @Test
     void aMountThatHearsNoRecallStopsUsingItsCopyBeforeTheChange() throws Exception {
         CountDownLatch network = new CountDownLatch(1);
-        try (LocalServer server = LocalServer.start(scratch.resolve("data")); NamespaceClient client = server.connect()) {
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
+                NamespaceClient client = server.connect()) {
             populate(client, "a");
             try (TestMount _ = mount(client, (method, arguments) -> {
                 if (method.equals("renewDirectoryLeases") && ((DirectoryLease.Renewal) arguments[1]).waitMillis() > 0) {

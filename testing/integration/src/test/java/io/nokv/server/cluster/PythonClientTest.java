@@ -165,7 +165,8 @@ class PythonClientTest {
                         .withAdminPasswordFile(password.toString()));
                 NamespaceUnderTest open = NamespaceUnderTest.open(TestStore.KV::open);
                 Served served = new Served(open.namespace());
-                LocalServer leasing = LocalServer.start(Files.createTempDirectory(directory, "single").resolve("data"))) {
+                LocalServer leasing = LocalServer
+                        .start(Files.createTempDirectory(directory, "single").resolve("data"))) {
             open.namespace().registerMount("default");
             ProcessBuilder tests = new ProcessBuilder(arguments).directory(directory.toFile())
                     .redirectErrorStream(true);

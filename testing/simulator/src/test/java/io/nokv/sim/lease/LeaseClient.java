@@ -102,7 +102,8 @@ final class LeaseClient implements LeaseHost {
         kernel.forEach((place, dentry) -> {
             if (dentry.expiryNanos > world.nowNanos()) {
                 observations.add(user, "kernel name", place.toString(), Long.toString(dentry.inode), from,
-                        (truth, version) -> Long.toString(truth.lookup(MOUNT, place.parent, place.name, version).inode()));
+                        (truth, version) -> Long
+                                .toString(truth.lookup(MOUNT, place.parent, place.name, version).inode()));
             }
         });
     }

@@ -138,7 +138,7 @@ class LeaseRulesTest {
             closed.leases.close();
             closed.node.kill();
             assertTrue(delayOf(() -> mkdir(second)) < PROMPT);
-            
+
         });
     }
 
@@ -261,7 +261,8 @@ class LeaseRulesTest {
             Namespace admin = server.as("admin");
             Namespace member = server.as("member");
             long holder = admin.renewDirectoryLeases(MOUNT, renewal(0, 0)).holder();
-            DirectoryLease.Request request = new DirectoryLease.Request(holder, new DirectoryLease(first, 1), null, null,
+            DirectoryLease.Request request = new DirectoryLease.Request(holder, new DirectoryLease(first, 1), null,
+                    null,
                     0);
             assertFalse(member.leaseDirectory(MOUNT, request).isGranted());
             assertEquals(DirectoryLease.Status.ENDED, member.renewDirectoryLeases(MOUNT, renewal(holder, 0)));

@@ -53,7 +53,8 @@ final class LeaseServer {
     void start() {
         node = disk.boot("server");
         run(() -> {
-            store = KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults().withBufferedWrites(BUFFERED_WRITES), node.ports());
+            store = KvTxnRunner.open("db", EngineOptions.defaults(),
+                    KvOptions.defaults().withBufferedWrites(BUFFERED_WRITES), node.ports());
             store.kv().listen((version, _) -> versions.add(version.value()));
             executor = NamespaceExecutor.start(store, node.ports(), ExecutorOptions.DEFAULT);
             executor.grantDirectoryLeases(maxLeaseBytes);

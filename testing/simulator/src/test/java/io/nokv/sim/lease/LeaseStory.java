@@ -122,7 +122,8 @@ final class LeaseStory {
         for (int i = 0; i < 6; i++) {
             long parent = directories.get(i / 2);
             remember(server.executor
-                    .apply(new Mutation.Create(MOUNT, parent, FileName.of("n" + i % 2), NewInode.directory(0755)), null));
+                    .apply(new Mutation.Create(MOUNT, parent, FileName.of("n" + i % 2), NewInode.directory(0755)),
+                            null));
             remember(server.executor.apply(
                     new Mutation.Create(MOUNT, directories.getLast(), FileName.of("n2"), NewInode.file(0644)), null));
         }
