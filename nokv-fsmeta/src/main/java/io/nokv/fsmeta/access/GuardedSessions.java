@@ -65,17 +65,16 @@ interface GuardedSessions extends GuardedCalls {
     /** Checks the rights again after the grant. A change of them is then either seen by that check, or recalls the lease. */
     @Override
     default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
-        long directory = request.lease().directory();
         boolean isRestricted = guard().read(mount, 0, () -> false, part -> {
             rights().requireWholeTrees("a directory lease");
-            part.requireList(directory);
+            part.requireList(request.lease().directory());
             return true;
         });
         DirectoryLease.Page page = rights().asActor(() -> all().leaseDirectory(mount, new DirectoryLease.Request(
                 request.holder(), request.lease(), request.name(), request.after(), request.limit(), isRestricted)));
         return guard().read(mount, 0, () -> page, part -> {
             rights().requireWholeTrees("a directory lease");
-            part.requireList(directory);
+            part.requireList(request.lease().directory());
             DirectoryLease.Item own = new DirectoryLease.Item(part.withVisibleName(page.directory().entry()), true,
                     page.directory().xattrs());
             return isRestricted
