@@ -10,7 +10,7 @@ public interface CommitGate {
 
     /** A receiver of the rows that a commit writes. */
     interface Rows {
-        /** @param value null for a deletion, and for deltas */
+        /** Receives one row. The value is null for a deletion, and for deltas. */
         void written(byte[] key, byte @Nullable [] value);
     }
 

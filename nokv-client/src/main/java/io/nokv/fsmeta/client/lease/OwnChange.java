@@ -115,6 +115,7 @@ final class OwnChange {
         copies.limit();
     }
 
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch.
     private void apply(Mutation step, MutationResult result) {
         Entry entry = result.entry();
         if (step instanceof Mutation.Create create) {
