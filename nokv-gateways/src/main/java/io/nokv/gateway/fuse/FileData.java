@@ -121,6 +121,7 @@ final class FileData {
     /** Reads into a buffer from its index 0, and returns the number of bytes. */
     private int fill(Node node, long handle, long offset, ByteBuffer bytes) throws IOException {
         FileState file = node.file();
+        file.mayHavePages = true;
         file.lock.readLock().lock();
         try {
             file.reader.read(attributes -> open(file, attributes), node.known(), handle, offset, bytes);
@@ -230,7 +231,7 @@ final class FileData {
         FileState file = node.file();
         if (file.extentsVersion != node.known().version()) {
             try {
-                Attributes converted = contents.requireExtents(node.inode());
+                Attributes converted = inodes.requireExtents(contents, node.inode());
                 node.saw(converted);
                 file.extentsVersion = converted.version();
             } catch (NamespaceException e) {
@@ -405,7 +406,7 @@ final class FileData {
     /** Changes attributes after the pending writes, and returns the result. A new size truncates or extends the content. */
     Attributes set(Node node, Mutation.SetAttr change, PendingReply reply) throws IOException {
         if (node.isUnchangedBy(change)) {
-            Attributes current = inodes.attributes(node.inode());
+            Attributes current = inodes.leasedAttributes(node.inode());
             if (node.isUnchangedBy(change)) {
                 return current;
             }

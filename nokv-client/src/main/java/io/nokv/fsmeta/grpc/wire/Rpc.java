@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.ChangeClaim;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
@@ -424,6 +425,17 @@ public final class Rpc<Q, R> {
     public static final Rpc<GetLockRequest, GetLockResponse> GET_LOCK = new Rpc<>(FSMetadataGrpc.getGetLockMethod(),
             Kind.READ, 1, CallCase.GET_LOCK, PipelineCall.Builder::setGetLock, PipelineCall::getGetLock,
             ReplyCase.GET_LOCK, PipelineReply.Builder::setGetLock, PipelineReply::getGetLock);
+
+    public static final Rpc<LeaseDirectoryRequest, LeaseDirectoryResponse> LEASE_DIRECTORY = new Rpc<>(
+            FSMetadataGrpc.getLeaseDirectoryMethod(), Kind.READ, DirectoryLease.MAX_ENTRIES, CallCase.LEASE_DIRECTORY,
+            PipelineCall.Builder::setLeaseDirectory, PipelineCall::getLeaseDirectory, ReplyCase.LEASE_DIRECTORY,
+            PipelineReply.Builder::setLeaseDirectory, PipelineReply::getLeaseDirectory);
+    public static final Rpc<RenewDirectoryLeasesRequest, RenewDirectoryLeasesResponse> RENEW_DIRECTORY_LEASES = new Rpc<>(
+            FSMetadataGrpc.getRenewDirectoryLeasesMethod(), Kind.READ, DirectoryLease.MAX_RELEASES,
+            CallCase.RENEW_DIRECTORY_LEASES, PipelineCall.Builder::setRenewDirectoryLeases,
+            PipelineCall::getRenewDirectoryLeases, ReplyCase.RENEW_DIRECTORY_LEASES,
+            PipelineReply.Builder::setRenewDirectoryLeases, PipelineReply::getRenewDirectoryLeases);
+
     public static final Rpc<SnapshotDiffRequest, SnapshotDiffResponse> SNAPSHOT_DIFF = new Rpc<>(
             FSMetadataGrpc.getSnapshotDiffMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
@@ -539,6 +551,7 @@ public final class Rpc<Q, R> {
             CREATE_FIXED_SNAPSHOT, RESOLVE_VERSION, MEASURE_SNAPSHOT_BLOBS,
             GET_BLOB_OWNERSHIP, SET_BLOB_OWNERSHIP, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
+            LEASE_DIRECTORY, RENEW_DIRECTORY_LEASES,
             DIFF_TREES, ROLLBACK, CREATE_DRAFT, MERGE_DRAFT, LIST_DRAFTS, ATTACH_DRAFT, DROP_DRAFT,
             STAGE_PATCH, READ_PATCH, PUBLISH_PATCH, MARK_HISTORY, CHECK_HISTORY,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER,
