@@ -262,6 +262,7 @@ final class FileWrites implements Runnable {
         } else if (isOtherFile && stored.linkCount() == 1) {
             context.displace(entry.path, match.stored, xattrs, Displacement.INHERITED, 0);
         }
+        context.scan().guard.expectReplacement(context, match.stored);
         planner.unlink(match.directory, match.stored.name(), entry);
         long inode = planner.create(match.directory, match.stored.name(), entry);
         if (isOtherFile && copiesLabels && stored.linkCount() > 1) {

@@ -6,6 +6,8 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,9 +20,13 @@ import java.util.Set;
 /** Deletes stored entries, including everything below a directory, and counts them. It has its own transactions, and belongs to one thread. */
 final class Removal {
     private static final int PAGE = 1_000;
+    /** Each step may need a condition in the same transaction. */
+    private static final int MAX_STEPS = 5_000;
+
+    private record Step(Entry removed, Mutation mutation) {}
 
     private final WriteContext context;
-    private final List<Mutation> steps = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
     /** Files that the source lacks, with their paths. They are collected so that the files of many directories share a transaction. */
     private final Map<String, Entry> absentFiles = new LinkedHashMap<>();
 
@@ -31,7 +37,7 @@ final class Removal {
     /** Returns whether a failure shows that another client has changed an entry since it was read. */
     static boolean isConcurrentChange(NamespaceException failure) {
         return switch (failure.reason()) {
-            case NOT_FOUND, ALREADY_EXISTS, NOT_EMPTY, IS_A_DIRECTORY, NOT_A_DIRECTORY -> true;
+            case NOT_FOUND, ALREADY_EXISTS, NOT_EMPTY, IS_A_DIRECTORY, NOT_A_DIRECTORY, CONDITION_FAILED -> true;
             default -> false;
         };
     }
@@ -284,8 +290,8 @@ final class Removal {
     private void add(Entry removed, Mutation step) {
         context.scan().kept().remove("", removed);
         context.counters().deleted.increment();
-        steps.add(step);
-        if (steps.size() >= context.options().batch()) {
+        steps.add(new Step(removed, step));
+        if (steps.size() >= Math.min(context.options().batch(), MAX_STEPS)) {
             commit();
         }
     }
@@ -295,7 +301,7 @@ final class Removal {
             return;
         }
         try {
-            context.transact(steps);
+            transact(steps);
         } catch (NamespaceException e) {
             if (!isConcurrentChange(e)) {
                 throw e;
@@ -306,9 +312,9 @@ final class Removal {
     }
 
     /** Ignores an entry that another client has deleted, and keeps a directory in which it has created one. */
-    private void commitAlone(Mutation step) {
+    private void commitAlone(Step step) {
         try {
-            context.transact(List.of(step));
+            transact(List.of(step));
         } catch (NamespaceException e) {
             if (!isConcurrentChange(e)) {
                 throw e;
@@ -317,5 +323,16 @@ final class Removal {
                 context.source().deletionFailed(e);
             }
         }
+    }
+
+    private void transact(List<Step> some) {
+        List<Operation> operations = new ArrayList<>();
+        if (RemovalGuard.isNeeded(context)) {
+            // The conditions come first, because removing a name changes its directory and its other names.
+            RemovalGuard.conditions(context, some.stream().map(Step::removed).toList()).values()
+                    .forEach(condition -> operations.add(new Query.Require(context.mount(), condition)));
+        }
+        some.forEach(step -> operations.add(step.mutation));
+        context.transact(operations);
     }
 }

@@ -51,6 +51,7 @@ public final class ScanRecord {
     private final long top;
     private final Settings settings;
     private final KeptLabels kept = new KeptLabels(this);
+    final RemovalGuard guard = new RemovalGuard();
     private final ScanCoverage coverage = new ScanCoverage();
     /** Null before data format 8. */
     private volatile ScanStatus.@Nullable Owners owners;

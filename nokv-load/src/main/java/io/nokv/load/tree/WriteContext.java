@@ -69,6 +69,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
         if (options.dryRun()) {
             return List.of();
         }
+        List<? extends Operation> guarded = scan.guard.guard(this, steps);
         scan.beforeCommit();
         if (options.adoptBlobs()) {
             adoptBlobs(steps);
@@ -77,7 +78,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
                 ? CallContext.current()
                 : CallContext.current().withEra(options.token());
         List<MutationResult> results = (onBehalfOf.isEmpty() ? context : context.withOnBehalfOf(onBehalfOf))
-                .call(() -> TreeWriter.RETRIES.call(namespace, target -> target.transact(steps, null)));
+                .call(() -> TreeWriter.RETRIES.call(namespace, target -> target.transact(guarded, null)));
         counters.transactions.increment();
         return results;
     }
@@ -125,6 +126,7 @@ record WriteContext(Namespace namespace, String mount, LoadOptions options, Tree
     /** Keeps the labels of an entry that must make room for another, and calls {@link TreeSource#displaces} if it applies. */
     void vacate(byte[] path, Entry stored) {
         scan.kept().remove(BytePaths.of(path), stored);
+        scan.guard.expectReplacement(this, stored);
         if (!source.keepsLabels()) {
             return;
         }

@@ -17,7 +17,9 @@ import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.api.Xattr;
@@ -149,6 +151,34 @@ class RecordedScansTest {
         change(way == Way.IMPORT ? way : Way.COMPARISON, "true");
         assertFalse(tree.labels().containsKey("back"));
         assertEquals(List.of(), tree.kept(KeptAttributes.Selection.PENDING));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rm f", "rm f; mkdir f", "rm f; ln -s target f"})
+    void anAttributeThatIsSetJustBeforeTheRemovalIsKept(String script) throws IOException {
+        index(Way.IMPORT, "touch f other");
+        AtomicBoolean isSet = new AtomicBoolean();
+        tree.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("transact") && arguments[0].toString().contains("Unlink")
+                            && !isSet.getAndSet(true)) {
+                        tree.labelAll("f");
+                    }
+                    try {
+                        return method.invoke(tree.namespace, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        tree.shell(script);
+        try {
+            tree.runImport();
+        } catch (NamespaceException e) {
+            assertEquals(Reason.CONDITION_FAILED, e.reason());
+        }
+        change(Way.IMPORT, "true");
+        assertTrue(isSet.get());
+        assertEquals(Map.of("f", "f"), tree.keptLabels());
     }
 
     @Test
