@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -103,6 +104,12 @@ final class KeywordNamesTest {
             earlier.update("CREATE TABLE t (k int)");
             for (String name : earlier.lines("SELECT relname FROM pg_class WHERE relnamespace = 'nokv'::regnamespace"
                     + " AND relkind IN ('r', 'v') AND relname <> 't' UNION VALUES ('public.files'), ('\"Files\"')")) {
+                if (Catalog.yields(name)) {
+                    // The statement creates the user's own table, as in release 0.7.0.
+                    earlier.update("CREATE TABLE IF NOT EXISTS " + name + " (own text)");
+                    assertEquals(1, earlier.update("INSERT INTO " + name + " (own) VALUES ('a')"));
+                    continue;
+                }
                 assertEquals("42P07", earlier.state("CREATE TABLE IF NOT EXISTS " + name + " (path text)"), name);
                 assertEquals("42P07", earlier.state("CREATE TABLE IF NOT EXISTS " + name + " AS SELECT 1 AS k"), name);
             }

@@ -93,21 +93,26 @@ public final class WireScans {
         if (step instanceof ScanStep.Begin begin) {
             out.getBeginBuilder().setAddress(begin.address()).setKind(kind(begin.kind())).setTop(identity(begin.top()))
                     .setDeletes(begin.deletes()).setMirrors(begin.mirrors()).setDryRun(begin.isDryRun());
-        } else if (step instanceof ScanStep.Finish finish) {
+        }
+        if (step instanceof ScanStep.Finish finish) {
             out.getFinishBuilder().setNumber(finish.number()).setCoverage(coverage(finish.coverage()));
-        } else if (step instanceof ScanStep.Keep keep) {
+        }
+        if (step instanceof ScanStep.Keep keep) {
             RecordScanRequest.Keep.Builder kept = out.getKeepBuilder().setOnlyGrants(keep.onlyGrants())
                     .addAllImported(bytes(keep.imported()));
             keep.departures().forEach(each -> kept.addDeparturesBuilder()
                     .setPath(ByteString.copyFrom(each.path(), ISO_8859_1)).setInode(each.inode())
                     .setFate(WireKeptAttributes.fate(each.fate())).addAllNames(bytes(each.names())).setHeir(each.heir())
                     .setNotBeforeMs(each.notBeforeMillis()));
-        } else if (step instanceof ScanStep.Release release) {
+        }
+        if (step instanceof ScanStep.Release release) {
             out.getReleaseBuilder().addAllSettled(messages(release.settled()))
                     .addAllDecided(messages(release.decided()));
-        } else if (step instanceof ScanStep.SuspendGrants suspend) {
+        }
+        if (step instanceof ScanStep.SuspendGrants suspend) {
             out.setSuspendGrants(suspend.directory());
-        } else {
+        }
+        if (step instanceof ScanStep.SettleGrants) {
             out.setSettleGrants(RecordScanRequest.SettleGrants.getDefaultInstance());
         }
         return out.build();
