@@ -136,6 +136,14 @@ public final class KeptLabels {
         Map<KeptAttributes.Id, Settled> moved = new HashMap<>();
         settled.forEach(each -> moved.put(each.id, each));
         List<KeptAttributes.Id> undecided = new ArrayList<>(decided);
+        // A tree from the trash can bring back a second entry of a file. If both are absent, each seems to have received the labels of the other.
+        Map<List<Long>, List<KeptAttributes.Id>> byFile = new HashMap<>();
+        moved.keySet().forEach(
+                id -> byFile.computeIfAbsent(List.of(id.match(), id.birthNs()), _ -> new ArrayList<>()).add(id));
+        byFile.values().stream().filter(ids -> ids.size() > 1).flatMap(List::stream).forEach(id -> {
+            moved.remove(id);
+            undecided.add(id);
+        });
         if (hasRows && !moved.isEmpty()) {
             scan.query(KeptAttributes.Selection.MATCHES, settled.stream().map(each -> each.id.match()).toList(),
                     row -> {

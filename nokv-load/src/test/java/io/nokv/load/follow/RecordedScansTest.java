@@ -152,6 +152,16 @@ class RecordedScansTest {
     }
 
     @Test
+    void attributesAreKeptIfATreeFromTheTrashHasAnotherEntryOfTheDeletedFile() throws IOException {
+        index(Way.COMPARISON, "mkdir d; touch d/f stays");
+        tree.labelAll("d/f");
+        change(Way.COMPARISON, "mv d/f d ..");
+        change(Way.COMPARISON, "mv ../f back");
+        change(Way.COMPARISON, "rm back; mv ../d e");
+        assertEquals(Set.of("d/f"), Set.copyOf(tree.keptLabels().values()));
+    }
+
+    @Test
     void attributesWaitInNoVisibleDirectoryForAFileThatIsUnreadable() throws IOException {
         index(Way.COMPARISON, "mkdir private; touch f");
         tree.labelAll("f");

@@ -66,6 +66,8 @@ class TwoSourcesChurnTest {
     /** The entries that have left each tree, and may return under a new name. */
     private final Map<Path, List<Path>> outside = new HashMap<>();
     private final Set<Long> pushed = new HashSet<>();
+    /** The place of each label before the round. */
+    private final Map<String, String> formerPlaces = new HashMap<>();
     /** The identities of the granted directories by grantee, and of the labelled files by label. */
     private final Map<String, Sources.Identity> grants = new TreeMap<>();
     private final Map<String, Sources.Identity> labels = new TreeMap<>();
@@ -111,6 +113,10 @@ class TwoSourcesChurnTest {
             }
             attach();
             Map<String, Long> before = inodes();
+            formerPlaces.clear();
+            tree.kept(KeptAttributes.Selection.LOST).forEach(row -> row.xattrs()
+                    .forEach(xattr -> formerPlaces.put(new String(xattr.value(), UTF_8), "kept for " + row.path())));
+            tree.labels().forEach((path, label) -> formerPlaces.merge(label, "on " + path, (a, b) -> a + " and " + b));
             for (int i = 0; i < CHANGES_PER_ROUND; i++) {
                 change(source);
             }
@@ -288,7 +294,8 @@ class TwoSourcesChurnTest {
                 .forEach(row -> row.xattrs().forEach(xattr -> kept.add(new String(xattr.value(), UTF_8))));
         labels.forEach((label, identity) -> {
             assertTrue(current.containsValue(label) || kept.contains(label),
-                    () -> story("the label " + label + " is destroyed"));
+                    () -> story("the label " + label + " is destroyed; it was " + formerPlaces.get(label) + ", and "
+                            + tree.kept(KeptAttributes.Selection.PENDING).size() + " rows are pending"));
             if (found.containsKey(identity)) {
                 assertEquals(label, current.get(found.get(identity)),
                         () -> story("the label of " + found.get(identity)));
