@@ -40,7 +40,7 @@ public record PosixAcl(List<PosixAcl.Item> items) {
     public record Inherited(int mode, PosixAcl access) {}
 
     public static boolean isAcl(XattrName name) {
-        return name.equals(ACCESS) || name.equals(DEFAULT);
+        return name.isAcl();
     }
 
     /** Parses a stored ACL. Returns null if the value is null, empty or malformed; earlier releases stored such values. */

@@ -6,12 +6,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The rule of {@link Namespace#writeLimits}. A server runs it on its own namespace, and a gateway on a server that lacks the call. */
 public final class WriteLimitSearch {
     private static final int SETGID = 02000;
+    /** The prefix of an unused name, whose creation is tried. */
+    private static final String PROBE = ".nokv-probe-";
 
     private final Namespace reader;
     private final Namespace writer;
@@ -43,9 +44,11 @@ public final class WriteLimitSearch {
     }
 
     private void requireWritable() {
-        String name = UUID.randomUUID().toString();
-        EntryPath sibling = EntryPath.of(Bytes.concat(path.parent().bytes(), name.getBytes(StandardCharsets.UTF_8)))
-                .with(EntryPath.Symlinks.NONE);
+        long number = 0;
+        for (Attributes taken = stat(sibling(number)); taken != null; taken = stat(sibling(number))) {
+            number = Math.max(number, taken.version()) + 1;
+        }
+        EntryPath sibling = sibling(number);
         try {
             DryRun.run(writer, mount, List.of(
                     Change.create(mount, sibling, NewInode.file(0644)).creatingParents(NewInode.directory(0755))),
@@ -54,9 +57,14 @@ public final class WriteLimitSearch {
             // A full quota must not prevent a replacement.
             if (e.reason() != Reason.QUOTA_EXCEEDED) {
                 throw new NamespaceException(e.reason(),
-                        String.valueOf(e.getMessage()).replace(name, String.valueOf(path.name())), e);
+                        String.valueOf(e.getMessage()).replace(PROBE + number, String.valueOf(path.name())), e);
             }
         }
+    }
+
+    private EntryPath sibling(long number) {
+        return EntryPath.of(Bytes.concat(path.parent().bytes(), (PROBE + number).getBytes(StandardCharsets.UTF_8)))
+                .with(EntryPath.Symlinks.NONE);
     }
 
     private WriteLimits find() {

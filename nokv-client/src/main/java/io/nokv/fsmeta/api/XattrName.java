@@ -59,6 +59,11 @@ public final class XattrName implements Comparable<XattrName> {
         return of(NameEscapes.unescape(text));
     }
 
+    /** Returns whether the attribute holds a POSIX ACL. */
+    public boolean isAcl() {
+        return escaped().equals("system.posix_acl_access") || escaped().equals("system.posix_acl_default");
+    }
+
     @Override
     public int compareTo(XattrName other) {
         return Arrays.compareUnsigned(bytes, other.bytes);

@@ -539,15 +539,17 @@ public final class MovedLabels implements AutoCloseable {
         List<KeptLabels.Settled> settled = new ArrayList<>();
         List<KeptAttributes.Id> decided = new ArrayList<>();
         BiConsumer<Candidate, Boolean> release = (departure, isSettled) -> {
+            // The departures of one file are adjacent, and must be released together.
+            if (settled.size() + decided.size() >= BATCH
+                    && (settled.isEmpty() || settled.getLast().id().match() != departure.id().match())) {
+                edits.scan().kept().release(settled, decided);
+                settled.clear();
+                decided.clear();
+            }
             if (isSettled) {
                 settled.add(new KeptLabels.Settled(departure.id(), departure.storedMillis(), departure.labels()));
             } else if (departure.how() == Displacement.DELETED || (departure.how() != null && isComplete)) {
                 decided.add(departure.id());
-            }
-            if (settled.size() + decided.size() >= BATCH) {
-                edits.scan().kept().release(settled, decided);
-                settled.clear();
-                decided.clear();
             }
         };
         matcher.forEachDeparture(

@@ -1,6 +1,5 @@
 package io.nokv.sql.exec.scan;
 
-import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.HeldSpace;
 import io.nokv.fsmeta.api.Import;
@@ -106,7 +105,7 @@ final class SmallTables {
             for (KeptAttributes kept : page.rows()) {
                 x.tick();
                 for (Xattr xattr : kept.xattrs()) {
-                    if (!PosixAcl.isAcl(xattr.name()) && rows.add(new KeptRow(kept, xattr))) {
+                    if (!xattr.name().isAcl() && rows.add(new KeptRow(kept, xattr))) {
                         x.budget().charge(KEPT_ROW_BYTES + 2L * kept.path().length() + xattr.value().length);
                     }
                 }

@@ -135,6 +135,8 @@ final class RandomRequests {
             entry("Keep.imported", _ -> "user.imported"), entry("match", Arguments::small),
             entry("matches", Arguments::small),
             entry("suspend_grants", Arguments::directory), entry("ListKeptAttributesRequest.after", _ -> ""),
+            // A new holder would get a random id. An unknown one gets no lease, but the directory and the named entry.
+            entry("holder", _ -> 7), entry("lease_holder", _ -> 0),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}
