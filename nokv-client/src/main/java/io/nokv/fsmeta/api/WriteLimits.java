@@ -10,7 +10,7 @@ import java.util.List;
  * @param limits those of the mount, of the directories above the file, and of its owner and group
  */
 public record WriteLimits(long replacedBytes, List<Limit> limits) {
-    /** @param scope a {@link QuotaScope} */
+    /** The limit of one {@link QuotaScope}. */
     public record Limit(long scope, long bytes) {}
 
     public WriteLimits {
