@@ -61,7 +61,7 @@ public final class KeptRecord {
         key.raw(1 + 2 * Long.BYTES);
     }
 
-    /** Returns the value of a row. Of the entry, it stores what identifies the file and what decides about access. */
+    /** Returns the value of a row. The value includes the identity of the file and the attributes that control access to it. */
     public static byte[] encode(KeptAttributes row) {
         Attributes entry = row.entry();
         ByteWriter out = ValueHeader.write(RowKind.SOURCE).u64(row.id().match()).u64(row.id().birthNs())

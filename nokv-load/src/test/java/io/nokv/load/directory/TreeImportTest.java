@@ -288,7 +288,7 @@ class TreeImportTest {
         assertEquals(before, tree().keySet());
     }
 
-    /** Somebody puts a file into a directory just before it is deleted. The other deletions go on. */
+    /** Another client creates a file in a directory just before the import deletes that directory. The other deletions continue. */
     @Test
     @Tag(Tier.SYSTEM)
     void whatOthersBringMeanwhileStays() throws Exception {
