@@ -38,6 +38,8 @@ public final class Glob {
     }
 
     private final Element[] elements;
+    /** The text with which every match ends. It rules out most names without any backtracking. */
+    private final String suffix;
 
     /**
      * Compiles a pattern.
@@ -50,6 +52,10 @@ public final class Glob {
             at = parse(pattern, at, syntax, parsed);
         }
         this.elements = parsed.toArray(Element[]::new);
+        int[] last = parsed.reversed().stream().takeWhile(each -> each.kind == Kind.LITERAL).toList().reversed()
+                .stream()
+                .mapToInt(Element::literal).toArray();
+        this.suffix = new String(last, 0, last.length);
     }
 
     /** Adds the element at an index, and returns the index after it. */
@@ -119,6 +125,9 @@ public final class Glob {
      * slashes. These can match whatever earlier ones could, so the time is not exponential.
      */
     public boolean matches(String text) {
+        if (!text.endsWith(suffix)) {
+            return false;
+        }
         int star = -1;
         int afterStar = 0;
         int crossing = -1;

@@ -80,7 +80,8 @@ final class ColumnWarmerTest {
             int count = 0;
             try (NamespaceView view = fs.namespace().view(0);
                     Rows<EntryBlock> blocks = view.scanBlocks(MOUNT, NamespaceView.EntryRange.of(directory),
-                            Set.of(EntryBlock.Field.SIZE, EntryBlock.Field.UID))) {
+                            Set.of(EntryBlock.Field.SIZE, EntryBlock.Field.UID, EntryBlock.Field.ATIME,
+                                    EntryBlock.Field.OWNER_NAME))) {
                 for (EntryBlock block = blocks.next(); block != null; block = blocks.next()) {
                     count += block.count();
                 }

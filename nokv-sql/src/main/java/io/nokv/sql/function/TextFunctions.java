@@ -158,9 +158,19 @@ final class TextFunctions {
     }
 
     private static String map(String text, IntUnaryOperator letter) {
-        StringBuilder out = new StringBuilder(text.length());
-        text.codePoints().map(letter).forEach(out::appendCodePoint);
-        return out.toString();
+        StringBuilder out = null;
+        for (int at = 0; at < text.length();) {
+            int given = text.codePointAt(at);
+            int mapped = letter.applyAsInt(given);
+            if (out == null && mapped != given) {
+                out = new StringBuilder(text.length()).append(text, 0, at);
+            }
+            if (out != null) {
+                out.appendCodePoint(mapped);
+            }
+            at += Character.charCount(given);
+        }
+        return out == null ? text : out.toString();
     }
 
     private static void parts(FunctionTable table) {

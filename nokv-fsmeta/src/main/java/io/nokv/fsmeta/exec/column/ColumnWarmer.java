@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
+import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -13,6 +14,7 @@ import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.View;
 import java.lang.System.Logger.Level;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -36,6 +38,12 @@ final class ColumnWarmer {
     private static final Pattern MARKER = Pattern.compile("fill-([0-9]{1,18})");
     /** The pages of one step, which reads one version. */
     private static final int PAGES_PER_STEP = 8;
+
+    /** The columns of a report on space and age. A query that needs any missing column reads every row again. */
+    private static final int REPORT_FIELDS = ColumnCache.BASE_FIELDS
+            | FieldMasks.of(EnumSet.of(Field.LINK_COUNT, Field.ATIME,
+                    Field.MTIME, Field.ALLOCATED_BYTES, Field.OWNER_NAME, Field.GROUP_NAME, Field.MOUNT_POINT,
+                    Field.UNREAD, Field.EXCLUDED));
 
     /** The entries that large transactions have added to a mount since it was last filled. */
     private static final class Growth {
@@ -168,7 +176,7 @@ final class ColumnWarmer {
             return ColumnScan.END;
         }
         try (ColumnScan scan = new ColumnScan(cache, ColumnScan.hiding(reads, NamespaceReads.NONE),
-                new EntryRange(Inodes.directory(from), null, 0, null), FieldMasks.fields(ColumnCache.BASE_FIELDS),
+                new EntryRange(Inodes.directory(from), null, 0, null), FieldMasks.fields(REPORT_FIELDS),
                 new ScanMemory.Spare())) {
             return scan.fill((long) PAGES_PER_STEP * cache.pageRows);
         }

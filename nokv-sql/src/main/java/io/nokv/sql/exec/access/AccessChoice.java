@@ -109,7 +109,7 @@ public final class AccessChoice implements StreamingOperator {
         return path.isEnabled(x) == hasOther ? Bias.NONE : hasOther ? Bias.AGAINST : Bias.FOR;
     }
 
-    /** Returns the rule by which an ordered walk of a whole mount switches to a scan while it runs. */
+    /** Returns the rule by which an ordered walk switches to a scan while it runs. */
     public static SwitchingWalk.Rule switchRule(Execution x) {
         long minVisited = x.longScan();
         return switch (bias(AccessPath.SCAN, List.of(AccessPath.WALK), x)) {

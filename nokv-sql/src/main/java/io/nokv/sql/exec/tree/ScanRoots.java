@@ -53,6 +53,13 @@ final class ScanRoots {
         return List.copyOf(directories.values());
     }
 
+    /** Returns all directories by their paths, which have no final slash. */
+    Map<String, Long> byPath() {
+        Map<String, Long> found = new TreeMap<>();
+        directories.forEach((prefix, directory) -> found.put(prefix.substring(0, prefix.length() - 1), directory));
+        return found;
+    }
+
     /** Returns the directories that are not below another one. */
     List<Long> outermost() {
         List<Long> found = new ArrayList<>();

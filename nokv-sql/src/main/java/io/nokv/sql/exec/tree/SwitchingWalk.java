@@ -16,16 +16,18 @@ import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.exec.scan.MountEntries;
+import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.TextOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The visible files of a mount that pass a filter, in the order of their paths. It starts as a walk. When its {@link Rule} says so, it scans the mount
+ * The visible files below a directory that pass a filter, in the order of their paths. It starts as a walk. When its {@link Rule} says so, it scans the tree
  * instead and sorts the paths of the matches. If the scan finds too many, the walk continues.
  */
 public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
@@ -39,6 +41,8 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
 
     private final FileScan.Target at;
     private final Execution x;
+    private final MountEntries.Tree tree;
+    private final String prefix;
     private final List<Condition> filter;
     private final List<Condition> bound;
     private final Rule rule;
@@ -50,17 +54,32 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private boolean hasScanned;
     private String last = "";
 
-    private SwitchingWalk(FileScan.Target at, List<Condition> filter, Rule rule) {
+    private SwitchingWalk(FileScan.Target at, MountEntries.Tree tree, String prefix, List<Condition> filter,
+            Rule rule) {
         this.at = at;
+        this.tree = tree;
+        this.prefix = prefix;
         this.x = at.execution();
         this.filter = filter;
         this.bound = BlockConditions.bind(filter, x, at.mount());
         this.rule = rule;
     }
 
-    /** Returns a finder of all files that pass a filter. */
-    public static FileScan.Finder finder(List<Condition> filter, Function<Execution, Rule> rule) {
-        return at -> new SwitchingWalk(at, filter, rule.apply(at.execution()));
+    /**
+     * Returns a finder of the files that pass a filter.
+     *
+     * @param prefix returns the text with which all wanted paths start. Null if all paths are wanted
+     * @param plain serves the executions in which the prefix is not that of a directory
+     */
+    public static FileScan.Finder finder(@Nullable Expr prefix, List<Condition> filter, Function<Execution, Rule> rule,
+            FileScan.Finder plain) {
+        return at -> {
+            MountEntries.Tree tree = MountEntries.Tree.of(at.view(), at.mount());
+            String text = prefix == null ? "/" : (String) prefix.eval(null, at.execution());
+            return text != null && (prefix == null || tree.coversDirectory(text))
+                    ? new SwitchingWalk(at, tree, text, filter, rule.apply(at.execution()))
+                    : plain.open(at);
+        };
     }
 
     @Override
@@ -87,7 +106,8 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     @Override
     public @Nullable FileRow next() {
         if (rows == null) {
-            rows = FileScan.walk(at, at.reader().roots(), PathRange.ALL, at.walkOptions(this, null, Long.MAX_VALUE));
+            Map<String, Long> roots = prefix.equals("/") ? at.reader().roots() : ScanRoots.of(tree, prefix, x).byPath();
+            rows = FileScan.walk(at, roots, PathRange.ALL, at.walkOptions(this, null, Long.MAX_VALUE));
             if (!rule.switches(0, 0)) {
                 AccessPath.WALK.record(x);
             }
@@ -109,8 +129,8 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private @Nullable List<Entry> scanAll() {
         BlockReader reader = at.columns().reader();
         TreeScan scan = new TreeScan(
-                _ -> MountEntries.Tree.of(at.view(), at.mount()), null,
-                new MountEntries.Plan(reader, filter, (_, tree, block, i) -> reader.read(tree.mount(), block, i)));
+                _ -> tree, (_, _) -> prefix,
+                new MountEntries.Plan(reader, filter, (_, _, block, i) -> reader.read(tree.mount(), block, i)));
         AtomicInteger found = new AtomicInteger();
         List<Entry> all = new ArrayList<>();
         Division.<List<Entry>>gather(scan, ReadRequest.Form.BATCHES, x, all, ArrayList::new,

@@ -83,13 +83,14 @@ final class TreeLowering {
         }
         WalkAccess walk = WalkAccess.of(conditions, true);
         BlockLowering.TreeFilter filter = BlockLowering.ofTree(NamespaceTable.FILES.columns(), conditions, text);
-        List<Condition> complete = plain || !walk.used().isEmpty() ? null : filter.complete();
+        Scanned scanned = scanned(NamespaceTable.FILES.columns(), true);
         FileScan.Finder finder = FileScan.byWalk(walk.bounds(), filter.cheap());
         FileScan walked = scan
-                .apply(complete == null ? finder : SwitchingWalk.finder(complete, AccessChoice::switchRule));
+                .apply(scanned == null
+                        ? finder
+                        : SwitchingWalk.finder(scanned.prefix, scanned.filter, AccessChoice::switchRule, finder));
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
-        Scanned scanned = scanned(NamespaceTable.FILES.columns(), true);
         if (scanned != null) {
             FileScan.Output unfiltered = new FileScan.Output(shape.fieldsFor(List.of()), null, null);
             node = orScan(node,
