@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The verified, direct reads of blobs for one file. It caches the checksums and the last small range of a few blobs. Thread-safe. */
@@ -61,7 +62,22 @@ final class BlobReads implements ExtentReads {
     }
 
     @Override
-    public void readNeighbors(List<Extent> extents, long from, byte[] into) throws IOException {
+    public void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor) throws IOException {
+        List<Transfer<byte[]>> transfers = neighbors.stream().map(extents -> new Transfer<>(() -> {
+            readNeighbors(extents, from, into);
+            return into;
+        })).toList();
+        transfers.stream().skip(1).forEach(executor::execute);
+        try {
+            for (Transfer<byte[]> transfer : transfers) {
+                transfer.await();
+            }
+        } finally {
+            transfers.forEach(transfer -> transfer.cancel(false));
+        }
+    }
+
+    private void readNeighbors(List<Extent> extents, long from, byte[] into) throws IOException {
         Extent first = extents.get(0);
         Extent last = extents.get(extents.size() - 1);
         ByteBuffer range = read(new Extent(0, last.blobOffset() + last.length() - first.blobOffset(),

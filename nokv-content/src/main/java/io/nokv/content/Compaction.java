@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class Compaction {
     private static final int MERGED_BLOBS = 16;
     private static final long SMALL_BLOB_BYTES = 1 << 20;
     private static final long MAX_BATCH_BYTES = 64 << 20;
+    private static final int PIECE_BYTES = 4 << 20;
     private static final int MAX_BATCH_EXTENTS = 1_000;
 
     /** The bytes of a blob that the file uses. {@code size} is 0 if the blob has no checksums. */
@@ -59,7 +61,8 @@ final class Compaction {
             return false;
         }
         ExtentPages pages = new ExtentPages(contents, inode, 0, Long.MAX_VALUE, first);
-        ExtentReads reads = ExtentReads.of(contents, inode, first.version(), new PieceArrays(), null);
+        // The disk cache would only keep blobs that are about to be released.
+        ByteSource reads = new ExtentSource(contents, inode, pages.duplicate(), null);
         boolean continuesRun = false;
         long bytes = 0;
         int count = 0;
@@ -111,26 +114,32 @@ final class Compaction {
         return victims;
     }
 
-    private void rewrite(ExtentReads reads) throws IOException {
+    private void rewrite(ByteSource reads) throws IOException {
         if (batch.isEmpty()) {
             return;
         }
         try (BlobWriter writer = new BlobWriter(contents, inode)) {
             for (List<Extent> run : batch) {
-                for (Extent extent : run) {
-                    for (long at = extent.offset(); at < extent.end();) {
-                        ByteBuffer bytes = reads
-                                .read(extent.clip(at, at + Math.min(extent.end() - at, reads.maxReadBytes())), extent);
-                        writer.write(at, bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-                        at += bytes.remaining();
-                    }
-                }
+                copy(reads, run.get(0).offset(), run.get(run.size() - 1).end(), writer);
             }
             if (commit(writer.flush())) {
                 writer.committed();
             }
         }
         batch.clear();
+    }
+
+    /** Copies a range of the file, without its holes. */
+    private static void copy(ByteSource reads, long from, long to, BlobWriter writer) throws IOException {
+        for (long at = from; at < to;) {
+            ByteSource.Piece piece = reads.plan(at, at + Math.min(to - at, PIECE_BYTES));
+            Callable<ByteBuffer> read = piece.bytes();
+            if (read != null) {
+                ByteBuffer bytes = new Transfer<>(read).await();
+                writer.write(at, bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+            }
+            at = piece.to();
+        }
     }
 
     /** Replaces the runs of the batch, and returns whether all were unchanged. */

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The verified reads of the extents of one version of a file. Thread-safe. */
@@ -34,6 +35,10 @@ interface ExtentReads {
     /** Returns the bytes of a part of the extent {@code whole}. The caller must not change them. */
     ByteBuffer read(Extent part, Extent whole) throws IOException;
 
-    /** Reads extents that are close to each other in one blob, ascending, into an array that starts at offset {@code from} of the file. */
-    void readNeighbors(List<Extent> extents, long from, byte[] into) throws IOException;
+    /**
+     * Reads small extents concurrently into an array that starts at offset {@code from} of the file.
+     *
+     * @param neighbors lists of extents that are close to each other in one blob, ascending
+     */
+    void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor) throws IOException;
 }

@@ -14,10 +14,16 @@ final class ExtentSource implements ByteSource {
     private final MountContents contents;
     private final long inode;
     private final ExtentPages extents;
+    private final @Nullable DiskCache cache;
     private final PieceArrays arrays = new PieceArrays();
     private volatile @Nullable ExtentReads blobs;
 
     ExtentSource(MountContents contents, long inode, ExtentPages extents) {
+        this(contents, inode, extents, contents.cache());
+    }
+
+    ExtentSource(MountContents contents, long inode, ExtentPages extents, @Nullable DiskCache cache) {
+        this.cache = cache;
         this.contents = contents;
         this.inode = inode;
         this.extents = extents;
@@ -41,7 +47,7 @@ final class ExtentSource implements ByteSource {
         long rest = Math.floorMod(-(wanted.blobOffset() + wanted.length()), BlobFormat.BLOCK_BYTES);
         Extent piece = extent.clip(from, wanted.end() + Math.min(rest, extent.end() - wanted.end()));
         return new Piece(from, piece.end(), () -> reads.read(piece, extent),
-                (contents.cache() == null ? 1 : 2) * piece.length());
+                (cache == null ? 1 : 2) * piece.length());
     }
 
     private ScatteredRead gather(Extent first, long to) {
@@ -56,13 +62,13 @@ final class ExtentSource implements ByteSource {
 
     @Override
     public ByteSource duplicate() {
-        return new ExtentSource(contents, inode, extents.duplicate());
+        return new ExtentSource(contents, inode, extents.duplicate(), cache);
     }
 
     private synchronized ExtentReads blobs() throws IOException {
         ExtentReads reads = blobs;
         if (reads == null) {
-            reads = ExtentReads.of(contents, inode, extents.version(), arrays, contents.cache());
+            reads = ExtentReads.of(contents, inode, extents.version(), arrays, cache);
             blobs = reads;
         }
         return reads;

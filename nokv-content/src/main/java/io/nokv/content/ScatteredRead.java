@@ -67,18 +67,7 @@ final class ScatteredRead {
 
     private ByteBuffer read(ExtentReads blobs, Executor executor) throws IOException {
         byte[] bytes = new byte[Math.toIntExact(to - from)];
-        List<Transfer<byte[]>> transfers = requests.stream().map(extents -> new Transfer<>(() -> {
-            blobs.readNeighbors(extents, from, bytes);
-            return bytes;
-        })).toList();
-        transfers.stream().skip(1).forEach(executor::execute);
-        try {
-            for (Transfer<byte[]> transfer : transfers) {
-                transfer.await();
-            }
-        } finally {
-            transfers.forEach(transfer -> transfer.cancel(false));
-        }
+        blobs.readScattered(requests, from, bytes, executor);
         return ByteBuffer.wrap(bytes);
     }
 }

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Extent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The reads of a file through the server, which returns only bytes of that file. The disk cache therefore gets only the blocks that an extent covers. */
@@ -35,14 +36,19 @@ record ServedReads(ServedBlobs server, long inode, long version, BlobTraffic tra
     private byte[] fetch(Extent extent) throws IOException {
         byte[] bytes = arrays.take(Math.toIntExact(extent.length()));
         for (long at = extent.offset(); at < extent.end(); at += BlobTransfers.MAX_BYTES) {
-            readNeighbors(List.of(extent.clip(at, at + Math.min(extent.end() - at, BlobTransfers.MAX_BYTES))),
+            read(List.of(extent.clip(at, at + Math.min(extent.end() - at, BlobTransfers.MAX_BYTES))),
                     extent.offset(), bytes);
         }
         return bytes;
     }
 
+    /** Makes one call, because the server reads the extents of a call concurrently. */
     @Override
-    public void readNeighbors(List<Extent> extents, long from, byte[] into) throws IOException {
+    public void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor) throws IOException {
+        read(neighbors.stream().flatMap(List::stream).toList(), from, into);
+    }
+
+    private void read(List<Extent> extents, long from, byte[] into) throws IOException {
         traffic.countRead(extents.stream().mapToLong(Extent::length).sum());
         server.read(inode, version, extents, from, into);
     }

@@ -15,6 +15,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.nokv.base.thread.VirtualThreads;
 import io.nokv.fsmeta.api.BlobTransfers;
@@ -83,6 +85,9 @@ final class ClientConnection {
         transfers = new TransferChannels(options.host(),
                 (server, transferLoop) -> channelTo(server, options.credentials(), new ServerFailover(1))
                         .eventLoopGroup(transferLoop).maxInboundMessageSize(2 * BlobTransfers.MAX_MESSAGE_BYTES)
+                        // Netty's default would take four system calls for each message.
+                        .withOption(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(
+                                1 << 10, 16 << 10, 2 * BlobTransfers.MAX_MESSAGE_BYTES))
                         .intercept(all).build());
     }
 

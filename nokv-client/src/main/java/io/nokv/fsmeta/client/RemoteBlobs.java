@@ -6,6 +6,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.nokv.base.net.Watchdog;
 import io.nokv.fsmeta.api.BlobTransfers;
@@ -89,23 +90,25 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
                     .setExtent(WireContents.messages(List.of(read.range().extent())).get(0));
         }
         atAnyServer(channel -> {
-            try (Attempt<ReadBlobsRequest, ReadBlobsResponse> attempt = new Attempt<>(channel, Rpc.READ_BLOBS)) {
+            MethodDescriptor<ReadBlobsRequest, ReadBlobsResponse> method = Rpc.READ_BLOBS.method();
+            try (BlobReceiver receiver = new BlobReceiver(reads);
+                    Attempt<ReadBlobsRequest, BlobReceiver.Part> attempt = new Attempt<>(channel.newCall(
+                            method.toBuilder(method.getRequestMarshaller(), receiver).build(), CallOptions.DEFAULT))) {
                 attempt.call.sendMessage(request.build());
                 attempt.call.halfClose();
-                reads.forEach(read -> receive(attempt, read));
+                reads.forEach(read -> verify(attempt, read));
                 attempt.awaitEnd();
                 return reads;
             }
         });
     }
 
-    private static void receive(Attempt<ReadBlobsRequest, ReadBlobsResponse> attempt, Read read) {
+    private static void verify(Attempt<ReadBlobsRequest, BlobReceiver.Part> attempt, Read read) {
         long end = read.offset() + read.range().extent().length();
         for (int at = read.offset(); at < end;) {
-            ReadBlobsResponse next = attempt.receive();
-            int length = (int) Math.min(next.getData().size(), end - at);
-            next.getData().substring(0, length).copyTo(read.into(), at);
-            if (length == 0 || next.getCrc32() != WireContents.crc32(read.into(), at, length)) {
+            BlobReceiver.Part next = attempt.receive();
+            int length = next.length();
+            if (length == 0 || next.crc32() != WireContents.crc32(read.into(), at, length)) {
                 throw new NamespaceException(Reason.IO_ERROR,
                         "the bytes of blob " + read.range().extent().blob() + " were damaged in transit");
             }
