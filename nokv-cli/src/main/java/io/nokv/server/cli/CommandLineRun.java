@@ -36,7 +36,7 @@ public final class CommandLineRun {
         line.setExecutionExceptionHandler(failures(terminal));
         line.setExecutionStrategy(parsed -> {
             PathArguments.check(parsed);
-            return new CommandLine.RunLast().execute(parsed);
+            return FailOnWarnings.apply(parsed, terminal, new CommandLine.RunLast().execute(parsed));
         });
         return line.execute(arguments);
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
@@ -78,7 +79,7 @@ final class InitCommand implements Callable<Integer> {
         DatabaseChoice choice = DatabaseChoice
                 .find(new Environment(project.directory(), terminal.environment().variables()), true);
         if (choice.source() == DatabaseChoice.Source.ENVIRONMENT) {
-            terminal.err().println("warning: " + choice.reason() + " overrides the project; unset it");
+            terminal.warn(WarningCode.DATABASE_CHOICE, choice.reason() + " overrides the project; unset it");
         }
         return ExitCode.OK;
     }
@@ -180,8 +181,7 @@ final class InitCommand implements Callable<Integer> {
             Database.open(data, DatabaseOptions.of(config)).close();
         }
         if (ProjectFiles.ignoreInGit(project, data) || isNew) {
-            terminal.err().println(
-                    "warning: Git ignores the database and its blobs, so git clean -x would delete them; back them up");
+            terminal.warn(WarningCode.GIT_SETUP, "Git ignores the database and its blobs, so git clean -x would delete them; back them up");
         }
     }
 }

@@ -57,7 +57,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code nokv} without a command: explains itself. */
 @Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "NoKV is a database for file system metadata, with SQL and gRPC interfaces.", footerHeading = "%nExit codes: 0 success; 1 failure; 2 invalid arguments or configuration; 3 the database "
-        + "is in use by another process, or the server is unreachable.%n%n", footer = {"Getting started:",
+        + "is in use by another process, or the server is unreachable. With --fail-on-warnings, a command that "
+        + "has printed a warning exits with 1.%n%n", footer = {"Getting started:",
                 "  nokv quickstart --init     creates a project, imports /usr/share and opens the SQL shell",
                 "  nokv COMMAND --help        shows the options of a command, and an example"})
 final class NokvCommand implements Runnable, Terminal.Owner {
@@ -115,7 +116,7 @@ final class NokvCommand implements Runnable, Terminal.Owner {
                 && command.getAnnotation(Command.class).name().equals(arguments[0])).limit(1).toList();
         TerminalFactory factory = new TerminalFactory(terminal);
         CommandLine line = new CommandLine(new NokvCommand(terminal), factory);
-        (named.isEmpty() ? COMMANDS : named).forEach(command -> line.addSubcommand(new CommandLine(command, factory)));
+        (named.isEmpty() ? COMMANDS : named).forEach(command -> line.addSubcommand(FailOnWarnings.addTo(new CommandLine(command, factory))));
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groupedCommands());
         return line;

@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -136,7 +137,7 @@ public final class FileCache {
         }
         IOException failed = failure.getAndSet(null);
         if (failed != null) {
-            listener.notice("warning: cannot update the cache in " + directory + ": " + failed);
+            listener.warn(WarningCode.UNFINISHED_CLEANUP, "cannot update the cache in " + directory + ": " + failed);
         }
     }
 

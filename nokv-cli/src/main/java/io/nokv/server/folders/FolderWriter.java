@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.ContentReader;
 import io.nokv.content.MissingBytesException;
 import io.nokv.fsmeta.api.Content;
@@ -237,8 +238,7 @@ final class FolderWriter {
             int narrowed = mode & (~0070 | ((mode & 0007) << 3));
             if (narrowed != mode) {
                 Files.setPosixFilePermissions(download, permissions(narrowed).value());
-                transfers.listener
-                        .notice("warning: cannot keep the group of " + path + ", so that group loses its rights");
+                transfers.listener.warn(WarningCode.ALTERED_ATTRIBUTES, "cannot keep the group of " + path + ", so that group loses its rights");
             }
         }
         copyId("unix:uid", old, download);

@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.error.WarningCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -68,13 +69,12 @@ record GitRepository(Path workTree, Path directory) {
                 Files.writeString(file, "\n" + EXCLUDED + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND,
                         LinkOption.NOFOLLOW_LINKS);
                 if (Files.exists(state) && tracks(state)) {
-                    listener.notice("warning: Git tracks " + state + ", which is valid only in one copy of the folder;"
+                    listener.warn(WarningCode.GIT_SETUP, "Git tracks " + state + ", which is valid only in one copy of the folder;"
                             + " remove it with git rm --cached");
                 }
             }
         } catch (IOException e) {
-            listener.notice(
-                    "warning: cannot make Git ignore " + EXCLUDED + " (" + e.getMessage() + "); add it to .gitignore");
+            listener.warn(WarningCode.GIT_SETUP, "cannot make Git ignore " + EXCLUDED + " (" + e.getMessage() + "); add it to .gitignore");
         }
     }
 }

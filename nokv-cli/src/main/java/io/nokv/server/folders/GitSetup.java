@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import java.io.IOException;
@@ -32,16 +33,15 @@ public final class GitSetup {
         try {
             if (git.records("ls-files", "-z", "--", ":(literal)" + path.name()).stream()
                     .anyMatch(file -> !RelativePaths.hasName(file, FolderTarget.FILE))) {
-                listener.notice("warning: Git tracks files of " + path.relative()
+                listener.warn(WarningCode.GIT_SETUP, "Git tracks files of " + path.relative()
                         + "; remove them from it with git rm -r --cached " + path.relative());
             }
             if (!git.records("ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--",
                     ":(literal)" + path.name() + Pointer.SUFFIX).isEmpty()) {
-                listener.notice(
-                        "warning: Git ignores " + path.relative() + Pointer.SUFFIX + "; add it with git add -f");
+                listener.warn(WarningCode.GIT_SETUP, "Git ignores " + path.relative() + Pointer.SUFFIX + "; add it with git add -f");
             }
         } catch (IOException e) {
-            listener.notice("warning: cannot check what Git tracks: " + e.getMessage());
+            listener.warn(WarningCode.INCOMPLETE_CHECK, "cannot check what Git tracks: " + e.getMessage());
         }
     }
 
@@ -72,7 +72,7 @@ public final class GitSetup {
                         program(environment) + " merge --driver %O %A %B -- %P");
             }
         } catch (IOException e) {
-            listener.notice("warning: Git will not merge pointers by itself, so run nokv merge after a conflict: "
+            listener.warn(WarningCode.GIT_SETUP, "Git will not merge pointers by itself, so run nokv merge after a conflict: "
                     + e.getMessage());
         }
     }

@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.MergeConflict;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.merge.MergePlan;
@@ -39,7 +40,7 @@ final class ListingMerge {
                     && Item.areSame(sides.base.get(path), sides.source().get(inSource))) {
                 taken.remove(inSource);
             } else {
-                conflict.duplicateWarning().ifPresent(warning -> listener.notice("warning: " + warning));
+                conflict.duplicateWarning().ifPresent(warning -> listener.warn(WarningCode.MERGE_RESULT, warning));
             }
         }
     }

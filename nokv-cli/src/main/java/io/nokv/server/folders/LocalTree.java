@@ -2,6 +2,7 @@ package io.nokv.server.folders;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.FileType;
@@ -225,7 +226,7 @@ public final class LocalTree extends FileTree {
                     && !RelativePaths.isReserved(RelativePaths.name(path));
         }).toList();
         if (!uncovered.isEmpty()) {
-            listener.notice("warning: this version no longer ignores " + Report.sample(uncovered)
+            listener.warn(WarningCode.UNEXPECTED_FILES, "this version no longer ignores " + Report.sample(uncovered)
                     + "; the pull has skipped them, but the next pull or push includes them");
         }
     }
@@ -355,13 +356,13 @@ public final class LocalTree extends FileTree {
     void warnOfContents(Transfers.Listener listener) {
         List<String> repositories = paths((path, _) -> RelativePaths.hasName(path, IgnoreRules.GIT));
         if (!repositories.isEmpty()) {
-            listener.notice("warning: the push includes " + Report.sample(repositories) + "; to skip it, add .git to "
+            listener.warn(WarningCode.UNEXPECTED_FILES, "the push includes " + Report.sample(repositories) + "; to skip it, add .git to "
                     + IgnoreRules.FILE);
         }
         List<String> links = paths(
                 (path, item) -> item.type() == FileType.SYMLINK && leadsOutside(path, item.target()));
         if (!links.isEmpty()) {
-            listener.notice("warning: the version will not have the bytes behind the symlinks " + Report.sample(links)
+            listener.warn(WarningCode.UNKEPT_BYTES, "the version will not have the bytes behind the symlinks " + Report.sample(links)
                     + ", which lead to files that are not pushed; push a copy that cp -rL has made");
         }
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Condition;
@@ -106,7 +107,7 @@ final class Publication {
         Set<String> damaged = stored.verify(folder.items.values().stream().map(Item::digest).filter(Objects::nonNull)
                 .collect(Collectors.toCollection(HashSet::new)), results, transfers);
         if (!damaged.isEmpty()) {
-            transfers.listener.notice("warning: the stored bytes of " + Report.sample(damaged)
+            transfers.listener.warn(WarningCode.MISSING_BLOBS, "the stored bytes of " + Report.sample(damaged)
                     + " are missing or damaged; a new label gets them from this folder, but earlier ones stay damaged");
         }
         return damaged.isEmpty();
@@ -147,7 +148,7 @@ final class Publication {
             int denied = ~plan.folder.item(path).mode() & 0044;
             String old = denied == 0 ? null : plan.predecessor(path);
             return old != null && (plan.stored.stat(old).entry().attributes().mode() & denied) != 0;
-        }).findFirst().ifPresent(path -> transfers.listener.notice("warning: files such as " + path
+        }).findFirst().ifPresent(path -> transfers.listener.warn(WarningCode.EXPOSED_DATA, "files such as " + path
                 + " keep their stored mode, which lets more users read them than the local one; change it with nokv chmod"));
     }
 

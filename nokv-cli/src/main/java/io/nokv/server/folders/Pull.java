@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.Stat;
@@ -102,12 +103,11 @@ public final class Pull {
         protect(differences, stored);
 
         List<String> files = stored.paths((path, item) -> item.isFile() && differences.containsKey(path));
-        files.stream().filter(LocalTree::selectsDatabase).forEach(path -> transfers.listener.notice(
-                "warning: the dataset has " + path
+        files.stream().filter(LocalTree::selectsDatabase).forEach(path -> transfers.listener.warn(WarningCode.UNEXPECTED_FILES, "the dataset has " + path
                         + ", which selects the database of commands in its directory; read it before you run one there"));
         List<String> inRepositories = differences.keySet().stream().filter(GitRepository::isInternal).toList();
         if (!inRepositories.isEmpty()) {
-            transfers.listener.notice("warning: the pull includes " + Report.sample(inRepositories)
+            transfers.listener.warn(WarningCode.UNEXPECTED_FILES, "the pull includes " + Report.sample(inRepositories)
                     + "; check the hooks and the configuration before you run Git there");
         }
         Map<Digest, String> localByDigest = folder.pathsByDigest(files.stream().map(stored::item));

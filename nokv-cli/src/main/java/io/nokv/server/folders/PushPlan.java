@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.PatchEdit;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ final class PushPlan {
         });
         renamed.keySet().stream()
                 .filter(old -> !followed.containsKey(old) && !stored.stat(old, Stat.Part.XATTRS).xattrs().isEmpty())
-                .findFirst().ifPresent(old -> listener.notice("warning: " + old + " was renamed to " + renamed.get(old)
+                .findFirst().ifPresent(old -> listener.warn(WarningCode.MOVED_ATTRIBUTES, old + " was renamed to " + renamed.get(old)
                         + ", but the extended attributes of such files stay with the new files at their old paths; check them"));
         renamed.forEach((old, path) -> {
             String occupant = predecessors.get(path);

@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Stat;
@@ -77,7 +78,7 @@ final class SuccessorModes {
             }
         }
         if (!old.isEmpty()) {
-            listener.notice("warning: " + path + " is a new directory with the mode " + Integer.toOctalString(mode)
+            listener.warn(WarningCode.REPLACED_DIRECTORY, path + " is a new directory with the mode " + Integer.toOctalString(mode)
                     + ", without any grants, quota or extended attributes of " + Report.sample(old));
         }
         return PatchEdit.directory(path, mode, owner);

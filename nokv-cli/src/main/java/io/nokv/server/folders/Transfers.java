@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +23,10 @@ public final class Transfers {
         default void advance(long bytes) {}
 
         void notice(String message);
+
+        default void warn(WarningCode code, String text) {
+            notice("warning: " + text);
+        }
     }
 
     /** The work on one path. */

@@ -1,5 +1,6 @@
 package io.nokv.server.folders;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -138,7 +139,7 @@ final class VersionPush {
                 throw e;
             }
             // A user may have the permission to write only a subdirectory.
-            transfers.listener.notice("warning: until the next push of another user, the history of " + dataset.path()
+            transfers.listener.warn(WarningCode.UNKEPT_VERSION, "until the next push of another user, the history of " + dataset.path()
                     + " depends on its labels: " + e.getMessage());
         }
     }

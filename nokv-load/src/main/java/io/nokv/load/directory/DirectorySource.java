@@ -1,5 +1,6 @@
 package io.nokv.load.directory;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
@@ -67,7 +68,7 @@ final class DirectorySource implements TreeSource {
             status = top.status();
             entry = entries.entry(path, status, top, SELF, top.parentDevice());
         }
-        ClampedTimes clamped = new ClampedTimes(entries, tally::warn);
+        ClampedTimes clamped = new ClampedTimes(entries, text -> tally.warn(WarningCode.ALTERED_ATTRIBUTES, text));
         clamped.check(entry);
         tally.bytes(status.size());
         tally.fileSystem(FileSystems.accessTimes(entries.localPath(path)));

@@ -1,5 +1,6 @@
 package io.nokv.load.directory;
 
+import io.nokv.base.error.Warning;
 import java.util.List;
 
 /**
@@ -21,7 +22,7 @@ import java.util.List;
  */
 public record ImportReport(long entries, long directories, long files, long symlinks, long special, long links,
         long bytes, long created, long updated, long deleted, long unchanged, long vanished, long failed, long excluded,
-        long transactions, long elapsedNanos, List<String> warnings, List<String> deletions, long stale,
+        long transactions, long elapsedNanos, List<Warning> warnings, List<String> deletions, long stale,
         long staleBytes, String retained) {
     /** How many warnings, and how many deletions, are kept as text. */
     public static final int MAX_WARNINGS = 50;

@@ -1,5 +1,7 @@
 package io.nokv.load.directory;
 
+import io.nokv.base.error.Warning;
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.load.posix.FileStatus;
@@ -30,7 +32,7 @@ final class Tally {
     private long unmounted;
     private boolean keepsEntries;
     private final Set<SourceHealth.AccessTimes> fileSystems = EnumSet.noneOf(SourceHealth.AccessTimes.class);
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Warning> warnings = new ArrayList<>();
 
     /** Starts a further pass over the source. */
     synchronized void restart() {
@@ -102,7 +104,7 @@ final class Tally {
     synchronized void note(PosixException e) {
         if (e.vanished()) {
             vanished++;
-            warn("disappeared during the import: " + e.getMessage());
+            warn(WarningCode.UNREAD_SOURCE, "disappeared during the import: " + e.getMessage());
         } else {
             failed(String.valueOf(e.getMessage()));
         }
@@ -110,20 +112,20 @@ final class Tally {
 
     synchronized void failed(String message) {
         failed++;
-        warn(message);
+        warn(WarningCode.UNREAD_SOURCE, message);
     }
 
     /** Reports a missing file system. Deletions go on elsewhere, because no file can be renamed into another file system. */
     synchronized void unmounted(String message, boolean failsImport) {
         unmounted += failsImport ? 1 : 0;
-        warn(message);
+        warn(WarningCode.UNREAD_SOURCE, message);
     }
 
     /** Returns false after a failure, and warns once that entries are kept for that reason. */
     synchronized boolean confirmDeletion() {
         if (failed > 0 && !keepsEntries) {
             keepsEntries = true;
-            warn("no more entries will be deleted after this failure");
+            warn(WarningCode.UNREAD_SOURCE, "no more entries will be deleted after this failure");
         }
         return failed == 0;
     }
@@ -132,19 +134,19 @@ final class Tally {
         return failed > 0;
     }
 
-    synchronized void warn(String message) {
+    synchronized void warn(WarningCode code, String message) {
         if (warnings.size() < ImportReport.MAX_WARNINGS) {
-            warnings.add(message);
+            warnings.add(new Warning(code, message));
         }
     }
 
     synchronized ImportReport report(LoadCounters written, long elapsedNanos) {
         if (written.matchedByAttributes.sum() > 0) {
-            warn(written.matchedByAttributes.sum()
+            warn(WarningCode.MOVED_ATTRIBUTES, written.matchedByAttributes.sum()
                     + " new entries were matched by attributes, and have received the custom attributes of absent ones");
         }
         if (written.trashed.sum() > 0) {
-            warn((entries.get() == 0 ? "the source is empty" : "a mount point has disappeared")
+            warn(WarningCode.UNREAD_SOURCE, (entries.get() == 0 ? "the source is empty" : "a mount point has disappeared")
                     + ", so the entries were moved to the trash; if its file system is not mounted, "
                     + "get them back with nokv trash restore");
         }

@@ -1,5 +1,6 @@
 package io.nokv.load.directory;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Import;
@@ -88,7 +89,7 @@ public final class TreeImport {
             if (!copy(target, writing, counters, !options.dryRun() && !options.xattrs())) {
                 tally = new Tally();
                 if (!scan.isRecorded()) {
-                    tally.warn(
+                    tally.warn(WarningCode.MOVED_ATTRIBUTES,
                             "the custom attributes of renamed entries are not kept, because a quota has no room for both names");
                 }
                 copy(target, writing, counters, false);
@@ -103,9 +104,9 @@ public final class TreeImport {
                     : e;
         }
         if (!counters.refreshWarning().isEmpty()) {
-            tally.warn(counters.refreshWarning());
+            tally.warn(WarningCode.ALTERED_ATTRIBUTES, counters.refreshWarning());
         }
-        notices.forEach(tally::warn);
+        notices.forEach(notice -> tally.warn(WarningCode.GRANT_STATE, notice));
         return tally.report(counters, System.nanoTime() - start);
     }
 

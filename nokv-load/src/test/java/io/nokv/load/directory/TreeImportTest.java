@@ -166,7 +166,7 @@ class TreeImportTest {
         ImportReport report = run(1_000, 4);
         assertEquals(1, report.failed());
         assertFalse(report.complete());
-        assertTrue(report.warnings().getFirst().contains(source + "/x is a FILE in the source but a DIRECTORY"),
+        assertTrue(report.warnings().getFirst().text().contains(source + "/x is a FILE in the source but a DIRECTORY"),
                 report.warnings().toString());
         assertEquals(FileType.DIRECTORY, tree().get("x").type());
     }
@@ -315,7 +315,7 @@ class TreeImportTest {
         ImportOptions options = ImportOptions.of(bytes(source.toString()), MOUNT).withDelete(true);
         ImportReport report = new TreeImport(busy, options).run();
         assertFalse(report.complete());
-        assertTrue(report.warnings().getFirst().contains("changed concurrently"), report.warnings().toString());
+        assertTrue(report.warnings().getFirst().text().contains("changed concurrently"), report.warnings().toString());
         assertEquals(Set.of("gone", "gone/below", "gone/below/new", "keep"), tree().keySet());
         assertTrue(new TreeImport(busy, options).run().complete());
         assertEquals(Set.of("keep"), tree().keySet());

@@ -3,6 +3,7 @@ package io.nokv.load.follow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Sources;
@@ -43,7 +44,7 @@ final class ImportedTwin implements AutoCloseable {
     void check(String history) {
         imported.excluded = followed.excluded;
         assertEquals(List.of(), imported.runImport().warnings().stream()
-                .filter(warning -> !warning.startsWith("the grants on")).toList(), history);
+                .filter(warning -> warning.code() != WarningCode.GRANT_STATE).toList(), history);
         List<String> expected = describe(imported);
         List<String> actual = describe(followed);
         assertEquals(expected.stream().filter(line -> !actual.contains(line)).toList(),

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.inspect;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.cli.support.ConnectionArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HostPort;
@@ -58,6 +59,9 @@ public final class DoctorCommand implements Callable<Integer> {
             table.print(terminal.out(), true);
         } else {
             found.forEach(this::print);
+        }
+        if (found.stream().anyMatch(f -> f.severity() == Severity.WARNING)) {
+            terminal.recordWarning(WarningCode.DOCTOR);
         }
         return found.stream().anyMatch(f -> f.severity() == Severity.PROBLEM) ? ExitCode.FAILED : ExitCode.OK;
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove;
@@ -75,7 +76,7 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
             throw new CommandFailure(ExitCode.FAILED,
                     problem + "; list their files with nokv blobs check, and repair them or add --skip-lost");
         }
-        printWarning(problem);
+        terminal.warn(WarningCode.MISSING_BLOBS, problem);
     }
 
     @Command(name = "move", description = {"Moves the blobs of a mount to a bucket or another directory.",

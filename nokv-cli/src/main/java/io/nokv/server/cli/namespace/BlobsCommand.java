@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.BlobCheck;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
@@ -97,8 +98,7 @@ public final class BlobsCommand implements Runnable {
         @Override
         Table run(MountContents contents) throws IOException {
             contents.claimStore(force);
-            BlobSample.problem(contents).ifPresent(problem -> terminal.err().println(
-                    "warning: " + problem
+            BlobSample.problem(contents).ifPresent(problem -> terminal.warn(WarningCode.MISSING_BLOBS, problem
                             + "; if the blobs were moved, record their place with nokv mount set-storage"));
             if (isPrivate) {
                 contents.makeStorePrivate();
@@ -162,7 +162,7 @@ public final class BlobsCommand implements Runnable {
                 contents.namespace().contents().measureRetained(mount())
                         .forEach(one -> terminal.err().println(describe(one)));
             } catch (NamespaceException e) {
-                terminal.err().println("warning: cannot show the bytes that wait: " + e.getMessage());
+                terminal.warn(WarningCode.INCOMPLETE_CHECK, "cannot show the bytes that wait: " + e.getMessage());
             }
             return table;
         }

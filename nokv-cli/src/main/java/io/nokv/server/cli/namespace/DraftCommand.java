@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Entry;
@@ -123,7 +124,7 @@ public final class DraftCommand implements Runnable {
         long version(Namespace namespace, DraftInfo draft) {
             return at == null
                     ? 0
-                    : SnapshotVersion.findByInode(namespace, mount(), path, draft.inode(), at, this::printWarning);
+                    : SnapshotVersion.findByInode(namespace, mount(), path, draft.inode(), at, this::warnOfReplacement);
         }
     }
 
@@ -289,9 +290,9 @@ public final class DraftCommand implements Runnable {
                                 .collect(Collectors.joining(", "))
                         + "; nokv draft conflicts lists all, and --winner decides them" + result.attachAdvice());
             }
-            result.undoneWarning().ifPresent(warning -> terminal.err().println("warning: " + warning));
+            result.undoneWarning().ifPresent(warning -> terminal.warn(WarningCode.MERGE_RESULT, warning));
             result.conflicts().forEach(one -> one.duplicateWarning()
-                    .ifPresent(warning -> terminal.err().println("warning: in the origin, " + warning)));
+                    .ifPresent(warning -> terminal.warn(WarningCode.MERGE_RESULT, "in the origin, " + warning)));
             Table table = new Table("mount", "path", "changes", "conflicts", "base_version", "commit_version");
             table.row(mount(), path, result.changes(), count, result.draftVersion(), result.commitVersion());
             return table;
@@ -316,7 +317,7 @@ public final class DraftCommand implements Runnable {
             DraftInfo draft = draft(namespace);
             Table table = table(namespace, List.of(draft));
             namespace.drafts().drop(mount(), draft.inode(), keepFiles);
-            draft.snapshotWarning(namespace).ifPresent(warning -> terminal.err().println("warning: " + warning));
+            draft.snapshotWarning(namespace).ifPresent(warning -> terminal.warn(WarningCode.UNFINISHED_CLEANUP, warning));
             return table;
         }
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentSearch;
@@ -24,12 +25,12 @@ final class ImportedBytes {
                             ImportedBytes::canBeOverwritten, MAX_ENTRIES)
                     : namespace.contents().read(mount, top.inode(), 0, 0, 1, version).content();
             if (found != null && canBeOverwritten(found)) {
-                terminal.err().println("nokv: warning: NoKV does not keep the bytes of imported files such as "
+                terminal.warn(WarningCode.UNKEPT_BYTES, "NoKV does not keep the bytes of imported files such as "
                         + found.location()
                         + ", and cannot read those that their source has changed; find them with nokv snapshot check, or store the bytes with nokv push");
             }
         } catch (NamespaceException e) {
-            terminal.err().println("nokv: warning: cannot check " + path + " for imported files: " + e.getMessage());
+            terminal.warn(WarningCode.INCOMPLETE_CHECK, "cannot check " + path + " for imported files: " + e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
@@ -13,7 +14,6 @@ import io.nokv.server.cli.support.NamespaceCommand;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.project.DatabaseChoice;
-import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -160,7 +160,7 @@ final class MountStorageCommands {
             } catch (IOException e) {
                 warnings.add("cannot open the blob store: " + e.getMessage());
             }
-            warnings.forEach(warning -> terminal.err().println("warning: " + ControlCharacters.escape(warning)));
+            warnings.forEach(warning -> terminal.warn(WarningCode.MISSING_BLOBS, warning));
             if (!warnings.isEmpty()) {
                 terminal.err()
                         .println("To undo this, run: nokv mount set-storage " + name + " --blob-store "

@@ -43,7 +43,7 @@ final class SnapshotDiffCommand extends NamespaceCommand.InMount {
         TreeRef later = to == null ? null : SnapshotVersion.tree(namespace, mount(), path, to, 0);
         long last = later == null ? namespace.readVersion() : later.version();
         long directory = later == null ? SnapshotVersion.present(namespace, mount(), path) : later.directory();
-        long first = SnapshotVersion.findByInode(namespace, mount(), path, directory, from, this::printWarning);
+        long first = SnapshotVersion.findByInode(namespace, mount(), path, directory, from, this::warnOfReplacement);
         SnapshotVersion.requireSameDirectory(namespace, mount(), path, directory, first, from);
         List<Difference> all = new ArrayList<>();
         try (Rows<Difference> rows = namespace.diff(mount(), directory, first, last, _ -> {})) {

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.PathRollback;
 import io.nokv.fsmeta.api.ResolvedPath;
@@ -37,7 +38,7 @@ final class SnapshotRollbackCommand extends NamespaceCommand.InMount {
         ResolvedPath wanted = SnapshotVersion.locate(namespace, mount(), path, version);
         RollbackResult result = PathRollback.run(namespace, mount(), NamespacePath.bytes(path), wanted.path().bytes(),
                 wanted.version(), _ -> {});
-        result.warning().ifPresent(text -> terminal.err().println("warning: " + text));
+        result.warning().ifPresent(text -> terminal.warn(WarningCode.OMITTED_OBJECTS, text));
         ImportedBytes.warn(terminal, namespace, mount(), path, result.commitVersion());
         Table table = new Table("mount", "path", "version", "changes", "commit_version");
         table.row(mount(), path, wanted.version(), result.changes(), result.commitVersion());

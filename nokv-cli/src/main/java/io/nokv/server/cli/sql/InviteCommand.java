@@ -1,5 +1,6 @@
 package io.nokv.server.cli.sql;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HostPort;
@@ -104,8 +105,7 @@ final class InviteCommand extends UserCommand.InSql {
             try {
                 statement.execute("DROP USER " + name(name));
             } catch (SQLException _) {
-                terminal.err()
-                        .println("warning: the user remains; run nokv user drop " + name + " before you try again");
+                terminal.warn(WarningCode.UNFINISHED_CLEANUP, "the user remains; run nokv user drop " + name + " before you try again");
             }
             throw e;
         }

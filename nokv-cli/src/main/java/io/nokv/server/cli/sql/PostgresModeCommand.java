@@ -1,5 +1,6 @@
 package io.nokv.server.cli.sql;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
@@ -102,8 +103,7 @@ public final class PostgresModeCommand extends UserCommand.InSql {
             if (dialect != null || !Arrays.asList("42601", "0A000", "42501").contains(e.getSQLState())) {
                 throw e;
             }
-            terminal.err().println(
-                    "warning: the mode may change the values of views, defaults and checks; listing them requires a superuser and a server of release 0.7.0 or later");
+            terminal.warn(WarningCode.INCOMPLETE_CHECK, "the mode may change the values of views, defaults and checks; listing them requires a superuser and a server of release 0.7.0 or later");
         }
         return lines;
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.sql;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConnectionArguments;
@@ -11,7 +12,6 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
-import io.nokv.sqlline.ControlCharacters;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -93,7 +93,7 @@ public final class UserCommand implements Runnable {
                     Statement statement = connection.createStatement()) {
                 run(statement);
                 for (SQLWarning notice = statement.getWarnings(); notice != null; notice = notice.getNextWarning()) {
-                    warn(notice.getMessage());
+                    terminal.warn(WarningCode.SERVER_NOTICE, notice.getMessage());
                 }
                 return ExitCode.OK;
             } catch (SQLException e) {
@@ -103,15 +103,11 @@ public final class UserCommand implements Runnable {
             }
         }
 
-        private void warn(String message) {
-            terminal.err().println("warning: " + ControlCharacters.escape(message));
-        }
-
         /** Warns if a JDBC URL names another mount than the one that {@link #place} uses by default. */
         final void checkDefaultMount(Statement statement) throws SQLException {
             try (ResultSet row = statement.executeQuery("SELECT current_database()")) {
                 if (row.next() && !row.getString(1).equals(defaultMount())) {
-                    warn("this command applies to mount " + defaultMount()
+                    terminal.warn(WarningCode.DATABASE_CHOICE, "this command applies to mount " + defaultMount()
                             + ", not to that of the JDBC URL; for that one, pass --mount " + row.getString(1));
                 }
             }

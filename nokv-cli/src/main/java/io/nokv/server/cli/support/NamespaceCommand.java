@@ -1,5 +1,6 @@
 package io.nokv.server.cli.support;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,8 +21,8 @@ public abstract class NamespaceCommand implements Callable<Integer> {
         this.terminal = terminal;
     }
 
-    protected final void printWarning(String text) {
-        terminal.err().println("warning: " + text);
+    protected final void warnOfReplacement(String text) {
+        terminal.warn(WarningCode.REPLACED_DIRECTORY, text);
     }
 
     protected abstract Table ask(Namespace namespace);

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.support;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
@@ -56,8 +57,7 @@ public final class OwnedReport {
         byVerb.remove("");
         for (Map.Entry<String, List<String>> verb : byVerb.entrySet()) {
             for (String objects : isListed ? verb.getValue() : List.of("any " + String.join(", ", verb.getValue()))) {
-                terminal.err().println(
-                        "warning: " + ControlCharacters.escape(operation + " " + verb.getKey() + " " + objects));
+                terminal.warn(WarningCode.OMITTED_OBJECTS, ControlCharacters.escape(operation + " " + verb.getKey() + " " + objects));
             }
         }
     }

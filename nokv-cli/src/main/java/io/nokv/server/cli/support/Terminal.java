@@ -1,5 +1,6 @@
 package io.nokv.server.cli.support;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.posix.Tty;
 import io.nokv.server.project.Environment;
 import io.nokv.sqlline.ControlCharacters;
@@ -11,8 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -32,15 +36,18 @@ public final class Terminal {
     private final boolean interactiveOutput;
     private final boolean outputIsTerminal;
     private final Environment environment;
+    /** The kinds of warnings that the command has reported. */
+    private final Set<WarningCode> warnings;
 
     /** Creates streams whose output and error stream are either both a terminal or both not. */
     public Terminal(InputStream in, PrintStream out, PrintStream err, boolean interactiveInput,
             boolean interactiveOutput) {
-        this(in, out, err, interactiveInput, interactiveOutput, interactiveOutput, Environment.ofProcess());
+        this(in, out, err, interactiveInput, interactiveOutput, interactiveOutput, Environment.ofProcess(), new ConcurrentSkipListSet<>());
     }
 
     private Terminal(InputStream in, PrintStream out, PrintStream err, boolean interactiveInput,
-            boolean interactiveOutput, boolean outputIsTerminal, Environment environment) {
+            boolean interactiveOutput, boolean outputIsTerminal, Environment environment, Set<WarningCode> warnings) {
+        this.warnings = warnings;
         this.environment = environment;
         this.in = Objects.requireNonNull(in, "in");
         this.rawOut = Objects.requireNonNull(out, "out");
@@ -57,7 +64,7 @@ public final class Terminal {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         return new Terminal(System.in, out, err, Tty.isTerminal(0), Tty.isTerminal(2), Tty.isTerminal(1),
-                Environment.ofProcess());
+                Environment.ofProcess(), new ConcurrentSkipListSet<>());
     }
 
     /** The command at the root of a command line, through which option groups reach the streams. */
@@ -72,7 +79,7 @@ public final class Terminal {
 
     /** Returns the same streams for a command that searches its database in another environment. */
     public Terminal with(Environment other) {
-        return new Terminal(in, rawOut, rawErr, interactiveInput, interactiveOutput, outputIsTerminal, other);
+        return new Terminal(in, rawOut, rawErr, interactiveInput, interactiveOutput, outputIsTerminal, other, warnings);
     }
 
     public Environment environment() {
@@ -90,6 +97,25 @@ public final class Terminal {
 
     public PrintStream err() {
         return err;
+    }
+
+    /** Prints a warning on a line of its own. Several threads may call it. */
+    public void warn(WarningCode code, String text) {
+        recordWarning(code);
+        if (interactiveOutput) {
+            showStatus("");
+        }
+        err.println("warning: " + ControlCharacters.escape(text) + " [" + code.label() + "]");
+    }
+
+    /** Records a warning that is part of the command's output. */
+    public void recordWarning(WarningCode code) {
+        warnings.add(code);
+    }
+
+    /** Returns the kinds of warnings so far. */
+    public List<WarningCode> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Returns whether a person types the input. */

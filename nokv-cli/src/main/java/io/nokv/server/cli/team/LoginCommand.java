@@ -1,5 +1,6 @@
 package io.nokv.server.cli.team;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.client.NamespaceClientOptions.Login;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -96,8 +97,7 @@ public final class LoginCommand implements Callable<Integer> {
         }
         Stream.of(DatabaseChoice.URL_VARIABLE, "NOKV_USER", "NOKV_TOKEN_FILE")
                 .filter(name -> environment.get(name) != null)
-                .forEach(name -> terminal.err()
-                        .println("warning: the variable " + name + " overrides the login; unset it"));
+                .forEach(name -> terminal.warn(WarningCode.DATABASE_CHOICE, "the variable " + name + " overrides the login; unset it"));
         return ExitCode.OK;
     }
 

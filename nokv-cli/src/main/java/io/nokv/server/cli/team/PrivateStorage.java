@@ -1,5 +1,6 @@
 package io.nokv.server.cli.team;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.server.cli.support.Terminal;
@@ -31,7 +32,7 @@ record PrivateStorage(Terminal terminal, UserPrincipal owner) {
                 restrict(store);
             } else if (!store.isEmpty()) {
                 // Closing a store outside the project would lock out its present users.
-                terminal.err().println("warning: the users of mount " + mount.name() + " need direct access to " + store
+                terminal.warn(WarningCode.EXPOSED_DATA, "the users of mount " + mount.name() + " need direct access to " + store
                         + "; run nokv mount set-storage " + mount.name()
                         + " --serve-blobs, and then this command again");
             }
@@ -54,8 +55,7 @@ record PrivateStorage(Terminal terminal, UserPrincipal owner) {
                 terminal.out().println("Made " + directory + " private.");
             }
         } else if (!place.isEmpty()) {
-            terminal.err()
-                    .println("warning: the credentials of " + place + " bypass all grants; give them only to servers");
+            terminal.warn(WarningCode.EXPOSED_DATA, "the credentials of " + place + " bypass all grants; give them only to servers");
         }
     }
 }

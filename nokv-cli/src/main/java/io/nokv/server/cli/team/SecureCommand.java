@@ -3,6 +3,7 @@ package io.nokv.server.cli.team;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.cli.support.CommandFailure;
@@ -89,8 +90,7 @@ public final class SecureCommand implements Callable<Integer> {
         for (String file : List.of(config.tls().key(), config.adminPasswordFile())) {
             if (Path.of(file).normalize().startsWith(project.directory())
                     && !Path.of(file).startsWith(secrets.directory())) {
-                terminal.err()
-                        .println("warning: Git can add the secret " + file + "; move it to " + secrets.directory());
+                terminal.warn(WarningCode.EXPOSED_DATA, "Git can add the secret " + file + "; move it to " + secrets.directory());
             }
         }
         List<X509Certificate> chain = CertificateFiles.read(certificate);

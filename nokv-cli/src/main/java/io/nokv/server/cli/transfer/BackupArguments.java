@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.BackupLocation;
 import io.nokv.server.backup.Restore;
@@ -10,7 +11,6 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
-import io.nokv.sqlline.ControlCharacters;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
@@ -54,7 +54,7 @@ public final class BackupArguments {
                 BackupDirectory backups = new BackupLocation(address).open(() -> s3.connection(terminal))) {
             RestorePoint point = moment.find(backups, name);
             point.warnings()
-                    .forEach(warning -> terminal.err().println("warning: " + ControlCharacters.escape(warning)));
+                    .forEach(warning -> terminal.warn(WarningCode.OMITTED_OBJECTS, warning));
             String shared = "backup-" + UUID.randomUUID();
             try (SharedDatabases.Lease _ = SharedDatabases.named(shared,
                     () -> Restore.look(backups, point, DatabaseOptions.of(config)))) {

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.base.system.SystemClock;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -154,10 +155,10 @@ public final class BackupCommand implements Callable<Integer> {
                     new SystemClock(), new Pace(rate)::took);
             print(result);
             if (!canHold && holdMillis != 0 && !includesBlobs()) {
-                terminal.err().println("warning: a backup of a stopped node holds no blobs, so the bytes of its "
+                terminal.warn(WarningCode.BACKUP_PROTECTION, "a backup of a stopped node holds no blobs, so the bytes of its "
                         + "files can be deleted by the cluster; back up a running node instead");
             }
-            result.warnings().forEach(this::warn);
+            result.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
             Path blobs = BlobDirectories.beside(where.dataDirectory());
             if (!includesBlobs() && where.choice().project() != null && where.choice().url() == null
                     && Files.isDirectory(blobs)) {
@@ -238,7 +239,7 @@ public final class BackupCommand implements Callable<Integer> {
                     kind(entry.origin()), entry.includesBlobs() ? "included" : null);
         }
         if (isMistimed) {
-            warn(RestorePoint.MISTIMED);
+            terminal.warn(WarningCode.MISTIMED_BACKUP, RestorePoint.MISTIMED);
         }
         inventory.unreadable().keySet()
                 .forEach(name -> table.row(name, null, null, null, null, null, null, null, null));
@@ -256,16 +257,12 @@ public final class BackupCommand implements Callable<Integer> {
         return origin.isScheduled() ? "scheduled" : origin.takenAtMillis() == 0 ? null : "manual";
     }
 
-    private void warn(String warning) {
-        terminal.err().println("warning: " + warning);
-    }
-
     private int verify(BackupDirectory backups) {
         if (backups.names().isEmpty()) {
             throw new CommandFailure(ExitCode.FAILED, directory + " contains no complete backup");
         }
         Verification verification = Verification.run(backups, new Pace(rate)::took);
-        verification.warnings().forEach(this::warn);
+        verification.warnings().forEach(text -> terminal.warn(WarningCode.DAMAGED_BACKUP, text));
         Map<String, List<String>> damages = new HashMap<>();
         verification.backups().forEach(backup -> damages.put(backup.name(), backup.damages()));
         BackupInventory inventory = BackupInventory.read(backups);
@@ -274,7 +271,7 @@ public final class BackupCommand implements Callable<Integer> {
                         && List.of().equals(damages.get(entry.name())))) {
             HeldBlobCheck blobs = new HeldBlobCheck(s3.settings());
             blobs.run(backups, inventory, backups.read(newest.name()), DatabaseOptions.of(where.config()));
-            blobs.warnings().forEach(this::warn);
+            blobs.warnings().forEach(text -> terminal.warn(WarningCode.INCOMPLETE_CHECK, text));
             damages.put(newest.name(), blobs.damages());
         }
         Table table = new Table("name", "version", "files", "bytes", "damage");

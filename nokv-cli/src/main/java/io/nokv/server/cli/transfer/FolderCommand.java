@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
@@ -299,7 +300,7 @@ abstract class FolderCommand implements Callable<Integer> {
                     dataset.path().toString(),
                     label, report.version(), label.isEmpty() ? base.mark() : null).write(folder);
             if (label.isEmpty()) {
-                progress.notice("warning: no label has this version of " + dataset.path() + ", so it expires with the"
+                progress.warn(WarningCode.UNKEPT_VERSION, "no label has this version of " + dataset.path() + ", so it expires with the"
                         + " retention period; before you commit it, label it with nokv push --label LABEL");
             }
         }

@@ -58,7 +58,7 @@ public record FolderSummary(Path folder, FolderTarget target, NamespaceArguments
         facts.put("folder", folder.toString());
         facts.put("dataset",
                 target.dataset() + "@" + (target.label().isEmpty() ? Long.toString(target.version()) : target.label()));
-        Transfers.Listener listener = message -> StatusLine.print(terminal, message);
+        Transfers.Listener listener = TransferProgress.quiet(terminal);
         try (MountContents contents = MountContents.open(namespace, target.mount(), ContentOptions.DEFAULT)) {
             Dataset dataset = new Dataset(contents, FolderCommand.parse(target.dataset()));
             try (FolderState state = FolderState.ofFolder(folder, terminal.environment(), dataset, true, listener)) {

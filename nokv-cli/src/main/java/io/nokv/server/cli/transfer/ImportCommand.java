@@ -1,6 +1,7 @@
 package io.nokv.server.cli.transfer;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.bucket.S3Address;
@@ -130,7 +131,7 @@ public final class ImportCommand implements Callable<Integer> {
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
                     subtrees.exclusions(source,
                             where.namesServer() || where.choice().url() != null ? null : where.dataDirectory(),
-                            warning -> StatusLine.print(terminal, warning)),
+                            warning -> terminal.warn(WarningCode.EXCLUSION, warning)),
                     limits.batch(), limits.inFlight(),
                     limits.delete(), dryRun, xattrs, locations,
                     Objects.requireNonNullElse(scanThreads, ImportOptions.DEFAULT_SCAN_THREADS),

@@ -1,5 +1,7 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.Warning;
+import io.nokv.base.error.WarningCode;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.server.cli.support.HeapPeak;
 import io.nokv.server.cli.support.Table;
@@ -13,13 +15,13 @@ public final class ImportSummary {
 
     /** @param databaseBytes what the data directory takes now, or -1 when it is not here */
     public static void print(Terminal terminal, ImportReport report, long databaseBytes) {
-        for (String warning : report.warnings()) {
-            terminal.err().println("warning: " + ControlCharacters.escape(warning));
+        for (Warning warning : report.warnings()) {
+            terminal.warn(warning.code(), warning.text());
         }
         long told = report.warnings().size();
         long all = report.vanished() + report.failed();
         if (all > told) {
-            terminal.err().println("warning: " + (all - told) + " more warnings were not shown");
+            terminal.warn(WarningCode.UNREAD_SOURCE, (all - told) + " more warnings were not shown");
         }
         line(terminal, "%,d entries: %,d directories, %,d files, %,d symlinks, %,d special; %,d further hard links",
                 report.entries(), report.directories(), report.files(), report.symlinks(), report.special(),

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.load.tree.LoadCounters;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.server.cli.support.HeapPeak;
@@ -24,13 +25,13 @@ final class LoadSummary {
     /** @param path the target directory */
     void print(String path, long rejected, boolean json) {
         if (!counters.refreshWarning().isEmpty()) {
-            StatusLine.print(terminal, counters.refreshWarning());
+            terminal.warn(WarningCode.ALTERED_ATTRIBUTES, counters.refreshWarning());
         }
         if (!counters.retainedNotice().isEmpty()) {
             StatusLine.print(terminal, counters.retainedNotice());
         }
         if (counters.invalidAcls.sum() > 0) {
-            StatusLine.print(terminal, "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
+            terminal.warn(WarningCode.ALTERED_ATTRIBUTES, "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
         }
         if (json) {
             Table table = new Table("rows", "created", "updated", "deleted", "unchanged", "rejected", "transactions",

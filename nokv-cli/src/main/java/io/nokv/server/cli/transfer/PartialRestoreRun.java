@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.EntryPath;
@@ -25,7 +26,6 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.trees.PartialRestore;
 import io.nokv.server.trees.RestoreTarget;
 import io.nokv.sql.type.Dialect;
-import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
@@ -140,6 +140,6 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
     }
 
     private void warn(String warning) {
-        terminal.err().println("warning: " + ControlCharacters.escape(warning));
+        terminal.warn(WarningCode.OMITTED_OBJECTS, warning);
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
@@ -101,7 +102,7 @@ public final class PushCommand extends FolderCommand {
                         progress.confirm(fact, "Publish it as it is?",
                                 "run nokv pull, which keeps your changes and restores missing files, or publish it as it is with --replace");
                     } else if (!replace) {
-                        progress.notice("warning: " + fact + ", so the push needs --replace");
+                        progress.warn(WarningCode.STALE_FOLDER, fact + ", so the push needs --replace");
                     }
                 }, TrackedSession.update(tracked, pointer));
         SnapshotInfo version = pushed.version();

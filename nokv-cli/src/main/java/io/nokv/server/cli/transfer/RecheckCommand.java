@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -71,7 +72,7 @@ public final class RecheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (PurgeCheck check = new PurgeCheck(cutoff(), allowsNoatime,
-                warning -> terminal.err().println("warning: " + warning));
+                warning -> terminal.warn(WarningCode.UNRELIABLE_TIMES, warning));
                 InputFile input = new InputFile(
                         list.toString().equals("-") ? terminal.in() : Files.newInputStream(list))) {
             RowSource rows = input.rows(list.toString(), null, new InputOptions(Map.of("spaces", "keep"), false),

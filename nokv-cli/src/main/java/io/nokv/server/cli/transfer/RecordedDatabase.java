@@ -2,6 +2,7 @@ package io.nokv.server.cli.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
@@ -85,7 +86,7 @@ record RecordedDatabase(Path folder, NamespaceArguments where, Terminal terminal
                 throw missing(recorded);
             }
             if (where.choice().source() != DatabaseChoice.Source.DEFAULT) {
-                terminal.err().println("warning: cannot find the folder's database ("
+                terminal.warn(WarningCode.DATABASE_CHOICE, "cannot find the folder's database ("
                         + ControlCharacters.escape(recorded) + "), so the command uses " + where.choice().reason());
             }
             return false;

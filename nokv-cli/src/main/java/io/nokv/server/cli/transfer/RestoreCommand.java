@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.exec.recovery.GraceNotice;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
@@ -112,7 +113,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                 target, moment, backup.bytes(), database.namespace().mounts().size()));
                 RestoreNotices.print(terminal, database);
                 if (where.config().store().isElsewhere()) {
-                    terminal.err().println("warning: the PostgreSQL store is unchanged; to serve the restored "
+                    terminal.warn(WarningCode.RESTORE_TARGET, "the PostgreSQL store is unchanged; to serve the restored "
                             + "database, remove \"store.url\" from the configuration");
                 }
             }
@@ -141,6 +142,6 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void warn(String warning) {
-        terminal.err().println("warning: " + ControlCharacters.escape(warning));
+        terminal.warn(WarningCode.OMITTED_OBJECTS, warning);
     }
 }

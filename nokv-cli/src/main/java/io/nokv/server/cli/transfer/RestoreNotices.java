@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
@@ -35,11 +36,11 @@ final class RestoreNotices {
         }
         try (MountContents contents = MountContents.open(namespace, mount, ContentOptions.DEFAULT)) {
             BlobSample.problem(contents)
-                    .ifPresent(problem -> terminal.err().println("warning: mount " + mount + ": " + problem
+                    .ifPresent(problem -> terminal.warn(WarningCode.MISSING_BLOBS, "mount " + mount + ": " + problem
                             + "; if the backup has no blobs, copy them to " + ControlCharacters.escape(store)
                             + ", or record their place with nokv mount set-storage"));
         } catch (IOException e) {
-            terminal.err().println("warning: cannot check the blobs of mount " + mount + ": " + e.getMessage());
+            terminal.warn(WarningCode.INCOMPLETE_CHECK, "cannot check the blobs of mount " + mount + ": " + e.getMessage());
         }
     }
 }

@@ -69,7 +69,7 @@ public record TrackedSummary(List<TrackedPath> paths, NamespaceArguments where, 
             try (WorkingCopy copy = new WorkingCopy(path, pointer.isFile(), dataset,
                     new WorkingCopy.Setting(terminal.environment(),
                             FolderCommand.exclusions(path.data(), namespace, where, path.localDirectory()),
-                            new Transfers(THREADS, message -> StatusLine.print(terminal, message)), true))) {
+                            new Transfers(THREADS, TransferProgress.quiet(terminal)), true))) {
                 return copy.status(pointer.resolve(dataset));
             }
         }

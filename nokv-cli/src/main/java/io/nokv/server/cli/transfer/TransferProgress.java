@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
@@ -78,5 +79,25 @@ final class TransferProgress implements Transfers.Listener {
     @Override
     public void notice(String message) {
         StatusLine.print(terminal, message);
+    }
+
+    @Override
+    public void warn(WarningCode code, String text) {
+        terminal.warn(code, text);
+    }
+
+    /** Returns a listener that prints notices and warnings, but no progress. */
+    static Transfers.Listener quiet(Terminal terminal) {
+        return new Transfers.Listener() {
+            @Override
+            public void notice(String message) {
+                StatusLine.print(terminal, message);
+            }
+
+            @Override
+            public void warn(WarningCode code, String text) {
+                terminal.warn(code, text);
+            }
+        };
     }
 }

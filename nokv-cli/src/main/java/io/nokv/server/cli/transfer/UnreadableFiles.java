@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -30,10 +31,14 @@ final class UnreadableFiles {
     /** Prints the omission, if there is one, and returns the exit code. */
     int report(Terminal terminal) {
         if (count > 0) {
-            terminal.err().println((mayLackBytes ? "nokv: " : "warning: ")
-                    + "the export omits the contents and user.* attributes of the files that you may not read: " + count
+            String text = "the export omits the contents and user.* attributes of the files that you may not read: " + count
                     + ", such as " + ControlCharacters.escape(example)
-                    + "; for a complete export, log in as a user without a uid");
+                    + "; for a complete export, log in as a user without a uid";
+            if (mayLackBytes) {
+                terminal.err().println("nokv: " + text);
+            } else {
+                terminal.warn(WarningCode.OMITTED_OBJECTS, text);
+            }
         }
         return mayLackBytes ? ExitCode.FAILED : ExitCode.OK;
     }

@@ -49,7 +49,8 @@ final class CommandListings {
     }
 
     private static boolean isListed(OptionSpec option) {
-        return !option.usageHelp();
+        // The manual describes these two once for all commands.
+        return !option.usageHelp() && !option.longestName().equals("--fail-on-warnings");
     }
 
     Listing options() {

@@ -26,7 +26,7 @@ class GeneratedListsTest {
         Regions regions = new Regions(Map.of("command", commands.commands(), "options", commands.options(),
                 "fields", ServerListings.fields(), "tokens", ServerListings.tokens(), "errors", ServerListings.errors(),
                 "metrics", ServerListings.metrics(), "columns", ServerListings.columns(), "functions",
-                ServerListings.functions(), "rpcs", ServerListings.rpcs()));
+                ServerListings.functions(), "rpcs", ServerListings.rpcs(), "warnings", ServerListings.warnings()));
         List<Path> stale = new ArrayList<>();
         try (Stream<Path> files = Files.walk(SourceTree.resolve("docs/reference"))) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {

@@ -6,6 +6,7 @@ import static io.nokv.server.reference.Markdown.header;
 import static io.nokv.server.reference.Markdown.row;
 import static io.nokv.server.reference.Markdown.text;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.gateway.GatewayMetric;
@@ -78,6 +79,14 @@ final class ServerListings {
                                 + Stream.of(type.getRecordComponents())
                                         .map(field -> row(code(field.getName()), SERVER.of(field)))
                                         .collect(Collectors.joining()))));
+    }
+
+    static Listing warnings() {
+        StringBuilder table = new StringBuilder(header("name", "meaning"));
+        for (WarningCode warning : WarningCode.values()) {
+            table.append(row(code(warning.label()), new Comments("nokv-common").of(warning).orElseThrow()));
+        }
+        return new Listing("", Map.of("commands", table.toString()));
     }
 
     static Listing errors() {
