@@ -19,8 +19,9 @@ BY_PATH = {
     "Close": nokv.Session.open, "Lookup": nokv.Client.stat, "LookupPath": nokv.Client.stat, "GetAttr": nokv.Client.stat,
     "ListXattrs": nokv.Client.stat, "ReadDir": nokv.Client.listdir, "ReadDirPlus": nokv.Client.listdir,
     "ListSubtree": nokv.Client.walk, "Du": nokv.Client.du}
-# Two streams only multiplex other calls, and the other calls serve only nokv backup, nokv restore and the warnings of commands.
-TRANSPORTS = {"Pipeline", "Watch", "CopyDatabase", "CopyCluster", "RestoreTables", "RestoreMount", "ListOwnedObjects"}
+# Two streams only multiplex other calls, and the other calls serve only nokv backup, nokv restore, imports and the warnings of commands.
+TRANSPORTS = {"Pipeline", "Watch", "CopyDatabase", "CopyCluster", "RestoreTables", "RestoreMount", "ListOwnedObjects",
+              "GetAttachments"}
 
 
 class CoverageTest(Case):

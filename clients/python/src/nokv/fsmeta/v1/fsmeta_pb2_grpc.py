@@ -320,6 +320,11 @@ class FSMetadataStub(object):
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsRequest.SerializeToString,
                 response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsResponse.FromString,
                 )
+        self.GetAttachments = channel.unary_unary(
+                '/nokv.fsmeta.v1.FSMetadata/GetAttachments',
+                request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetAttachmentsRequest.SerializeToString,
+                response_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetAttachmentsResponse.FromString,
+                )
         self.SetQuota = channel.unary_unary(
                 '/nokv.fsmeta.v1.FSMetadata/SetQuota',
                 request_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.SetQuotaRequest.SerializeToString,
@@ -1134,6 +1139,14 @@ class FSMetadataServicer(object):
     def GetWriteLimits(self, request, context):
         """Returns the limits on bytes that a new or replaced file would count towards. The caller must be allowed to create it. Errors:
         NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetAttachments(self, request, context):
+        """Returns what removing or reusing each of some directories would affect. The caller must be allowed to change those that it
+        can see. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -2004,6 +2017,11 @@ def add_FSMetadataServicer_to_server(servicer, server):
                     servicer.GetWriteLimits,
                     request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsRequest.FromString,
                     response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsResponse.SerializeToString,
+            ),
+            'GetAttachments': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetAttachments,
+                    request_deserializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetAttachmentsRequest.FromString,
+                    response_serializer=nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetAttachmentsResponse.SerializeToString,
             ),
             'SetQuota': grpc.unary_unary_rpc_method_handler(
                     servicer.SetQuota,
@@ -3405,6 +3423,23 @@ class FSMetadata(object):
         return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetWriteLimits',
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsRequest.SerializeToString,
             nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetWriteLimitsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetAttachments(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/nokv.fsmeta.v1.FSMetadata/GetAttachments',
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetAttachmentsRequest.SerializeToString,
+            nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2.GetAttachmentsResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

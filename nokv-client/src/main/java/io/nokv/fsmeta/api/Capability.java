@@ -46,6 +46,7 @@ public enum Capability {
     FINALIZED_UPGRADES(8, "nokv upgrade", "GetStorageFormat", "FinalizeUpgrade"),
     MOUNT_OPTIONS(8, "an option of a mount", "SetMountOption"),
     WRITE_LIMITS(8, "finding the limits of a file", "GetWriteLimits"),
+    ATTACHMENTS(8, "finding what is attached to a directory", "GetAttachments"),
     RECORDED_SCANS(8, "recording a scan", "RecordScan", "ListImports", "ListKeptAttributes"),
     ;
 

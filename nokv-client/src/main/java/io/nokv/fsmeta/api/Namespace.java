@@ -659,6 +659,11 @@ public interface Namespace extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "ownedObjects");
     }
 
+    /** Returns the directories to which something is attached. It omits missing and hidden ones. Needs {@link Capability#ATTACHMENTS}. */
+    default DirectoryAttachments attachments(String mount, List<Long> directories) {
+        throw NamespaceException.notImplemented(this, "attachments");
+    }
+
     /**
      * Checks the consistency of all mounts at the latest version, while others change them. It repairs nothing.
      *

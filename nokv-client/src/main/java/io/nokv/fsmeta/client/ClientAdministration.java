@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
@@ -32,6 +33,8 @@ import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
 import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
 import io.nokv.proto.fsmeta.v1.DropIndexRequest;
 import io.nokv.proto.fsmeta.v1.FinalizeUpgradeRequest;
+import io.nokv.proto.fsmeta.v1.GetAttachmentsRequest;
+import io.nokv.proto.fsmeta.v1.GetAttachmentsResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.GetStorageFormatRequest;
@@ -194,6 +197,13 @@ public sealed interface ClientAdministration extends Namespace permits Namespace
         RestoreMountResponse response = connection().call(Rpc.RESTORE_MOUNT,
                 WireRestores.request(mount, step));
         return new MountRestore.Result(response.getNumber(), List.copyOf(response.getNamesList()));
+    }
+
+    @Override
+    default DirectoryAttachments attachments(String mount, List<Long> directories) {
+        GetAttachmentsResponse response = connection().call(Rpc.GET_ATTACHMENTS,
+                GetAttachmentsRequest.newBuilder().setMount(mount).addAllDirectories(directories).build());
+        return new DirectoryAttachments(response.getAttachedList(), response.getGrantedList());
     }
 
     @Override

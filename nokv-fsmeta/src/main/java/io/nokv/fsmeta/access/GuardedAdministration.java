@@ -4,11 +4,13 @@ import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OwnedObjects;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
@@ -185,6 +187,20 @@ interface GuardedAdministration extends GuardedCalls {
     default MountRestore.Result restoreMount(String mount, MountRestore step) {
         rights().requireRead(mount);
         return rights().asActor(() -> guard().administer("restore tables and settings").restoreMount(mount, step));
+    }
+
+    /** Reveals no more than a conditional removal of each directory would. */
+    @Override
+    default DirectoryAttachments attachments(String mount, List<Long> directories) {
+        rights().requireRead(mount);
+        DirectoryAttachments.checkRequest(directories);
+        List<Long> visible = guard().read(mount, 0, () -> directories,
+                part -> directories.stream().filter(part::has).toList());
+        try (NamespaceView view = all().view(0)) {
+            StepRights steps = new StepRights(rights());
+            visible.forEach(directory -> steps.requireWrite(view, mount, directory));
+        }
+        return all().attachments(mount, visible);
     }
 
     @Override

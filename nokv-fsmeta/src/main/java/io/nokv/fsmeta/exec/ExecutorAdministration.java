@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.ColumnIndexes;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DetachedObject;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountRestore;
@@ -199,6 +200,12 @@ interface ExecutorAdministration extends ExecutorCalls {
     @Override
     default MountRestore.Result restoreMount(String mount, MountRestore step) {
         return gate().change(() -> new MountRestoreStep(parts(), gate(), mount).run(step));
+    }
+
+    @Override
+    default DirectoryAttachments attachments(String mount, List<Long> directories) {
+        DirectoryAttachments.checkRequest(directories);
+        return gate().read(mount, 0, reads -> parts().changeSets.attachments().find(reads, directories));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.grpc;
 
 import io.nokv.fsmeta.api.Capability;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Mount;
@@ -30,6 +31,8 @@ import io.nokv.proto.fsmeta.v1.CreateFixedSnapshotRequest;
 import io.nokv.proto.fsmeta.v1.EstimateSnapshotSpaceResponse;
 import io.nokv.proto.fsmeta.v1.FindIdentitiesRequest;
 import io.nokv.proto.fsmeta.v1.FindIdentitiesResponse;
+import io.nokv.proto.fsmeta.v1.GetAttachmentsRequest;
+import io.nokv.proto.fsmeta.v1.GetAttachmentsResponse;
 import io.nokv.proto.fsmeta.v1.GetCapabilitiesResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
@@ -109,6 +112,7 @@ final class AdminCalls {
         binder.bind(Rpc.LIST_MOUNTS, this::mounts);
         binder.bind(Rpc.GET_QUOTA_USAGE, this::quota);
         binder.bind(Rpc.GET_WRITE_LIMITS, this::writeLimits);
+        binder.bind(Rpc.GET_ATTACHMENTS, this::attachments);
         binder.bind(Rpc.SET_QUOTA, this::setQuota);
         binder.bind(Rpc.LIST_QUOTAS, this::quotas);
         binder.bind(Rpc.SNAPSHOT_SUBTREE, this::snapshot);
@@ -166,6 +170,11 @@ final class AdminCalls {
 
     QuotaInfo quota(GetQuotaUsageRequest q) {
         return WireValues.quota(namespace.quota(WireRequests.mount(q.getMount()), scope(q.getScope())));
+    }
+
+    GetAttachmentsResponse attachments(GetAttachmentsRequest q) {
+        DirectoryAttachments found = namespace.attachments(WireRequests.mount(q.getMount()), q.getDirectoriesList());
+        return GetAttachmentsResponse.newBuilder().addAllAttached(found.attached()).addAllGranted(found.granted()).build();
     }
 
     GetWriteLimitsResponse writeLimits(GetWriteLimitsRequest q) {

@@ -1,10 +1,12 @@
 package io.nokv.fsmeta.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.AdvisoryLockSource;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
@@ -134,7 +136,8 @@ class AccessControlTest {
             }
             Object[] arguments = new Object[method.getParameterCount()];
             for (int i = 0; i < arguments.length; i++) {
-                arguments[i] = argument(method.getParameterTypes()[i]);
+                arguments[i] = method.getGenericParameterTypes()[i].getTypeName().equals("java.util.List<java.lang.Long>")
+                        ? List.of(Namespace.ROOT_INODE) : argument(method.getParameterTypes()[i]);
             }
             String outcome = "not refused";
             try {
@@ -197,7 +200,7 @@ class AccessControlTest {
                 Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree",
                         "cloneSubtree", "transact", "restoreTables", "restoreMount", "ownedObjects",
                         "registerMount",
-                        "retireMount", "writeLimits", "setQuota", "compareAndSetQuota", "checkUsage", "purgeMount",
+                        "retireMount", "writeLimits", "attachments", "setQuota", "compareAndSetQuota", "checkUsage", "purgeMount",
                         "changeAuthority",
                         "createIndex",
                         "dropIndex",
@@ -217,6 +220,18 @@ class AccessControlTest {
                         "view.withoutTrash.blobUses", "view.withoutTrash.versionsWithBlob"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
+    }
+
+    @Test
+    void attachmentsOmitHiddenDirectoriesAndNeedTheRightToChangeTheOthers() {
+        long own = t.mkdir(Namespace.ROOT_INODE, "own");
+        long hidden = t.mkdir(Namespace.ROOT_INODE, "hidden");
+        t.namespace().users().grant("outsider", "m", own, Privilege.WRITE);
+        t.namespace().users().grant("reader", "m", hidden, Privilege.READ);
+        assertEquals(new DirectoryAttachments(List.of(own), List.of(own)),
+                access.as("outsider").attachments("m", List.of(hidden, own, 0L, -1L)));
+        assertEquals(Reason.NOT_PERMITTED, assertThrows(NamespaceException.class,
+                () -> access.as("reader").attachments("m", List.of(hidden))).reason());
     }
 
     @Test

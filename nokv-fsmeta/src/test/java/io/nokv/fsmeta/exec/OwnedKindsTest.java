@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ColumnIndex;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.IndexedColumn;
 import io.nokv.fsmeta.api.MountStorage;
@@ -156,6 +157,9 @@ class OwnedKindsTest {
             // A schedule may have taken its first snapshot.
             found.removeIf(other -> kind == OwnedKind.SCHEDULE && other == OwnedKind.SNAPSHOT);
             assertEquals(kind.isOfDirectory() ? Set.of(kind) : Set.of(), found);
+            assertEquals(new DirectoryAttachments(kind.isOfDirectory() ? List.of(directory) : List.of(),
+                    kind == OwnedKind.GRANT ? List.of(directory) : List.of()),
+                    namespace.attachments(MOUNT, List.of(top, directory, 0L, -1L)));
         }
         assertEquals(Set.of(OwnedKind.DRAFT),
                 attachments.of(latest(), namespace.drafts().list(MOUNT).getFirst().inode()));

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Drafts;
@@ -271,6 +272,11 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public Quota quota(String mount, long scope) {
         return call("quota", mount, scope);
+    }
+
+    @Override
+    public DirectoryAttachments attachments(String mount, List<Long> directories) {
+        return call("attachments", mount, directories);
     }
 
     @Override

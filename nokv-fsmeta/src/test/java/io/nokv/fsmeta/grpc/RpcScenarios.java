@@ -35,6 +35,7 @@ import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.DraftInfo;
@@ -476,6 +477,8 @@ final class RpcScenarios {
         all.add(scenario(Rpc.LIST_MOUNTS, call("mounts"), List.of(mount, retired), NamespaceClient::mounts));
         Quota quota = new Quota(MOUNT, ROOT, 1, 2, 3, 4);
         all.add(scenario(Rpc.GET_QUOTA_USAGE, call("quota", MOUNT, ROOT), quota, c -> c.quota(MOUNT, ROOT)));
+        all.add(scenario(Rpc.GET_ATTACHMENTS, call("attachments", MOUNT, List.of(7L, 8L, 9L)),
+                new DirectoryAttachments(List.of(7L, 9L), List.of(9L)), c -> c.attachments(MOUNT, List.of(7L, 8L, 9L))));
         all.add(scenario(Rpc.GET_WRITE_LIMITS, call("writeLimits", MOUNT, EntryPath.of("/a/b")),
                 new WriteLimits(5, List.of(new WriteLimits.Limit(ROOT, 9), new WriteLimits.Limit(-8, 7))),
                 c -> c.writeLimits(MOUNT, EntryPath.of("/a/b"))));

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -29,8 +30,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The search of one tree for directories that are not {@linkplain Change#ifImplied implied}. Only the server knows all that is attached to a directory,
- * so the search tries conditional removals in transactions that always roll back.
+ * The search of one tree for directories that are not {@linkplain Change#ifImplied implied}. One call returns what is attached to them. To compare
+ * their attributes too, or with a server that lacks that call, the search tries conditional removals in transactions that always roll back.
  */
 final class ProtectedDirectories {
     private static final int PAGE = 1_000;
@@ -44,11 +45,13 @@ final class ProtectedDirectories {
     private final Map<String, Entry> found = new HashMap<>();
     /** The found directories for which the server has not ruled out a grant. */
     private final Map<String, Entry> granted = new HashMap<>();
+    private boolean usesCall;
 
     private ProtectedDirectories(WriteContext context, long anchor, boolean onlyAttachments) {
         this.context = context;
         this.anchor = anchor;
         this.onlyAttachments = onlyAttachments;
+        this.usesCall = onlyAttachments;
     }
 
     /** Returns the {@link BytePaths} of the protected directories at or below {@code top}, and of their ancestors. */
@@ -116,8 +119,33 @@ final class ProtectedDirectories {
         directories.stream().filter(each -> onlyAttachments && each.getValue().attributes().facts().isMountPoint())
                 .forEach(each -> found.put(each.getKey(), each.getValue()));
         for (int done = 0; done < directories.size();) {
-            done += checkFirst(directories.subList(done, Math.min(directories.size(), done + MAX_STEPS)));
+            List<Map.Entry<String, Entry>> rest = directories.subList(done, directories.size());
+            done += usesCall ? query(rest.subList(0, Math.min(rest.size(), DirectoryAttachments.MAX_DIRECTORIES)))
+                    : checkFirst(rest.subList(0, Math.min(rest.size(), MAX_STEPS)));
         }
+    }
+
+    /** Checks directories with one call, and returns their number. Returns 0 if the server lacks the call, as any node may during an upgrade. */
+    private int query(List<Map.Entry<String, Entry>> directories) {
+        DirectoryAttachments result;
+        try {
+            result = TreeWriter.RETRIES.call(context.namespace(), target -> target.attachments(context.mount(),
+                    directories.stream().map(each -> each.getValue().inode()).toList()));
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            usesCall = false;
+            return 0;
+        }
+        addNamed(directories, Set.copyOf(result.attached()), found);
+        addNamed(directories, Set.copyOf(result.granted()), granted);
+        return directories.size();
+    }
+
+    private static void addNamed(List<Map.Entry<String, Entry>> directories, Set<Long> inodes, Map<String, Entry> into) {
+        directories.stream().filter(each -> inodes.contains(each.getValue().inode()))
+                .forEach(each -> into.put(each.getKey(), each.getValue()));
     }
 
     /** Checks directories up to the first one that the server rejects, and returns their number. */

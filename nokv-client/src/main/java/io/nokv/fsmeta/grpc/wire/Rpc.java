@@ -9,6 +9,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
+import io.nokv.proto.fsmeta.v1.GetAttachmentsRequest;
+import io.nokv.proto.fsmeta.v1.GetAttachmentsResponse;
 import io.nokv.proto.fsmeta.v1.GetWriteLimitsRequest;
 import io.nokv.proto.fsmeta.v1.GetWriteLimitsResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
@@ -238,6 +240,10 @@ public final class Rpc<Q, R> {
             FSMetadataGrpc.getGetWriteLimitsMethod(), Kind.READ, 1, CallCase.GET_WRITE_LIMITS,
             PipelineCall.Builder::setGetWriteLimits, PipelineCall::getGetWriteLimits, ReplyCase.WRITE_LIMITS,
             PipelineReply.Builder::setWriteLimits, PipelineReply::getWriteLimits);
+    public static final Rpc<GetAttachmentsRequest, GetAttachmentsResponse> GET_ATTACHMENTS = new Rpc<>(
+            FSMetadataGrpc.getGetAttachmentsMethod(), Kind.READ, 1, CallCase.GET_ATTACHMENTS,
+            PipelineCall.Builder::setGetAttachments, PipelineCall::getGetAttachments, ReplyCase.ATTACHMENTS,
+            PipelineReply.Builder::setAttachments, PipelineReply::getAttachments);
     public static final Rpc<SetQuotaRequest, QuotaInfo> SET_QUOTA = new Rpc<>(FSMetadataGrpc.getSetQuotaMethod(),
             Kind.ADMIN, 1, CallCase.SET_QUOTA, PipelineCall.Builder::setSetQuota, PipelineCall::getSetQuota,
             ReplyCase.QUOTA, PipelineReply.Builder::setQuota, PipelineReply::getQuota);
@@ -542,7 +548,7 @@ public final class Rpc<Q, R> {
             REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             LIST_BLOBS, MOVE_BLOBS, BEGIN_HOLD, FINISH_HOLD, LIST_HOLDS, DROP_HOLD,
             LIST_MOUNTS,
-            GET_WRITE_LIMITS,
+            GET_WRITE_LIMITS, GET_ATTACHMENTS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
             CHANGE_AUTHORITY, LIST_AUTHORITIES, CHANGE_SOURCE, LIST_SOURCES, FIND_IDENTITIES,
             RECORD_SCAN, LIST_IMPORTS, LIST_KEPT_ATTRIBUTES,

@@ -94,4 +94,8 @@ public final class ChangeSets {
     public ChangeSet begin(Txn txn) {
         return new ChangeSet(this, txn);
     }
+
+    public Attachments attachments() {
+        return attachments;
+    }
 }

@@ -11,13 +11,10 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.UploadHeaders;
+import io.nokv.fsmeta.exec.mount.Attachments;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
-import io.nokv.fsmeta.exec.read.PrefixScan;
-import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.SessionRecord;
-import java.util.HashSet;
 import java.util.Set;
 
 /** The check that a directory exists only because a path led through it, so that removing it and creating it again loses nothing. */
@@ -50,21 +47,11 @@ public final class ImpliedDirectories {
         }
         Set<OwnedKind> attached = changes.shared.attachments.of(m.reads, found.inode());
         if (!matches(m, m.reads.attributes(found), recreation(m, parent, template))
-                || !attached.isEmpty() || isServed(m, found.inode())) {
+                || !attached.isEmpty() || (m.hasSessions() && Attachments.served(m.reads).contains(found.inode()))) {
             throw new NamespaceException(Reason.CONDITION_FAILED, "directory " + name + " of mount "
                     + remove.mount() + " is not implied: it has its own owner, mode or extended attributes, "
                     + (attached.contains(OwnedKind.GRANT) ? "or something is attached to it" : Change.WITHOUT_GRANT));
         }
-    }
-
-    /** Returns whether a session serves the directory, as the root of a file system. */
-    private static boolean isServed(MountChanges m, long directory) {
-        Set<Long> served = new HashSet<>();
-        if (m.hasSessions()) {
-            PrefixScan.forEach(m.reads.view, Keys.sessions(m.mount),
-                    (key, value) -> served.add(NamespaceReads.decoded(key, value, SessionRecord::decode).directory()));
-        }
-        return served.contains(directory);
     }
 
     private static Creation recreation(MountChanges m, long parent, NewInode template) {

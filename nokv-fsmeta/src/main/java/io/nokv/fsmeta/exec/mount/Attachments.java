@@ -1,18 +1,23 @@
 package io.nokv.fsmeta.exec.mount;
 
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.SessionRecord;
 import io.nokv.fsmeta.record.SourceRecord;
 import io.nokv.fsmeta.record.UserRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -35,6 +40,31 @@ public final class Attachments {
         Set<OwnedKind> kinds = EnumSet.allOf(OwnedKind.class);
         kinds.removeIf(kind -> !has(reads, directory, kind));
         return kinds;
+    }
+
+    /** Returns those of some inodes that are directories with an attachment or a session. */
+    public DirectoryAttachments find(NamespaceReads reads, List<Long> inodes) {
+        Set<Long> served = served(reads);
+        List<Long> attached = new ArrayList<>();
+        List<Long> withGrant = new ArrayList<>();
+        for (long inode : inodes) {
+            Set<OwnedKind> kinds = inode > 0 && Inodes.mayBeDirectory(inode) ? of(reads, inode) : Set.of();
+            if (!kinds.isEmpty() || (inode != 0 && served.contains(inode))) {
+                attached.add(inode);
+            }
+            if (kinds.contains(OwnedKind.GRANT)) {
+                withGrant.add(inode);
+            }
+        }
+        return new DirectoryAttachments(attached, withGrant);
+    }
+
+    /** Returns the directories that a session serves, as the root of a file system. */
+    public static Set<Long> served(NamespaceReads reads) {
+        Set<Long> served = new HashSet<>();
+        PrefixScan.forEach(reads.view, Keys.sessions(reads.mount),
+                (key, value) -> served.add(NamespaceReads.decoded(key, value, SessionRecord::decode).directory()));
+        return served;
     }
 
     private boolean has(NamespaceReads reads, long directory, OwnedKind kind) {

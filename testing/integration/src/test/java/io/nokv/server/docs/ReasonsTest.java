@@ -338,6 +338,7 @@ class ReasonsTest {
                 note("ListOwnedObjects", () -> namespace.ownedObjects(mount, inode, 0));
             }
             stagePatches(mount);
+            note("GetAttachments", () -> namespace.attachments(mount, List.of(Namespace.ROOT_INODE)));
             note("GetMount", () -> namespace.mount(mount));
             for (String path : List.of("/f", "/f/below", "/q/new/new")) {
                 note("GetWriteLimits", () -> namespace.writeLimits(mount, EntryPath.of(path)));
