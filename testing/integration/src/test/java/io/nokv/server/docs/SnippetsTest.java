@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.Programs.Ended;
+import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -21,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs in {@code docs/guides/connect.md} that are not in Java run as they stand there, where their interpreters and libraries are installed. */
+/**
+ * The programs in {@code docs/guides/connect.md} that are not in Java run as they stand there, where their interpreters and libraries are installed. So
+ * does the Java program of the README.
+ */
 @Tag(Tier.SYSTEM)
 class SnippetsTest {
     private static final String DEBIAN_PLUGIN = "/usr/bin/grpc_python_plugin";
@@ -69,6 +74,20 @@ class SnippetsTest {
         Ended generated = run(command.toArray(String[]::new));
         assertEquals(0, generated.code(), generated.out());
         assertEquals("b'runs' 0\n", against(snippet("python"), python, "snippet.py"));
+    }
+
+    @Test
+    void theReadmeListsASnapshotOverJdbc() throws Exception {
+        Matcher block = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(SourceTree.resolve("README.md")));
+        assertTrue(block.find() && block.group(1).contains("localhost:8765"));
+        try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
+            CapturedRun.of("sql", "jdbc:nokv://" + server.jdbcAddress(), "-e", "INSERT INTO files (path, size) VALUES ('/a', 7)").expect(0);
+            Path program = Files.writeString(directory.resolve("Readme.java"), "import java.sql.*; void main() throws SQLException {"
+                    + block.group(1).replace("localhost:8765", server.jdbcAddress()) + "}");
+            Ended ended = run(Jvm.of(program.toString()).command().command().toArray(String[]::new));
+            assertEquals(0, ended.code(), ended.out());
+            assertTrue(ended.out().contains("a 7\n"), ended.out());
+        }
     }
 
     @Test
