@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -189,6 +190,21 @@ class RecordedScansTest {
         change(Way.COMPARISON, "mv ../f back");
         change(Way.COMPARISON, "rm back; mv ../d e");
         assertEquals(Set.of("d/f"), Set.copyOf(tree.keptLabels().values()));
+    }
+
+    /** Each file departs twice, and one other file once, so the limit of a batch falls between the two departures of a file. */
+    @Test
+    @Tag(Tier.SLOW)
+    void theTwoEntriesOfADeletedFileAreReleasedInOneBatch() throws IOException {
+        // The file with the lowest inode number comes first.
+        index(Way.COMPARISON, "mkdir d; (cd d; touch $(seq 521); mv $(ls -i | sort -n | awk 'NR == 1 { print $2 }') ../single)");
+        Set<String> files = tree.items().keySet().stream().filter(path -> path.startsWith("d/")).collect(Collectors.toSet());
+        tree.labelAll(files.toArray(String[]::new));
+        tree.labelAll("single");
+        change(Way.COMPARISON, "mkdir ../files; mv d/* ../files; mv d ..");
+        change(Way.COMPARISON, "mv ../files/* .");
+        change(Way.COMPARISON, "rm [0-9]*; mv ../d e; mv single moved");
+        assertEquals(files, Set.copyOf(tree.keptLabels().values()));
     }
 
     @Test
