@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A directory that has left its path is <em>deferred</em>: nothing is written at or below that path. The {@link DirectorySearch} then ends in one of
  * three ways. If it finds the directory, the entry moves there. If not, the directory is <em>gone</em>, and the entry is reused or deleted. After an I/O
- * error, the entry stays as it is.
+ * error, the entry stays as it is. A gone entry can still meet a successor later, for example after it has moved with an ancestor. Its grants are decided then.
  *
  * <p>After {@code mv current archive/ada; mkdir current}, the granted {@code current} is deferred, found, and renamed. The new directory then gets a new
  * entry. Thread-safe.
@@ -60,6 +60,8 @@ final class AttachedDirectories {
     private final MountTable mounts;
     private final NavigableMap<String, Entry> deferred = new TreeMap<>(BytePaths.DEPTH_FIRST);
     private final Set<Gone> gone = new HashSet<>();
+    /** Those of them whose grants have been checked against a successor. The others may only be deleted. */
+    private final Set<Gone> reusable = new HashSet<>();
     /** The entries whose directories are gone, but which could not be reused. A retry needs no further search. */
     private final Set<Gone> blocked = new HashSet<>();
     /** Returns the paths to which a mount point may have moved. */
@@ -99,7 +101,9 @@ final class AttachedDirectories {
                 .removeIf(each -> !each.getValue().attributes().isDirectory() || deferred.containsKey(each.getKey()));
         edits.attached(unknown, areDeleted).forEach((path, stored) -> {
             SourceFacts facts = stored.attributes().facts();
-            if (facts.isMountPoint() && newMounts.get().isEmpty() && !gone.contains(new Gone(stored))
+            if (!areDeleted && gone.contains(new Gone(stored)) && !reusable.contains(new Gone(stored))) {
+                checkLateSuccessor(path, stored);
+            } else if (facts.isMountPoint() && newMounts.get().isEmpty() && !gone.contains(new Gone(stored))
                     && isGrantedToOtherVolume(path, stored)) {
                 // No other path has gained a mount, so a search would find nothing.
                 blocked.add(new Gone(stored));
@@ -111,6 +115,17 @@ final class AttachedDirectories {
         });
         return departed.keySet().stream().filter(path -> areDeleted ? defersWithin(path) : deferred.containsKey(path))
                 .collect(Collectors.toSet());
+    }
+
+    /** Prepares the reuse of an entry whose path had no directory when it was found to be gone. */
+    private void checkLateSuccessor(String path, Entry stored) {
+        if (isDirectory(path)) {
+            blocked.add(new Gone(stored));
+            deferred.put(path, stored);
+        } else if (edits.scan().isRecorded()) {
+            // The caller may have read a successor that has left again.
+            edits.scan().suspendGrants(stored);
+        }
     }
 
     /** Returns whether a directory at or below a path is deferred. */
@@ -203,10 +218,12 @@ final class AttachedDirectories {
 
     /** Releases an entry that does not move, after suspending the grants that would pass to a directory that is no copy of its own. Before format 8, they block it. */
     private void releaseOrBlock(String path, Entry entry, Outcomes outcomes) {
-        FileStatus successor = entry.attributes().facts().isMountPoint() && !isGrantedToOtherVolume(path, entry)
-                ? null
-                : calls.status(path);
-        if (successor != null && successor.type() == FileType.DIRECTORY) {
+        if (!entry.attributes().facts().isMountPoint() || isGrantedToOtherVolume(path, entry)) {
+            FileStatus successor = calls.status(path);
+            if (successor == null || successor.type() != FileType.DIRECTORY) {
+                gone.add(new Gone(entry));
+                return;
+            }
             boolean isRestored = isRestored(path, entry.attributes(), successor);
             if (!isRestored && edits.scan().isRecorded()) {
                 edits.scan().suspendGrants(entry);
@@ -272,11 +289,13 @@ final class AttachedDirectories {
     /** Allows an entry to be reused or deleted. */
     synchronized void release(Entry stored) {
         gone.add(new Gone(stored));
+        reusable.add(new Gone(stored));
     }
 
     /** Drops the results of earlier searches. */
     synchronized void forgetGone() {
         gone.clear();
+        reusable.clear();
         blocked.clear();
     }
 }

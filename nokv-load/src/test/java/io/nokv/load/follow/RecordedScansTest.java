@@ -120,6 +120,17 @@ class RecordedScansTest {
 
     @ParameterizedTest
     @EnumSource
+    void aGrantIsSuspendedIfItsDirectoryIsReplacedAndAnAncestorMoves(Way way) throws IOException {
+        index(way, "mkdir -p project/out; touch project/out/old");
+        tree.grant("project");
+        tree.grant("project/out");
+        change(way, "mv project/out ../away; mkdir project/out; touch project/out/secret; mv project renamed");
+        assertFalse(tree.granted().contains(tree.stat("renamed/out").inode()));
+        assertTrue(tree.granted().contains(tree.stat("renamed").inode()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aGrantReturnsOnceARestoreIsComplete(Way way) throws IOException {
         index(way, "mkdir out; touch out/f; touch -d 2020-01-01 out");
         tree.grant("out");
