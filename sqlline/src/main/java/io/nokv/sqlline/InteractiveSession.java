@@ -103,7 +103,7 @@ final class InteractiveSession {
 
     private void run(String command, DispatchCallback callback) {
         String verb = SqlLexer.firstWord(command);
-        line.executeDirectly(command, callback);
+        line.executeUnguarded(command, callback);
         latest = status();
         if (callback.isSuccess()) {
             typed.succeeded(command);

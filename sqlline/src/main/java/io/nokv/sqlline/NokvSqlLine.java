@@ -112,7 +112,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
             for (String command : text.startsWith("!")
                     ? List.of(text)
                     : Script.split("", text).stream().map(Command::text).toList()) {
-                executeOne(command, callback);
+                executeOne(PsqlCommands.translate(command), callback);
                 fine &= callback.isSuccess();
                 if (isExit() || (!fine && running != null && !getOpts().getForce())) {
                     break;
@@ -131,11 +131,21 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private void executeOne(String command, DispatchCallback callback) {
         hasSetZone |= SETS_ZONE.matcher(command).find();
         if (forScripts || currentConnection() == null || InteractiveSession.isLocal(command)) {
-            executeDirectly(command, callback);
+            executeUnguarded(command, callback);
         } else if (liveConnection(this::error) != null) {
             session().execute(command, callback);
         } else {
             callback.setToFailure();
+        }
+    }
+
+    /** Executes one statement or shell command, without the checks of an {@link InteractiveSession}. */
+    void executeUnguarded(String command, DispatchCallback callback) {
+        if (command.startsWith("\\")) {
+            error("unsupported psql command: " + command + "; use psql, or enter !help for the commands of this shell");
+            callback.setToFailure();
+        } else {
+            executeDirectly(command, callback);
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Cuts a script into commands: SQL statements end at a semicolon outside quotes and comments, or with the script; sqlline's
- * commands start with '!' and end with their line, like comments that start with '#'. Lines end with LF, CRLF or CR. Comments
+ * commands start with '!' and end with their line, like psql's backslash commands and comments that start with '#'. Lines end with LF, CRLF or CR. Comments
  * between statements are dropped.
  */
 final class Script {
@@ -67,7 +67,7 @@ final class Script {
         List<Command> out = new ArrayList<>();
         while (script.skipBlank()) {
             int line = script.lineOf(script.at);
-            out.add(new Command(text.charAt(script.at) == '!' ? script.command() : script.statement(), name, line));
+            out.add(new Command(script.isAtCommand() ? script.command() : script.statement(), name, line));
             script.requireComplete(name);
         }
         script.requireComplete(name);
@@ -78,7 +78,7 @@ final class Script {
     static Open unfinished(String input) {
         Script script = new Script(input);
         while (script.open == Open.NOTHING && script.skipBlank()) {
-            if (input.charAt(script.at) == '!') {
+            if (script.isAtCommand()) {
                 script.command();
                 continue;
             }
@@ -88,6 +88,10 @@ final class Script {
             }
         }
         return script.open;
+    }
+
+    private boolean isAtCommand() {
+        return text.charAt(at) == '!' || text.charAt(at) == '\\';
     }
 
     private void requireComplete(String name) throws ScriptException {
