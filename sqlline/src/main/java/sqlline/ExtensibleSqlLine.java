@@ -8,6 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link SqlLine} whose subclasses can intercept commands, and change the values of a result before they are formatted. */
 public abstract class ExtensibleSqlLine extends SqlLine {
+    private static final class ResultAbandonedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private boolean isPrinting;
+
     /** Returns the result set that is printed in place of {@code rows}. */
     protected abstract ResultSet beforePrinting(ResultSet rows) throws SQLException;
 
@@ -52,9 +58,24 @@ public abstract class ExtensibleSqlLine extends SqlLine {
     @Override
     final int print(ResultSet rows, DispatchCallback callback) throws SQLException {
         long diverted = divert(rows);
-        return diverted >= 0
-                ? (int) Math.min(diverted, Integer.MAX_VALUE)
-                : super.print(beforePrinting(rows), callback);
+        if (diverted >= 0) {
+            return (int) Math.min(diverted, Integer.MAX_VALUE);
+        }
+        isPrinting = true;
+        try {
+            return super.print(beforePrinting(rows), callback);
+        } catch (ResultAbandonedException _) {
+            return 0;
+        } finally {
+            isPrinting = false;
+        }
+    }
+
+    /** Stops printing the current result, if there is one. Its statement still succeeds. Only the methods that write the output may call this. */
+    protected final void abandonResult() {
+        if (isPrinting) {
+            throw new ResultAbandonedException();
+        }
     }
 
     /** Returns whether {@code stream} is the error stream. */

@@ -45,9 +45,28 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private final Map<Connection, InteractiveSession> sessions = new IdentityHashMap<>();
     /** Whether a statement has set the time zone. Until then, a script prints UTC, as in earlier releases. */
     private boolean hasSetZone;
+    /**
+     * The callback of the terminal's current input, which sqlline cancels at Ctrl-C. No statement reports its outcome to it, because that would
+     * overwrite the cancellation.
+     */
+    private DispatchCallback typed = new DispatchCallback();
+    private boolean hasLostOutput;
+
+    /** The callback of one command, which Ctrl-C cancels. */
+    private class Cancellable extends DispatchCallback {
+        @Override
+        public void trackSqlQuery(Statement tracked) {
+            typed.trackSqlQuery(tracked);
+        }
+
+        @Override
+        public boolean isCanceled() {
+            return typed.isCanceled();
+        }
+    }
 
     /** A command, and the statement that sqlline executes for it. */
-    private static final class Run extends DispatchCallback {
+    private final class Run extends Cancellable {
         private final Command command;
         private Statement statement;
 
@@ -107,13 +126,24 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     @Override
     protected void execute(String input, DispatchCallback callback) {
         String text = SQL_COMMAND.matcher(input.strip()).replaceFirst("");
+        boolean isTyped = running == null && !forScripts;
+        if (isTyped) {
+            typed = callback;
+            // sqlline reuses the callback, which may still be cancelled.
+            typed.setToSuccess();
+        }
         boolean fine = true;
         try {
             for (String command : text.startsWith("!")
                     ? List.of(text)
                     : Script.split("", text).stream().map(Command::text).toList()) {
-                executeOne(PsqlCommands.translate(command), callback);
-                fine &= callback.isSuccess();
+                if (isTyped && typed.isCanceled()) {
+                    fine = error("cancelled, so the rest of the input was not executed");
+                    break;
+                }
+                DispatchCallback outcome = isTyped ? new Cancellable() : callback;
+                executeOne(PsqlCommands.translate(command), outcome);
+                fine &= outcome.isSuccess();
                 if (isExit() || (!fine && running != null && !getOpts().getForce())) {
                     break;
                 }
@@ -183,6 +213,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     public void output(String text, boolean newline, PrintStream stream) {
         boolean exact = !outputIsTerminal && EXACT_FORMATS.contains(getOpts().getOutputFormat());
         super.output(exact ? text : ControlCharacters.escapeKeepingLines(text), newline, stream);
+        checkOutput(stream);
     }
 
     /** Prints messages without colors, because the error stream passes no escape sequence. */
@@ -192,6 +223,15 @@ final class NokvSqlLine extends ExtensibleSqlLine {
             output(text.toString(), newline, stream);
         } else {
             super.output(text, newline, stream);
+            checkOutput(stream);
+        }
+    }
+
+    /** Ends a result that nobody can receive any more. The owner of the stream reports that, because a reader such as head closes it on purpose. */
+    private void checkOutput(PrintStream stream) {
+        if (forScripts && !isErrorStream(stream) && stream.checkError()) {
+            hasLostOutput = true;
+            abandonResult();
         }
     }
 
@@ -232,6 +272,10 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         for (Command command : commands) {
             if (isExit()) {
                 break;
+            }
+            if (typed.isCanceled() || hasLostOutput) {
+                return error((hasLostOutput ? "cannot write the output" : "cancelled")
+                        + ", so the rest of the script was not executed");
             }
             Run run = new Run(command);
             Run outer = running;

@@ -10,6 +10,9 @@ import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +71,29 @@ class ShellTest {
 
     private String errors() {
         return err.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aLostOutputEndsTheQueryAndTheScript() {
+        AtomicInteger writes = new AtomicInteger();
+        OutputStream closed = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                writes.incrementAndGet();
+                throw new IOException("Broken pipe");
+            }
+        };
+        Shell.Streams streams = new Shell.Streams(InputStream.nullInputStream(), new PrintStream(closed), err, false);
+        String url = fixture.url(EndpointFixture.Way.OURS, fixture.port());
+        for (String format : List.of("table", "csv", "json")) {
+            assertEquals(Shell.OK,
+                    Shell.run(url, List.of(TestSql.numbers(3_000)), null, Map.of("outputFormat", format), streams));
+            assertEquals("", errors());
+            assertTrue(writes.getAndSet(0) < 10, format);
+        }
+        assertEquals(Shell.FAILED,
+                Shell.run(url, List.of(TestSql.numbers(1), "DELETE FROM files"), null, Map.of("force", "true"), streams));
+        assertEquals("cannot write the output, so the rest of the script was not executed", errors().strip());
     }
 
     @Test

@@ -33,9 +33,26 @@ final class ShellTerminal implements AutoCloseable {
 
     /** Types keys and Enter, and returns the output up to the next prompt, with runs of blanks reduced to one. */
     String type(String keys) throws IOException {
+        return outputSince(send(keys + "\r"));
+    }
+
+    /** Works like {@link #type}, but presses Ctrl-C as soon as the condition holds. */
+    <E extends Exception> String interrupt(String keys, Await.Condition<E> isRunning) throws IOException, E {
+        int from = send(keys + "\r");
+        Await.until("the statement runs", isRunning);
+        send("\003");
+        return outputSince(from);
+    }
+
+    /** Returns the earlier length of the output. */
+    private int send(String keys) throws IOException {
         int from = Math.toIntExact(Files.size(screen));
-        process.getOutputStream().write((keys + "\r").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().write(keys.getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();
+        return from;
+    }
+
+    private String outputSince(int from) throws IOException {
         String shown = awaitPrompt(from);
         return shown.substring(shown.indexOf(INPUT_ACCEPTED), shown.indexOf(READING))
                 .replaceAll("\033(\\[[0-9;?]*[a-zA-Z]|[=>])|\r", "").replaceAll(" +", " ");

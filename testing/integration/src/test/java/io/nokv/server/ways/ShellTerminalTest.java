@@ -80,10 +80,37 @@ final class ShellTerminalTest {
     }
 
     @Test
-    void aFailedTransactionCommitsNothing() throws IOException {
+    void aFailedTransactionCommitsNothing() throws IOException, SQLException {
         try (ShellTerminal shell = new ShellTerminal(directory, url)) {
             checkFailedTransactions(shell);
+            checkInterruptions(shell);
+            checkPsqlCommands(shell);
         }
+    }
+
+    private void checkInterruptions(ShellTerminal shell) throws IOException, SQLException {
+        String slow = "SELECT pg_advisory_xact_lock(1), pg_sleep(600); DELETE FROM hot;";
+        Path script = Files.writeString(directory.resolve("slow.sql"), slow);
+        Path forced = Files.writeString(directory.resolve("forced.sql"), "!set force true\n" + slow);
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            for (String input : List.of(slow, "!run " + script, "!run " + forced)) {
+                String output = shell.interrupt(input,
+                        () -> statement.executeQuery("SELECT 1 WHERE NOT pg_try_advisory_xact_lock(1)").next());
+                assertShows("| 1 |", shell.type("SELECT count(*) FROM hot;"));
+                assertShows("57014", output);
+                assertShows("was not executed", output);
+            }
+        }
+    }
+
+    private void checkPsqlCommands(ShellTerminal shell) throws IOException {
+        shell.type("INSERT INTO cold VALUES (1);");
+        assertShows("!help", shell.paste("\\set ON_ERROR_STOP on\r" + MOVE));
+        assertShows("25P02", shell.paste("BEGIN;\r\\copy cold FROM 'file'\rDELETE FROM hot; COMMIT;"));
+        assertShows("| 1 |", shell.type("SELECT count(*) FROM hot;"));
+        assertShows("| cold | TABLE |", shell.type("\\dt"));
+        assertShows("| cold | id |", shell.type("\\d cold"));
     }
 
     @Test
