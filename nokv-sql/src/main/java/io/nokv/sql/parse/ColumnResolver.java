@@ -67,13 +67,14 @@ public final class ColumnResolver {
 
     private final Map<SystemColumn, PassedOver> skipped = new LinkedHashMap<>();
     private final Set<SystemColumn> qualified = new HashSet<>();
-    /** The names that are the whole select list of a query. */
+    /** The names that are the only column in an item of a select list. */
     private final Set<SqlParserPos> selected = new HashSet<>();
     private @Nullable PassedOver selectedOuter;
 
     /**
      * Returns the first name that has passed over a system column, or null. A subquery that also names that column with its table, as in
-     * {@code f.checksum = checksum}, distinguishes the two, unless the bare name is all that it selects. Requires that the whole query is validated.
+     * {@code f.checksum = checksum}, distinguishes the two, unless it selects a value of the bare name alone.
+     * Requires that the whole query is validated.
      */
     public @Nullable PassedOver passedOver() {
         return selectedOuter != null
@@ -83,7 +84,7 @@ public final class ColumnResolver {
                         .findFirst().orElse(null);
     }
 
-    /** Notes, before it is resolved, that a name is the whole select list of a query. */
+    /** Notes, before it is resolved, that a name is the only column in an item of a select list. */
     void markSelected(SqlIdentifier name) {
         selected.add(name.getParserPosition());
     }

@@ -79,7 +79,13 @@ class SystemColumnsTest {
                 sql.state("SELECT (SELECT changed_fields FROM changes) FROM (VALUES (7)) v(changed_fields)"));
         assertEquals("42702",
                 sql.state("DELETE FROM pending WHERE etag IN (SELECT etag FROM files f WHERE f.etag IS NOT NULL)"));
+        for (String compared : List.of("etag IN (SELECT lower(etag)", "etag IN (SELECT etag::text AS e",
+                "(etag, 1) IN (SELECT etag, size")) {
+            assertEquals("42702",
+                    sql.state("DELETE FROM pending WHERE " + compared + " FROM files f WHERE f.etag IS NOT NULL)"));
+        }
         assertAll(returns("1 2", "SELECT id FROM pending ORDER BY 1"),
+                returns("true false", "SELECT (SELECT bool_or(f.etag = etag) FROM files f) FROM pending ORDER BY id"),
                 returns("1", "SELECT id FROM pending WHERE etag IN (SELECT files.etag FROM files)"),
                 returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE f.etag = etag)"),
                 returns("1", "SELECT id FROM pending WHERE EXISTS (SELECT FROM files f WHERE etag = f.etag)"),
