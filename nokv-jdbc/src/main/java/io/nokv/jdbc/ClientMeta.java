@@ -167,6 +167,10 @@ final class ClientMeta extends MetaImpl {
     }
 
     boolean cancel(StatementHandle h) {
+        MultiStatement several = multiStatements.get(h.id);
+        if (several != null) {
+            several.cancel();
+        }
         return link.cancel(h.connectionId, runningParts.getOrDefault(h.id, h.id));
     }
 
@@ -291,7 +295,7 @@ final class ClientMeta extends MetaImpl {
         Iterator<TypedValue> remaining = values.iterator();
         changeLock.lock();
         try {
-            MetaResultSet first = several.execute(sql -> executePart(h, sql, remaining, options));
+            MetaResultSet first = several.execute(options, (sql, limits) -> executePart(h, sql, remaining, limits));
             return new ExecuteResult(List.of(withoutKeys(h, first)));
         } finally {
             changeLock.unlock();

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.calcite.avatica.AvaticaParameter;
 import org.apache.calcite.avatica.Meta;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class MultiStatement {
     private final List<String> statements;
     /** The results of the last execution that the caller has not reached yet. */
     private final Deque<Meta.MetaResultSet> results = new ArrayDeque<>();
+    private volatile boolean isCancelled;
 
     MultiStatement(ClientMeta client, List<String> statements) {
         this.client = client;
@@ -56,10 +58,13 @@ final class MultiStatement {
     /**
      * Executes the statements up to the first error, and returns the first result.
      *
+     * @param options the options of the call, whose time limit applies to all statements together
      * @param executor executes one statement, and returns its complete result
      */
-    Meta.MetaResultSet execute(Function<String, Meta.MetaResultSet> executor) {
+    Meta.MetaResultSet execute(CallOptions options, BiFunction<String, CallOptions, Meta.MetaResultSet> executor) {
         results.clear();
+        isCancelled = false;
+        long startNanos = System.nanoTime();
         boolean ownsTransaction = false;
         boolean mayBeOutside = true;
         try {
@@ -73,7 +78,7 @@ final class MultiStatement {
                 if (ownsTransaction && verb.equals("SAVEPOINT")) {
                     throw new LinkFailure("25P01", "SAVEPOINT can only be used in transaction blocks", null);
                 }
-                results.add(executor.apply(sql));
+                results.add(executor.apply(sql, remaining(options, startNanos)));
                 ownsTransaction &= !isControl;
                 mayBeOutside = isControl;
             }
@@ -88,6 +93,28 @@ final class MultiStatement {
             }
             throw e;
         }
+    }
+
+    /** Returns the options of the next statement. Fails with 57014 if the call was cancelled or its time is up. */
+    private CallOptions remaining(CallOptions options, long startNanos) {
+        if (isCancelled) {
+            throw new LinkFailure("57014", "the statement was cancelled [CANCELLED]", null);
+        }
+        if (options.timeoutMillis() == 0) {
+            return options;
+        }
+        long millis = options.timeoutMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        if (millis <= 0) {
+            throw new LinkFailure("57014",
+                    "the statements exceeded the time limit of " + options.timeoutMillis() + " ms", null);
+        }
+        return new CallOptions(millis, options.maxRows(), options.networkTimeoutMillis(), options.mayChange(),
+                options.notices());
+    }
+
+    /** Prevents the statements of the running call that have not started. Any thread may call it. */
+    void cancel() {
+        isCancelled = true;
     }
 
     private boolean isAutocommitting() {
