@@ -455,6 +455,16 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public void completeCalls() {
+            try {
+                rows.completeCalls();
+            } catch (SqlFailure e) {
+                end(e);
+                throw e;
+            }
+        }
+
+        @Override
         public void pause() {
             rows.pause();
             if (!paused) {

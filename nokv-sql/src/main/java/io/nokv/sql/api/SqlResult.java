@@ -11,6 +11,12 @@ public interface SqlResult extends AutoCloseable {
     /** The caller is busy with the rows it has: until the next call of {@link #next}, the time limit does not run. */
     default void pause() {}
 
+    /**
+     * Makes the remaining calls of functions with effects now, so that they do not depend on how many rows the caller reads. The limit of rows still
+     * applies. Only a result from which no row has been read supports it. A failure closes the result.
+     */
+    default void completeCalls() {}
+
     /** Ends the query early. Idempotent. */
     @Override
     void close();

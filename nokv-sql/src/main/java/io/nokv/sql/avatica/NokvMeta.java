@@ -529,6 +529,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 return one(MetaResultSet.count(c.id, s.id, Math.max(0, result.updateCount())));
             }
         }
+        result.completeCalls();
         s.cursor = new RowCursor(c.rowsForClient(result, s.prepared.columns()),
                 s.prepared.kind() == PreparedSql.Kind.CHANGE || s.prepared.locksRows(), s.prepared.isRepeatable(),
                 c.keptFrames);

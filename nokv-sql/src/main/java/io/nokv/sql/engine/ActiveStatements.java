@@ -81,7 +81,7 @@ final class ActiveStatements {
      */
     SqlResult result(Run run, Execution execution, Cursor cursor, @Nullable NamespaceView own) {
         QueryResult result = new QueryResult(execution, cursor, own, run.maxRows(), run.statementId(),
-                run.plan().changes(), this::closed);
+                run.plan(), this::closed);
         open.add(result);
         return result;
     }

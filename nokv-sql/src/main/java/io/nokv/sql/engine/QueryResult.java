@@ -9,6 +9,8 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.scratch.RowLog;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
@@ -24,6 +26,7 @@ final class QueryResult implements SqlResult {
     private final Consumer<QueryResult> whenClosed;
     private final long statementId;
     private final boolean isOfChange;
+    private final boolean callsOnDemand;
     private Cursor cursor;
     private ArrayDeque<Object[]> buffered;
     /** Of {@link #buffered}. */
@@ -37,8 +40,10 @@ final class QueryResult implements SqlResult {
 
     /** @param ownView closed with the result; null when the view is the transaction, which others close */
     QueryResult(Execution execution, Cursor cursor, NamespaceView ownView, long maxRows, long statementId,
-            boolean isOfChange, Consumer<QueryResult> whenClosed) {
-        this.isOfChange = isOfChange;
+            PlannedStatement plan, Consumer<QueryResult> whenClosed) {
+        this.isOfChange = plan.changes();
+        // The rows of a change, a claim or a locking query are computed before their result exists.
+        this.callsOnDemand = plan.callsOnDemand() && !plan.changes() && !plan.locks();
         this.execution = execution;
         this.cursor = cursor;
         this.ownView = ownView;
@@ -129,6 +134,41 @@ final class QueryResult implements SqlResult {
                 }
             }
         }
+    }
+
+    /** Stores the rows like a temporary table, so that their number is not limited by memory. */
+    @Override
+    public void completeCalls() {
+        if (!callsOnDemand || closed || buffered != null) {
+            return;
+        }
+        Cursor source = cursor;
+        RowLog rows = new RowLog(execution.terms().workspace().scratch());
+        try (source) {
+            for (Object[] row; rows.size() < rowsLeft && (row = fetch()) != null;) {
+                rows.append(row);
+            }
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            rows.close();
+            cursor = Cursor.empty();
+            close();
+            throw SqlErrors.of(e);
+        }
+        RowLog.Reader reader = rows.reader(null, execution.rowMemory().newSlot());
+        cursor = new Cursor() {
+            private int position;
+
+            @Override
+            public Object[] next() {
+                execution.tick();
+                return position < rows.size() ? reader.get(position++) : null;
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        };
     }
 
     /** Reads the rest into memory before the transaction that it reads through changes or ends. */

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
  * @param claims whether it calls CLAIM_CHANGES, so that it writes even if it changes no table
  * @param publishes whether it calls MERGE_DRAFT or LABEL_COMMIT; see {@link #inBlock}
  * @param isVolatile whether it calls a volatile function, or one with side effects
+ * @param callsOnDemand whether it may call a function with an effect after it has returned its first row
  * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
  * @param readsOnlyTables whether all its rows come from permanent tables or from {@code files}
@@ -29,28 +30,28 @@ import java.util.function.Predicate;
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
         OuterSlots outerSlots, Change change, boolean brief, boolean locks, boolean claims, boolean publishes,
-        boolean isVolatile,
+        boolean isVolatile, boolean callsOnDemand,
         boolean usesPaths, boolean cheap, boolean readsOnlyTables, StatementFragments fragments, List<ChangePart> parts,
         List<Integer> padded) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
             OuterSlots outerSlots, Change change, boolean brief, List<Integer> padded) {
         this(sql, columns, parameters, operator, outerSlots, change, brief, false, false, false, false, false, false,
-                false, null,
+                false, false, null,
                 List.of(), padded);
     }
 
     PlannedStatement with(StatementFragments all, boolean locksRows, boolean claimsChanges, boolean mergesOrLabels,
-            boolean callsVolatile,
+            boolean callsVolatile, boolean callsLate,
             boolean byPaths, boolean isCheap, boolean ofTables, List<ChangePart> changes) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
-                claimsChanges, mergesOrLabels, callsVolatile, byPaths, isCheap, ofTables, all, changes, padded);
+                claimsChanges, mergesOrLabels, callsVolatile, callsLate, byPaths, isCheap, ofTables, all, changes, padded);
     }
 
     /** Returns the plan for a transaction block. There, a statement that publishes writes to the transaction, as one that claims does. */
     public PlannedStatement inBlock() {
         return publishes
-                ? with(fragments, locks, true, true, isVolatile, usesPaths, cheap, readsOnlyTables, parts)
+                ? with(fragments, locks, true, true, isVolatile, callsOnDemand, usesPaths, cheap, readsOnlyTables, parts)
                 : this;
     }
 
@@ -62,7 +63,7 @@ public record PlannedStatement(String sql, List<Column> columns, List<Column.Typ
             return one.query().open(execution);
         }).toList());
         return new PlannedStatement(sql, columns, parameters, all, outerSlots, change, brief, locks, claims, publishes,
-                isVolatile, usesPaths, cheap, readsOnlyTables, fragments,
+                isVolatile, callsOnDemand, usesPaths, cheap, readsOnlyTables, fragments,
                 List.of(new ChangePart(change, all, one.returning(), one.checks(), one.isPlainInsert(), true, null)),
                 padded);
     }

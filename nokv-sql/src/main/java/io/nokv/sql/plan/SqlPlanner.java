@@ -133,7 +133,7 @@ public final class SqlPlanner {
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
                     .with(fragments, statement.locks || statement.claims, statement.claims, statement.publishes,
-                            statement.isVolatile,
+                            statement.isVolatile, statement.callsOnDemand,
                             statement.usesPaths, statement.cheap, statement.readsOnlyTables, statement.changes);
             warm = true;
             return planned;
@@ -209,6 +209,7 @@ public final class SqlPlanner {
         private boolean claims;
         private boolean publishes;
         private boolean isVolatile;
+        private boolean callsOnDemand;
         private boolean usesPaths;
         private boolean cheap = true;
         private boolean readsOnlyTables = true;
@@ -519,9 +520,10 @@ public final class SqlPlanner {
             Lowering lowering = new Lowering(grammar.types(), rel -> decisive.inspect(optimiser.optimise(rel)), plain);
             lowering.startAfter(slots);
             RelNode lifted = new SubPlans(lowering, cluster.getRexBuilder()).lift(root.rel);
-            RelNode optimised = optimiser.optimise(
-                    EffectPlanner.plan(root.withRel(lifted).project(), lowering::newSlot)
-                            .accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
+            EffectPlanner.Planned placed = EffectPlanner.plan(root.withRel(lifted).project(), lowering::newSlot);
+            callsOnDemand |= placed.callsOnDemand();
+            RelNode optimised = optimiser
+                    .optimise(placed.query().accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
             PlanNode plan = lowering.lower(decisive.inspect(optimised))
                     .guardedBy(ExprCompiler.plain().compileAll(scoped.guards()));
             deadline.check();

@@ -35,6 +35,16 @@ final class AutocommitRows implements SqlResult {
     }
 
     @Override
+    public void completeCalls() {
+        try {
+            rows.completeCalls();
+        } catch (RuntimeException | Error e) {
+            end(false);
+            throw e;
+        }
+    }
+
+    @Override
     public void pause() {
         rows.pause();
     }

@@ -126,6 +126,13 @@ public final class Portal implements AutoCloseable {
         return row;
     }
 
+    /** See {@link SqlResult#completeCalls}. */
+    void completeCalls() {
+        if (result != null) {
+            result.completeCalls();
+        }
+    }
+
     /** Stops the statement's clock until the next row is read. */
     public void pause() {
         if (result != null) {

@@ -30,6 +30,19 @@ final class PortalResult implements SqlResult {
         return row;
     }
 
+    /** The portal does not know a limit of rows, so with one it keeps calling on demand. */
+    @Override
+    public void completeCalls() {
+        if (rowsLeft == Long.MAX_VALUE) {
+            try {
+                portal.completeCalls();
+            } catch (RuntimeException | Error e) {
+                close();
+                throw e;
+            }
+        }
+    }
+
     @Override
     public void pause() {
         portal.pause();

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -93,6 +94,43 @@ final class BothDriversTest {
                 assertEquals(expected, results.toString(), driver);
             }
         }
+    }
+
+    @Test
+    void aCallRunsToItsEndOrItsLimit() throws Exception {
+        check("""
+                6
+                12
+                18
+                [1, 2, 3, 4, 5, 6]
+                27
+                57014
+                0
+                """, (source, results) -> {
+            JdbcTemplate sql = new JdbcTemplate(source);
+            sql.setFetchSize(2);
+            String calls = "SELECT i FROM generate_series(1, 6) g (i), LATERAL SNAPSHOT_SUBTREE('/', label => 'n' || i)";
+            String count = "SELECT count(*) FROM snapshots";
+            sql.execute("PREPARE calls AS " + calls);
+            for (String unread : List.of(calls, "EXECUTE calls",
+                    "WITH c AS MATERIALIZED (" + calls + ") SELECT * FROM c")) {
+                sql.execute(unread);
+                results.accept(sql.queryForObject(count, Long.class));
+            }
+            results.accept(sql.queryForList(calls, Integer.class));
+            sql.setMaxRows(3);
+            sql.execute(calls);
+            results.accept(sql.queryForObject(count, Long.class));
+
+            sql.execute("CREATE TABLE t (id int)");
+            try (Connection connection = source.getConnection(); Statement statement = connection.createStatement()) {
+                // Each statement is far shorter than the limit.
+                String script = "INSERT INTO t VALUES (0);" + "SELECT pg_sleep(0.1);".repeat(30);
+                statement.setQueryTimeout(1);
+                results.accept(assertThrows(SQLException.class, () -> statement.execute(script)).getSQLState());
+            }
+            results.accept(sql.queryForObject("SELECT count(*) FROM t", Long.class));
+        });
     }
 
     @Test

@@ -33,7 +33,15 @@ import org.apache.calcite.util.ImmutableBitSet;
  * above joins, filters, projections and sorts. This class handles the nodes that a call cannot pass, and reports what may still be done to their rows.
  */
 public final class EffectPlanner {
+    /**
+     * A query with its calls in place.
+     *
+     * @param callsOnDemand whether it may make further calls after it has returned its first row
+     */
+    public record Planned(RelNode query, boolean callsOnDemand) {}
+
     private final IntSupplier slots;
+    private boolean callsOnDemand;
 
     private EffectPlanner(IntSupplier slots) {
         this.slots = slots;
@@ -44,8 +52,10 @@ public final class EffectPlanner {
      *
      * @throws SqlFailure 0A000 if a call could be made for a row that is then excluded without regard to its result
      */
-    public static RelNode plan(RelNode query, IntSupplier slots) {
-        return new EffectPlanner(slots).placeAll(query).rel();
+    public static Planned plan(RelNode query, IntSupplier slots) {
+        EffectPlanner planner = new EffectPlanner(slots);
+        RelNode placed = planner.placeAll(query).rel();
+        return new Planned(placed, planner.callsOnDemand);
     }
 
     /** Works like {@link #plan}, for a subquery whose rows IN or ANY compares. That comparison is a condition on them. */
@@ -90,6 +100,12 @@ public final class EffectPlanner {
     }
 
     Placed place(RelNode rel) {
+        Placed placed = placeNode(rel);
+        callsOnDemand |= placed.timing() != Timing.ONCE;
+        return placed;
+    }
+
+    private Placed placeNode(RelNode rel) {
         if (Effects.firstIn(rel) == null || rel.getInputs().isEmpty() || rel instanceof LogicalSnapshot) {
             return Placed.whole(rel);
         } else if (FlatQuery.canFlatten(rel)) {

@@ -119,7 +119,7 @@ public final class SubPlans {
         }
         bound = compared > 0
                 ? EffectPlanner.planCompared(bound, planner::newSlot)
-                : EffectPlanner.plan(bound, planner::newSlot);
+                : EffectPlanner.plan(bound, planner::newSlot).query();
         String effect = Effects.firstIn(bound);
         SubPlan.Runs runs = effect == null && !Volatility.differsBetweenRuns(subQuery.rel)
                 ? SubPlan.Runs.ANY
