@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The check that the blobs of a restored mount are still in their store. It is needed where the target database does not know of their release. */
+/** The check that the blobs of a restored mount are still in their store. */
 final class BlobPresence {
     private final MountContents source;
     private final String targetMount;
@@ -21,20 +21,21 @@ final class BlobPresence {
         this.warnings = warnings;
     }
 
-    /** Throws BLOB_NOT_FOUND if the store lacks a blob. It only warns if the store cannot be read, because a restore may run on a machine without it. */
-    void require(List<BlobId> blobs) {
-        if (isUnreachable) {
-            return;
-        }
-        List<BlobId> missing;
+    /** Returns the blobs that the store lacks. It only warns if the store cannot be read, because a restore may run on a machine without it. */
+    List<BlobId> missing(List<BlobId> blobs) {
         try {
-            missing = source.missingBlobs(blobs);
+            return isUnreachable ? List.of() : source.missingBlobs(blobs);
         } catch (IOException e) {
             isUnreachable = true;
             warnings.accept("cannot verify that the blobs of the restored files still exist (" + e.getMessage()
                     + "); run nokv blobs check --mount " + targetMount + " where the blob store is available");
-            return;
+            return List.of();
         }
+    }
+
+    /** Throws BLOB_NOT_FOUND if a blob is {@link #missing}. */
+    void require(List<BlobId> blobs) {
+        List<BlobId> missing = missing(blobs);
         if (!missing.isEmpty()) {
             throw new NamespaceException(Reason.BLOB_NOT_FOUND,
                     "cannot restore the files of mount " + source.mount() + ": blob " + missing.getFirst()

@@ -1,5 +1,7 @@
 package io.nokv.server.trees;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
@@ -8,6 +10,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TableRestore;
 import io.nokv.server.backup.BackupMount;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,13 +21,29 @@ import java.util.function.Consumer;
 public final class RestoreTarget {
     final Namespace namespace;
     final String mount;
+    private final ContentOptions options;
     private final Consumer<String> warnings;
     private final Set<String> unknownUsers = new TreeSet<>();
 
     public RestoreTarget(Namespace namespace, String mount, Consumer<String> warnings) {
+        this(namespace, mount, ContentOptions.DEFAULT, warnings);
+    }
+
+    /** Creates a target whose blob stores are accessed with {@code options}. */
+    public RestoreTarget(Namespace namespace, String mount, ContentOptions options, Consumer<String> warnings) {
+        this.options = options;
         this.namespace = namespace;
         this.mount = mount;
         this.warnings = warnings;
+    }
+
+    /** Opens the contents of any mount of the target database. */
+    MountContents openContents(String name) {
+        try {
+            return MountContents.open(namespace, name, options);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     Optional<Mount> find() {

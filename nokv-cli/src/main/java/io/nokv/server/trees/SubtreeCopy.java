@@ -83,6 +83,9 @@ final class SubtreeCopy implements AutoCloseable {
                 if (!keepsNumbers) {
                     entry.clear(EntryField.KEPT_INODE);
                 }
+                if (entry.content != null && entry.linkTo == null) {
+                    entry.content = blobs.inTarget(entry.content);
+                }
                 writer.accept(entry);
             });
             PathEntry top = writer.finish();
@@ -97,7 +100,9 @@ final class SubtreeCopy implements AutoCloseable {
 
     @Override
     public void close() {
-        list.close();
+        try (blobs) {
+            list.close();
+        }
     }
 
     private static PathEntry entry(Node node, @Nullable QuotaRecord quota) {

@@ -1,5 +1,6 @@
 package io.nokv.server.backup;
 
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
@@ -21,11 +22,13 @@ import io.nokv.fsmeta.exec.snapshot.SnapshotSchedules;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.SnapshotScheduleRecord;
+import io.nokv.server.blobs.BlobBytes;
 import io.nokv.server.database.Database;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +37,26 @@ public final class BackupMount {
     private final LocalNamespace namespace;
     private final NamespaceReads latest;
     private final NamespaceReads reads;
+    private final @Nullable BlobArchive archive;
     private final Map<Long, String> userNames = new HashMap<>();
 
-    /** @param version that of a snapshot, or 0 for the latest one */
+    /** Opens a mount without the blobs that its backup may include. */
     public BackupMount(Database backup, String name, long version) {
+        this(backup, name, version, null);
+    }
+
+    /**
+     * Opens a mount with the blobs that its backup includes.
+     *
+     * @param version that of a snapshot, or 0 for the latest one
+     */
+    public BackupMount(Database opened, String name, long version, BackupDirectory location, Backup backup) {
+        this(opened, name, version,
+                backup.blobs().stream().anyMatch(blobs -> blobs.mount().equals(name)) ? location.blobs() : null);
+    }
+
+    private BackupMount(Database backup, String name, long version, @Nullable BlobArchive archive) {
+        this.archive = archive;
         this.namespace = backup.namespace();
         long number = Mounts.registered(backup.store().latest()).stream().filter(mount -> mount.name().equals(name))
                 .findFirst()
@@ -59,6 +78,15 @@ public final class BackupMount {
 
     public long version() {
         return reads.view.version();
+    }
+
+    public boolean includesBlobs() {
+        return archive != null;
+    }
+
+    /** Opens an included blob. Throws FILE_NOT_FOUND if the backup lacks it. */
+    public BlobBytes openBlob(BlobId blob) {
+        return Objects.requireNonNull(archive).open(blob);
     }
 
     /** Returns whether a mount of the target database is the one that was backed up. */

@@ -45,7 +45,7 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
         RestorePoint point = wanted.find(backups, name);
         point.warnings().forEach(this::warn);
         try (Database old = Restore.look(backups, point, DatabaseOptions.of(where.config()))) {
-            restore(new BackupMount(old, mount(), 0), wanted.describe(point.backup()));
+            restore(new BackupMount(old, mount(), 0, backups, point.backup()), wanted.describe(point.backup()));
         }
     }
 
@@ -83,7 +83,7 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
                     failure = e;
                     continue;
                 }
-                restore(new BackupMount(old, mount(), from.version()), from.path().bytes(),
+                restore(new BackupMount(old, mount(), from.version(), backups, point.backup()), from.path().bytes(),
                         point.backup().created() + ", as of the snapshot at version " + from.version());
                 return;
             }
@@ -110,16 +110,17 @@ record PartialRestoreRun(Terminal terminal, PartialRestoreArguments part, Namesp
         byte[] toPath = NamespacePath.bytes(to);
         boolean isNew = where.address() == null && (where.dataGiven() || !where.config().store().isElsewhere())
                 && DataDirectory.isVacant(where.dataDirectory());
+        ContentOptions options = ContentOptions.DEFAULT.withS3(s3.settings());
         try (OpenNamespace open = where.openOrCreate();
-                MountContents contents = MountContents.open(source.namespace(), mount(),
-                        ContentOptions.DEFAULT.withS3(s3.settings()))) {
+                MountContents contents = MountContents.open(source.namespace(), mount(), options)) {
             if (isNew && open.namespace() instanceof LocalNamespace created) {
                 if (source.namespace().isPostgresMode()) {
                     created.enablePostgresMode();
                 }
                 created.setUsesRe2(source.namespace().usesRe2());
             }
-            PartialRestore restore = new PartialRestore(source, new RestoreTarget(open.namespace(), into, this::warn),
+            PartialRestore restore = new PartialRestore(source,
+                    new RestoreTarget(open.namespace(), into, options, this::warn),
                     mount() + " " + moment, part.dialect == null ? null : Dialect.parse(part.dialect));
             if (part.table != null) {
                 terminal.out()

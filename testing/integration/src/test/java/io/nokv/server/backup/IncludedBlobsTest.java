@@ -103,6 +103,64 @@ final class IncludedBlobsTest {
         assertFalse(Files.exists(project.directory()));
     }
 
+    private void assertPulls(UserShell shell, String source, int version) throws IOException {
+        shell.ok("pull " + source + " ./../out" + ++pulls);
+        assertEquals(content(version), Files.readString(home.file("out" + pulls + "/f")));
+    }
+
+    @Test
+    void aTreeIsRestoredFromTheBackupIfTheStoreLacksItsBlobs() throws IOException {
+        project.ok("backup ./../backups");
+        project.ok("restore ./../backups --path /ds --to /shared");
+        assertEquals(1, blobsIn("project").size());
+        Files.delete(blobsIn("project").getFirst());
+        project.ok("restore ./../backups --path /ds --to /again --as-of v1");
+        assertPulls(project, "/again", 1);
+        project.ok("restore ./../backups --mount default --to-mount old");
+        assertPulls(project, "/ds --mount old", 1);
+    }
+
+    @Test
+    void aTreeInAnotherDatabaseDoesNotDependOnTheOriginal() throws IOException {
+        byte[] expected = new byte[6 << 20];
+        try (Database database = Database.open(project.file("nokv-data"), DatabaseOptions.defaults())) {
+            Namespace namespace = database.namespace();
+            byte[] bytes = addForeignBlob(namespace, namespace.mount("default").storage().blobStore());
+            long file = namespace.stat("default", EntryPath.of("/ds/large"), 0).entry().inode();
+            BlobId blob = namespace.contents().read("default", file, 0, 1, 1, 0).content().extents().getFirst().blob();
+            // The file has holes, and uses the ranges of its blob out of order.
+            List<Extent> extents = List.of(new Extent(7, 5 << 20, blob, 3 << 20), new Extent(11 << 19, 99, blob, 5));
+            extents.forEach(extent -> System.arraycopy(bytes, (int) extent.blobOffset(), expected,
+                    (int) extent.offset(), (int) extent.length()));
+            namespace.apply(new Mutation.WriteContent("default", file,
+                    new ContentChange.Replace(Content.ofExtents(expected.length, extents))), null);
+            namespace.apply(new Mutation.Link("default", file,
+                    namespace.stat("default", EntryPath.of("/ds"), 0).entry().inode(), FileName.of("link")), null);
+        }
+        project.ok("backup ./../backups");
+        UserShell other = home.cd("other");
+        other.ok("init");
+        other.ok("restore ./../backups --mount default --to-mount old");
+        Directories.delete(project.directory());
+        other.ok("restore ./../backups --path /ds");
+        for (String source : List.of("/ds", "/ds --mount old")) {
+            assertPulls(other, source, 1);
+            assertArrayEquals(expected, Files.readAllBytes(home.file("out" + pulls + "/large")));
+            assertArrayEquals(expected, Files.readAllBytes(home.file("out" + pulls + "/link")));
+        }
+    }
+
+    @Test
+    void aTreeIsRestoredFromTheBackupAfterItsBlobsWereReleased() throws IOException {
+        project.ok("backup ./../backups");
+        home.ok("restore ./backups --data earlier");
+        push(2);
+        project.ok("backup ./../later");
+        // Like a released blob, that of v2 is unknown to the earlier state of the mount.
+        home.ok("restore ./later --path /ds --to /again --data earlier");
+        assertPulls(project, "/again --data ./../earlier", 2);
+    }
+
     @Test
     void aReadableTarFileGetsNoBlobs() throws IOException {
         project.ok("backup ./b.tar --no-blobs");
