@@ -25,6 +25,7 @@ import io.nokv.server.cli.support.Times;
 import io.nokv.server.database.BlobDirectories;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.project.Project;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -134,9 +135,21 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
+    /** Rejects a tar file in a project or a Git repository. Unlike a backup directory, it cannot carry its own ignore rules. */
+    private static void requireUnshared(Path archive) {
+        for (Path at = archive.toAbsolutePath().normalize().getParent(); at != null; at = at.getParent()) {
+            if (Project.isMarked(at) || Files.exists(at.resolve(".git"))) {
+                throw new CommandFailure(ExitCode.FAILED, "cannot add blobs to " + archive
+                        + ", because Git or a push would publish all files of all users; choose a place outside " + at
+                        + ", or a backup directory, which both skip");
+            }
+        }
+    }
+
     private int add(BackupLocation location) {
         if (includesBlobs() && location.isArchive()) {
             requirePrivate(Path.of(directory));
+            requireUnshared(Path.of(directory));
         }
         if (keep != null && location.isArchive()) {
             throw new CommandFailure(ExitCode.USAGE,

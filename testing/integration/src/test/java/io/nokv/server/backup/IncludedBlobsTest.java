@@ -162,6 +162,14 @@ final class IncludedBlobsTest {
     }
 
     @Test
+    void aTarFileThatGitOrAPushWouldTakeGetsNoBlobs() throws IOException {
+        project.fails(1, "Git or a push", "backup ./folder/b.tar");
+        assertFalse(Files.exists(project.file("folder/b.tar")));
+        Files.createDirectories(home.file("repository/.git"));
+        project.fails(1, "Git or a push", "backup ./../repository/new/b.tar");
+    }
+
+    @Test
     void aReadableTarFileGetsNoBlobs() throws IOException {
         project.ok("backup ./b.tar --no-blobs");
         Files.setPosixFilePermissions(project.file("b.tar"), PosixFilePermissions.fromString("rw-r--r--"));
