@@ -75,7 +75,7 @@ final class ClientConnection {
         router = !options.leaderRouting()
                 ? null
                 : new LeaderRouter(channel, new LeaderConnections(options, hint -> connectTo(hint, all)));
-        retries = new RetryScheduler(loop, channel, options.host() + ":" + options.port(),
+        retries = new RetryScheduler(loop, channel, ServerList.describe(options.host(), options.port()),
                 options.maxAttempts(), failover, System::nanoTime);
         transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
         retries.through(transport);

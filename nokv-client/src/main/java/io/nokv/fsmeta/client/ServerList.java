@@ -62,6 +62,13 @@ final class ServerList {
                 : parse(hosts, port).stream().map(Server::host).toList();
     }
 
+    /** Returns the addresses for a message, each with one port. */
+    static String describe(String hosts, int port) {
+        return hosts.indexOf(',') < 0 && !WITH_PORT.matcher(hosts).matches()
+                ? hosts + ":" + port
+                : String.join(",", parse(hosts, port).stream().map(Server::authority).toList());
+    }
+
     private static List<Server> parse(String hosts, int defaultPort) {
         List<Server> servers = new ArrayList<>();
         for (String place : hosts.split(",", -1)) {
