@@ -57,21 +57,47 @@ public final class StoredLogins {
 
     /** Returns a login for a server of this machine, under any of its host names, or null. */
     public @Nullable Entry findLocal(int port, Path trusted) {
+        return localFiles(port, trusted).findFirst().map(this::entry).orElse(null);
+    }
+
+    /** Returns the files of the logins for a server of this machine. They are read lazily. */
+    private Stream<Path> localFiles(int port, Path trusted) {
         if (!directory.isAbsolute() || !Files.isDirectory(directory) || !Files.isReadable(directory)) {
-            return null;
+            return Stream.empty();
         }
+        List<Path> ofPort;
         try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.filter(one -> one.toString().endsWith("_" + port + SUFFIX)).sorted().toList()) {
-                Entry entry = entry(file);
-                if (entry != null && entry.authority() != null
-                        && CertificateFiles.read(trusted).containsAll(CertificateFiles.read(entry.authority()))) {
-                    return entry;
-                }
-            }
-            return null;
+            ofPort = files.filter(one -> one.toString().endsWith("_" + port + SUFFIX)).sorted().toList();
         } catch (IOException e) {
             throw new ConfigException("cannot list " + directory + ": " + e);
         }
+        return ofPort.stream().filter(file -> {
+            Entry entry = entry(file);
+            return entry != null && entry.authority() != null
+                    && CertificateFiles.read(trusted).containsAll(CertificateFiles.read(entry.authority()));
+        });
+    }
+
+    /** Replaces a login wherever it is stored for one of these HOST:PORT addresses. Returns whether it was stored. */
+    public boolean replace(List<String> servers, Login old, Login login) {
+        return replaceIn(servers.stream().map(this::fileOf).toList(), old, login);
+    }
+
+    /** Replaces a login wherever {@link #findLocal} can find it. Returns whether it was stored. */
+    public boolean replaceLocal(int port, Path trusted, Login old, Login login) {
+        return replaceIn(localFiles(port, trusted).toList(), old, login);
+    }
+
+    private boolean replaceIn(List<Path> files, Login old, Login login) {
+        boolean found = false;
+        for (Path file : files) {
+            Entry entry = entry(file);
+            if (entry != null && entry.login().equals(old)) {
+                write(file, encode(new Entry(login, entry.authority())));
+                found = true;
+            }
+        }
+        return found;
     }
 
     /** Stores certificates for an {@link Entry}, and returns their file. That alone trusts them for no server. */
@@ -82,6 +108,11 @@ public final class StoredLogins {
 
     /** Stores a login for each server of a URL, and makes that URL the default. */
     public void add(ServerUrl url, Entry entry) {
+        url.servers().forEach(server -> write(fileOf(server), encode(entry)));
+        write(directory.resolve(DEFAULT), url.text() + "\n");
+    }
+
+    private static String encode(Entry entry) {
         Login login = entry.login();
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
         if (login.tokenFile() == null) {
@@ -92,8 +123,7 @@ public final class StoredLogins {
         if (entry.authority() != null) {
             fields.put("authority", String.valueOf(entry.authority().getFileName()));
         }
-        url.servers().forEach(server -> write(fileOf(server), fields + "\n"));
-        write(directory.resolve(DEFAULT), url.text() + "\n");
+        return fields + "\n";
     }
 
     /** Deletes the logins of these addresses, and the default URL if it has one of them. Returns whether there was any. */

@@ -6,12 +6,14 @@ import io.nokv.server.cli.support.ConnectionArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
 import io.nokv.server.cli.support.Passwords;
+import io.nokv.server.cli.support.Servers;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.sqlline.ControlCharacters;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -192,7 +194,17 @@ public final class UserCommand implements Runnable {
 
         @Override
         void run(Statement statement) throws SQLException {
-            statement.execute("ALTER USER " + name(name) + password());
+            String password = Passwords.read(terminal, true);
+            statement.execute("ALTER USER " + name(name) + passwordClause(password));
+            Servers servers = where.givenJdbcUrl() == null ? where.servers() : null;
+            try {
+                if (servers != null && servers.storeNewPassword(name, password, terminal.environment())) {
+                    terminal.err().println("nokv: updated your stored login; restart the mounts and programs that use it");
+                }
+            } catch (IOException e) {
+                throw new CommandFailure(ExitCode.FAILED,
+                        "the password has changed, but cannot be stored: " + e + "; run nokv login");
+            }
         }
     }
 

@@ -13,10 +13,17 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.client.NamespaceClientOptions.Login;
+import io.nokv.server.access.FirstUser;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.database.ServerFile;
+import io.nokv.server.project.Environment;
+import io.nokv.server.project.PrivateFiles;
+import io.nokv.server.project.ProjectSecrets;
+import io.nokv.server.project.StoredLogins;
 import io.nokv.server.tls.ClientTls;
+import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -105,6 +112,33 @@ public record Servers(List<HostPort> addresses, Tls tls, @Nullable Login login, 
             }
         }
         return options;
+    }
+
+    /**
+     * Writes a user's new password into the files from which commands take this login. Returns whether there were any.
+     *
+     * @throws IOException if the project's file with the administrator's password cannot be written
+     */
+    public boolean storeNewPassword(String user, String password, Environment environment) throws IOException {
+        if (login == null || !login.user().equals(user)) {
+            return false;
+        }
+        StoredLogins logins = new StoredLogins(environment);
+        Login changed = new Login(user, password);
+        Path trusted = tls.root();
+        if (directoryId.isEmpty() || trusted == null) {
+            return logins.replace(addresses.stream().map(HostPort::toString).toList(), login, changed);
+        }
+        boolean found = logins.replaceLocal(addresses.getFirst().port(), trusted, login, changed);
+        Path secrets = trusted.toAbsolutePath().getParent();
+        if (secrets != null && ProjectSecrets.isAt(secrets) && user.equals(FirstUser.NAME)) {
+            Path file = new ProjectSecrets(secrets).adminPassword();
+            if (Files.exists(file) && Passwords.read(file).equals(login.password())) {
+                PrivateFiles.write(file, password + "\n");
+                return true;
+            }
+        }
+        return found;
     }
 
     /** Returns the JDBC URL of a mount. It can contain the password, so it must not be shown. */

@@ -206,6 +206,22 @@ final class SecuredProjectTest {
     }
 
     @Test
+    void changingTheOwnPasswordKeepsTheStoredLoginValid() throws IOException {
+        List<String> invitation = serveAndInvite();
+        ada.withInput(invitation.getLast(), invitation.getFirst()).expect(0);
+        ada.withInput("chosen", "user password ada").expect(0);
+        assertEquals("ada", ada.sql(WHO));
+        owner.withInput("second", "user password admin").expect(0);
+        owner.withInput("reset", "user password ada").expect(0);
+        assertEquals("second\n", Files.readString(owner.file("nokv-secrets/admin.password")));
+        ada.fails(1, " at " + url.substring("nokv://".length()) + " failed", "mount list");
+
+        owner.withInput("second", invitation.getFirst().replace("--user ada", "--user admin")).expect(0);
+        owner.withInput("third", "user password admin").expect(0);
+        assertEquals("admin", owner.sql(WHO));
+    }
+
+    @Test
     void aFailedInvitationChangesNoUser() {
         serveAndInvite();
         String users = owner.ok("user list").out();
