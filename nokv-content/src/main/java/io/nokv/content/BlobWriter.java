@@ -168,9 +168,12 @@ final class BlobWriter implements AutoCloseable {
         BlobStore store = served == null ? stores.forWriting() : null;
         BlobId blob = contents.leases().begin(near, address);
         leased.add(blob);
-        // A move aborts all earlier leases, but this thread may have stalled across it before taking this one.
+        // A move aborts all earlier leases, but this thread may have waited for its end before taking this one.
         if (store != null && !address.isEmpty() && !address.equals(stores.storage().blobStore())) {
-            throw new IOException("the blob store of mount " + contents.mount() + " has changed; repeat the write");
+            leased.remove(blob);
+            contents.leases().abort(List.of(blob));
+            upload(inBackground);
+            return;
         }
         long blobOffset = 0;
         for (Run run : runs) {

@@ -54,7 +54,9 @@ final class FileCommits {
                 return send(node, batch, attributes);
             } catch (NamespaceException e) {
                 WriteBatch.Commit rejected = batch.commit;
-                if (RetryPolicy.isTemporary(e.reason()) || rejected == null) {
+                if (rejected == null && e.reason() == Reason.BLOB_NOT_FOUND && attempt < MAX_ATTEMPTS) {
+                    continue; // A server that carries the bytes has rejected an ended lease. The next attempt takes a new one.
+                } else if (RetryPolicy.isTemporary(e.reason()) || rejected == null) {
                     throw e;
                 }
                 batch.commit = null;

@@ -57,7 +57,7 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
     @Override
     public void reached(BlobMove.Phase phase) {
         if (phase == BlobMove.Phase.FENCED) {
-            terminal.err().println("the blobs are copied; mount " + mount() + " rejects uploads until it has switched");
+            terminal.err().println("the blobs are copied; mount " + mount() + " delays uploads until it has switched");
         } else if (phase == BlobMove.Phase.SWITCHED) {
             try {
                 TimeUnit.MILLISECONDS.sleep(BlobMover.CACHE_WAIT.toMillis());
@@ -80,7 +80,7 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
     }
 
     @Command(name = "move", description = {"Moves the blobs of a mount to a bucket or another directory.",
-            "It copies and verifies all retained blobs, rejects uploads for some seconds, and switches the mount. It needs direct access to both stores, "
+            "It copies and verifies all retained blobs, delays uploads for some seconds, and switches the mount. It needs direct access to both stores, "
                     + "and deletes nothing from the old one. Repeat the command to resume it."}, footer = {"",
                             "Example: nokv blobs move s3://acme/datasets --mount datasets"})
     static final class Move extends BlobMoveCommand {

@@ -42,10 +42,13 @@ public final class BlobFence {
         return cached.move;
     }
 
-    /** Rejects a new lease while the mount is fenced. The commit must depend on the mount's settings. */
+    /**
+     * Rejects a new lease while the mount is fenced. Every client retries the error, and a FUSE mount keeps its writes meanwhile. The commit must depend on
+     * the mount's settings.
+     */
     void checkLease(Txn txn, long mount, String name) {
         if (move(txn, mount).phase().isFenced()) {
-            throw new NamespaceException(Reason.READ_ONLY, "mount " + name + " accepts no uploads while it switches to "
+            throw new NamespaceException(Reason.OVERLOADED, "mount " + name + " accepts no uploads while it switches to "
                     + "another blob store; try again shortly, or repeat nokv blobs move if that was interrupted");
         }
     }

@@ -113,7 +113,7 @@ final class BlobCustodyModelTest {
                         Content.ofExtents(length, List.of(new Extent(0, length, blob, 0, length))))), null);
                 state.latest().put(file, text);
             } catch (NamespaceException e) {
-                assertTrue(e.reason() == Reason.READ_ONLY || e.reason() == Reason.BLOB_NOT_FOUND, e::toString);
+                assertTrue(e.reason() == Reason.OVERLOADED || e.reason() == Reason.BLOB_NOT_FOUND, e::toString);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

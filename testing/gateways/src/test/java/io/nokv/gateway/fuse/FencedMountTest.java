@@ -1,0 +1,72 @@
+package io.nokv.gateway.fuse;
+
+import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.content.store.DirectoryStore;
+import io.nokv.fsmeta.api.BlobMove;
+import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.MountOption;
+import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetrics;
+import io.nokv.server.blobs.MountBlobs;
+import io.nokv.testing.Delays;
+import io.nokv.testing.Tier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Writes to a mount while a move of its blobs fences it. */
+@Tag(Tier.SYSTEM)
+class FencedMountTest {
+    @ParameterizedTest
+    @EnumSource(names = {"AUTO", "SERVER"})
+    void aCloseWaitsForTheFenceAndLosesNoByte(ContentOptions.Access access, @TempDir Path scratch) throws Exception {
+        TestMount.assumeMountable();
+        byte[] bytes = new byte[100_000];
+        new Random(1).nextBytes(bytes);
+        Path mounted = Files.createDirectory(scratch.resolve("mounted"));
+        try (TestServer server = TestServer.standalone(scratch)) {
+            RetryPolicy retries = RetryPolicy.persistent(Duration.ofMinutes(1));
+            Namespace client = server.client().withRetries(retries);
+            Contents blobs = client.contents();
+            new DirectoryStore(scratch.resolve("old")).create();
+            blobs.setStorage(MOUNT, MountStorage.NONE.withBlobStore(scratch.resolve("old").toString()));
+            blobs.setOption(MOUNT, MountOption.SERVE_BLOBS, true);
+            try (MountContents owner = MountContents.open(client, MOUNT, ContentOptions.DEFAULT)) {
+                owner.claimStore(false);
+            }
+            MountContents contents = MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withAccess(access));
+            try (TestMount _ = TestMount.of(contents, () -> FuseMount.mount(client, retries::stop, MOUNT, Namespace.ROOT_INODE, contents, mounted,
+                    new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE), System::nanoTime, Protocol.ALL_FEATURES))) {
+                // The second write leaves prefetched leases, which the fence aborts.
+                Files.write(mounted.resolve("first"), bytes);
+                Files.write(mounted.resolve("second"), bytes);
+                BlobMove.Store target = BlobMove.Store.of(MountStorage.NONE.withBlobStore(scratch.resolve("new").toString()));
+                BlobMove move = blobs.moveBlobs(MOUNT, BlobMove.Phase.COPYING, 0, target);
+                move = blobs.moveBlobs(MOUNT, BlobMove.Phase.FENCED, move.sequence(), target);
+                MountBlobs.forEachPage(client, MOUNT, page -> MountBlobs.abortUploads(client, MOUNT, page));
+
+                FutureTask<Path> write = new FutureTask<>(() -> Files.write(mounted.resolve("fenced"), bytes));
+                Thread.ofPlatform().start(write);
+                Delays.hold(Duration.ofMillis(300));
+                boolean hasEnded = write.isDone();
+                blobs.moveBlobs(MOUNT, BlobMove.Phase.COPYING, move.sequence(), target);
+                write.get();
+                assertFalse(hasEnded);
+                assertArrayEquals(bytes, contents.readAll(((Number) Files.getAttribute(mounted.resolve("fenced"), "unix:ino")).longValue(), 0));
+            }
+        }
+    }
+}
