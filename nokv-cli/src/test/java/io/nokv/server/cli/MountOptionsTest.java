@@ -78,6 +78,23 @@ final class MountOptionsTest {
         project.ok("mount set-storage default --serve-blobs");
     }
 
+    /** Release 0.7.0 rejects a configuration with a field that it does not know. */
+    @Test
+    void aConversionBeforeTheUpgradeWritesOnlyFieldsOfThePreviousRelease() throws IOException {
+        UserShell project = home.cd("p");
+        DataDirectoryRecipe.unpack("nokv-7", project.cd("nokv-data").directory());
+        String output = project.ok("init --convert").out();
+        assertEquals("""
+                {"postgres":{"mode":true},"newMounts":{"inlineBytes":4096,"blobStores":"local"}}""",
+                Files.readString(project.file("nokv.json")).replaceAll("\\s", ""));
+        assertTrue(output.contains("set \"backup.blobs\""), output);
+
+        project.ok("upgrade");
+        Files.delete(project.file("nokv.json"));
+        project.ok("init --convert");
+        assertTrue(Files.readString(project.file("nokv.json")).contains("\"blobs\" : true"));
+    }
+
     @Test
     void anInvalidOwnerIsRejected() throws IOException {
         Files.writeString(home.cd("p").file("nokv.json"), "{\"newMounts\": {\"rootOwner\": \"4294967296:0\"}}");
