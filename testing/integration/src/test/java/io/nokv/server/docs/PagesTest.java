@@ -156,7 +156,7 @@ class PagesTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The second line says whether it holds, and what took the place of which part; the index has the title. */
+    /** The second line says whether it holds, and what took the place of which part; the index and the file's name have the title. */
     @Test
     void everyDecisionHasItsStatusAndItsTitleInTheIndex() throws IOException {
         String index = Files.readString(SourceTree.resolve("docs/decisions/README.md"));
@@ -166,7 +166,8 @@ class PagesTest {
                 List<String> lines = Files.readAllLines(page);
                 String link = "[" + lines.getFirst().replaceFirst("^# (\\d{4}): ", "$1. ") + "]("
                         + page.getFileName() + ")";
-                if (!index.contains(link) || !DECISION_STATUS.matcher(lines.get(1)).matches()) {
+                String name = lines.getFirst().substring(2).toLowerCase(Locale.ROOT).replace("'", "").replaceAll("[^a-z0-9]+", "-");
+                if (!page.endsWith(name + ".md") || !index.contains(link) || !DECISION_STATUS.matcher(lines.get(1)).matches()) {
                     wrong.add(link + " " + lines.get(1));
                 }
             }
