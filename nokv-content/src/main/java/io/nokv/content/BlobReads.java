@@ -62,7 +62,8 @@ final class BlobReads implements ExtentReads {
     }
 
     @Override
-    public void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor) throws IOException {
+    public void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor)
+            throws IOException {
         List<Transfer<byte[]>> transfers = neighbors.stream().map(extents -> new Transfer<>(() -> {
             readNeighbors(extents, from, into);
             return into;

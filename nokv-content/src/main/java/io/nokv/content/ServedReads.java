@@ -44,7 +44,8 @@ record ServedReads(ServedBlobs server, long inode, long version, BlobTraffic tra
 
     /** Makes one call, because the server reads the extents of a call concurrently. */
     @Override
-    public void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor) throws IOException {
+    public void readScattered(List<List<Extent>> neighbors, long from, byte[] into, Executor executor)
+            throws IOException {
         read(neighbors.stream().flatMap(List::stream).toList(), from, into);
     }
 

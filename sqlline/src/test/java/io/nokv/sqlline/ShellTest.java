@@ -92,7 +92,8 @@ class ShellTest {
             assertTrue(writes.getAndSet(0) < 10, format);
         }
         assertEquals(Shell.FAILED,
-                Shell.run(url, List.of(TestSql.numbers(1), "DELETE FROM files"), null, Map.of("force", "true"), streams));
+                Shell.run(url, List.of(TestSql.numbers(1), "DELETE FROM files"), null, Map.of("force", "true"),
+                        streams));
         assertEquals("cannot write the output, so the rest of the script was not executed", errors().strip());
     }
 

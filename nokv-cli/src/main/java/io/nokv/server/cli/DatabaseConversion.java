@@ -3,7 +3,7 @@ package io.nokv.server.cli;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.server.cli.sql.PostgresModeCommand;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;

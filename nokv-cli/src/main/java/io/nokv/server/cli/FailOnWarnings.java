@@ -13,7 +13,8 @@ import picocli.CommandLine.ParseResult;
 final class FailOnWarnings {
     private static final String NAME = "--fail-on-warnings";
     /** The commands that report through a log or a shell instead. They reject the option, which could not have any effect. */
-    private static final Set<String> UNSUPPORTED = Set.of("server", "fuse", "s3", "relay", "mcp", "sql", "quickstart", "help");
+    private static final Set<String> UNSUPPORTED = Set.of("server", "fuse", "s3", "relay", "mcp", "sql", "quickstart",
+            "help");
 
     private FailOnWarnings() {}
 

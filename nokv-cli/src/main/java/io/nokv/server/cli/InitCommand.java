@@ -187,7 +187,8 @@ final class InitCommand implements Callable<Integer> {
             Database.open(data, DatabaseOptions.of(config)).close();
         }
         if (ProjectFiles.ignoreInGit(project, data) || isNew) {
-            terminal.warn(WarningCode.GIT_SETUP, "Git ignores the database and its blobs, so git clean -x would delete them; back them up");
+            terminal.warn(WarningCode.GIT_SETUP,
+                    "Git ignores the database and its blobs, so git clean -x would delete them; back them up");
         }
     }
 }

@@ -116,7 +116,8 @@ final class NokvCommand implements Runnable, Terminal.Owner {
                 && command.getAnnotation(Command.class).name().equals(arguments[0])).limit(1).toList();
         TerminalFactory factory = new TerminalFactory(terminal);
         CommandLine line = new CommandLine(new NokvCommand(terminal), factory);
-        (named.isEmpty() ? COMMANDS : named).forEach(command -> line.addSubcommand(FailOnWarnings.addTo(new CommandLine(command, factory))));
+        (named.isEmpty() ? COMMANDS : named)
+                .forEach(command -> line.addSubcommand(FailOnWarnings.addTo(new CommandLine(command, factory))));
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groupedCommands());
         return line;

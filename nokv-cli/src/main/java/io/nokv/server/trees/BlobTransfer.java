@@ -169,7 +169,8 @@ final class BlobTransfer implements AutoCloseable {
     private void beginCopies(MountStorage own, boolean isRoot) {
         if (own.blobStore().isEmpty()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot restore the backup's blobs into mount "
-                    + target.mount + ": it has no blob store; set one with nokv mount set-storage, and repeat the command");
+                    + target.mount
+                    + ": it has no blob store; set one with nokv mount set-storage, and repeat the command");
         }
         MountStorage wanted = storage.withBlobStore(own.blobStore());
         if (isNew && (!BlobMove.Store.of(own).isBucket() || BlobMove.Store.of(own).equals(BlobMove.Store.of(wanted)))) {

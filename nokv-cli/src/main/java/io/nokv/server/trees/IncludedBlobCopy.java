@@ -45,8 +45,10 @@ record IncludedBlobCopy(BackupMount source, MountContents target) implements Aut
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        uploaded.values().stream().map(Extent::blob).distinct().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS)).forEach(
-                blobs -> target.namespace().contents().renewUploads(target.mount(), blobs, Uploads.MAX_LEASE_MILLIS));
+        uploaded.values().stream().map(Extent::blob).distinct().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS))
+                .forEach(
+                        blobs -> target.namespace().contents().renewUploads(target.mount(), blobs,
+                                Uploads.MAX_LEASE_MILLIS));
         List<Extent> extents = new ArrayList<>();
         for (Piece piece : pieces) {
             long end = piece.stagedOffset + piece.length;

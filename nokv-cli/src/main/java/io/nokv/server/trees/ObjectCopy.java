@@ -12,7 +12,7 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.User;
-import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.record.settings.MountRecord;
 import io.nokv.server.backup.BackupMount;
 import java.util.List;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.QuotaRecord;
+import io.nokv.fsmeta.record.usage.QuotaRecord;
 import io.nokv.load.list.PathList;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.LoadCounters;

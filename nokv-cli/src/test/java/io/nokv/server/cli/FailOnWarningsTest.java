@@ -25,10 +25,12 @@ class FailOnWarningsTest {
                 .of("import", tree, "--data", data, "--exclude", tree + "/absent", "--fail-on-warnings").expect(1);
         assertTrue(failed.err().contains("/absent does not exist [exclusion]\n"), failed.err());
         assertTrue(failed.err().endsWith("fails it for: exclusion\n"), failed.err());
-        assertTrue(CapturedRun.of("sql", "--data", data, "-e", "SELECT path FROM files").expect(0).out().contains("/kept"));
+        assertTrue(CapturedRun.of("sql", "--data", data, "-e", "SELECT path FROM files").expect(0).out()
+                .contains("/kept"));
 
         CapturedRun.of("import", tree, "--data", data, "--exclude", tree + "/absent").expect(0);
-        assertFalse(CapturedRun.of("import", tree, "--data", data, "--fail-on-warnings").expect(0).err().contains("warning"));
+        assertFalse(CapturedRun.of("import", tree, "--data", data, "--fail-on-warnings").expect(0).err()
+                .contains("warning"));
         CapturedRun.of("mount", "list", "--data", data, "--fail-on-warnings").expect(0);
     }
 

@@ -63,7 +63,7 @@ import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
 import io.nokv.fsmeta.exec.table.StoredTableReader;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
-import io.nokv.fsmeta.record.DirectoryTotals;
+import io.nokv.fsmeta.record.usage.DirectoryTotals;
 import io.nokv.fsmeta.txn.History.Retention;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.View;

@@ -20,7 +20,7 @@ import io.nokv.fsmeta.exec.journal.JournalService;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.fsmeta.txn.NeededVersions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.nokv.fsmeta.exec;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.function.LongPredicate;
 

@@ -1,9 +1,9 @@
 package io.nokv.fsmeta.fsck;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package io.nokv.fsmeta.fsck;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.record.settings.MountRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.TreeSet;

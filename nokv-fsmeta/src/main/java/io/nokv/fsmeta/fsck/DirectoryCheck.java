@@ -2,10 +2,10 @@ package io.nokv.fsmeta.fsck;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.fsck.Finding.Kind;
-import io.nokv.fsmeta.record.DirectoryState;
-import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.inode.DirectoryState;
+import io.nokv.fsmeta.record.usage.DirectoryTotals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

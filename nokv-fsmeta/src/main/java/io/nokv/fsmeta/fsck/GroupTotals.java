@@ -3,8 +3,8 @@ package io.nokv.fsmeta.fsck;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.inode.DirectoryState;
 import org.jspecify.annotations.Nullable;
 
 /** The recount of one group, or of the part of it that one span has. */

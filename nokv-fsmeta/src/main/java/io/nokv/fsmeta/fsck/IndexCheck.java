@@ -2,13 +2,13 @@ package io.nokv.fsmeta.fsck;
 
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.fsck.Finding.Kind;
-import io.nokv.fsmeta.record.IndexRecord;
 import io.nokv.fsmeta.record.IndexedValue;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.MountRecord.Index;
-import io.nokv.fsmeta.record.MountRecord.IndexState;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
+import io.nokv.fsmeta.record.settings.MountRecord.Index;
+import io.nokv.fsmeta.record.settings.MountRecord.IndexState;
+import io.nokv.fsmeta.record.table.IndexRecord;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,11 +3,11 @@ package io.nokv.fsmeta.fsck;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.fsck.Finding.Kind;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.LocksRecord;
 import io.nokv.fsmeta.record.MarkerRecord;
-import io.nokv.fsmeta.record.OpenFileRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.session.LocksRecord;
+import io.nokv.fsmeta.record.session.OpenFileRecord;
 
 /** Checks the rows of open files and their locks, in whichever group they are stored. */
 final class OpenFileCheck {

@@ -4,10 +4,10 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.exec.totals.TotalsReader;
 import io.nokv.fsmeta.exec.totals.TotalsView;
-import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.TotalsHeader;
-import io.nokv.fsmeta.record.TotalsPage;
+import io.nokv.fsmeta.record.usage.DirectoryTotals;
+import io.nokv.fsmeta.record.usage.TotalsHeader;
+import io.nokv.fsmeta.record.usage.TotalsPage;
 import io.nokv.fsmeta.txn.TxnRunner;
 
 /**

@@ -174,7 +174,8 @@ final class AdminCalls {
 
     GetAttachmentsResponse attachments(GetAttachmentsRequest q) {
         DirectoryAttachments found = namespace.attachments(WireRequests.mount(q.getMount()), q.getDirectoriesList());
-        return GetAttachmentsResponse.newBuilder().addAllAttached(found.attached()).addAllGranted(found.granted()).build();
+        return GetAttachmentsResponse.newBuilder().addAllAttached(found.attached()).addAllGranted(found.granted())
+                .build();
     }
 
     GetWriteLimitsResponse writeLimits(GetWriteLimitsRequest q) {

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Extent;
 
 /**
- * The encoding of an extent, as a row of a list or within a {@link ContentRecord}.
+ * The encoding of an extent, as a row of a list or within a {@link io.nokv.fsmeta.record.inode.ContentRecord}.
  *
  * <pre>extent = varint offset | varint length | 16 bytes blob | varint blobOffset
  * row = extent | varint checksumOffset (from version 2)</pre>
@@ -35,16 +35,16 @@ public final class ExtentRecord {
         return extent;
     }
 
-    static Extent readChecksumOffset(ByteReader in, Extent extent) {
+    public static Extent readChecksumOffset(ByteReader in, Extent extent) {
         return new Extent(extent.offset(), extent.length(), extent.blob(), extent.blobOffset(), in.varint());
     }
 
-    static ByteWriter write(ByteWriter out, Extent extent) {
+    public static ByteWriter write(ByteWriter out, Extent extent) {
         return out.varint(extent.offset()).varint(extent.length()).raw(extent.blob().bytes())
                 .varint(extent.blobOffset());
     }
 
-    static Extent read(ByteReader in) {
+    public static Extent read(ByteReader in) {
         return new Extent(in.varint(), in.varint(), readBlob(in), in.varint());
     }
 

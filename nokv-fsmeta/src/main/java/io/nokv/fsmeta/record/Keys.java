@@ -40,7 +40,7 @@ public final class Keys {
         return start(mount).orderedUnsigned(group);
     }
 
-    static ByteWriter start(long mount, long group, RowKind kind) {
+    public static ByteWriter start(long mount, long group, RowKind kind) {
         return start(mount, group).u8(kind.letter());
     }
 
@@ -186,7 +186,7 @@ public final class Keys {
         return new ByteWriter().raw(prefix).orderedUnsigned(version).toBytes();
     }
 
-    /** Returns the prefix of the {@link SnapshotTotalsRecord}s of all snapshots at one version. */
+    /** Returns the prefix of the {@link io.nokv.fsmeta.record.usage.SnapshotTotalsRecord}s of all snapshots at one version. */
     public static byte[] snapshotTotals(long mount, long version) {
         return start(mount, MOUNT_GROUP, RowKind.SNAPSHOT_TOTALS).orderedUnsigned(version).toBytes();
     }
@@ -218,7 +218,7 @@ public final class Keys {
         return start(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.VERSION_LEASE).orderedUnsigned(id).toBytes();
     }
 
-    /** Returns the key of the {@link RestoreRecord}. */
+    /** Returns the key of the {@link io.nokv.fsmeta.record.settings.RestoreRecord}. */
     public static byte[] restore() {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.RESTORE);
     }

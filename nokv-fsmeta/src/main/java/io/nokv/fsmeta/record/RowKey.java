@@ -145,7 +145,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
         }
     }
 
-    /** A row of an index on columns. {@link ColumnIndexRows} decodes the rest of its key. */
+    /** A row of an index on columns. {@link io.nokv.fsmeta.record.table.ColumnIndexRows} decodes the rest of its key. */
     record ColumnIndexRow(long mount, long index) implements RowKey {}
 
     /** A row of the permanent tables. {@link TableKeys} names the parts, and the id is 0 for a part without one. */

@@ -13,12 +13,12 @@ import java.nio.charset.StandardCharsets;
  * <pre>
  * kind rest                  value
  *  a   0                     the next free id, as a {@link NumberRecord}
- *  a   1                     {@link TableUsage}
- *  a   2 name 00             {@link TableRecord}
- *  a   3 table               a {@link TableRecord.Link} to the table's name
- *  a   4 table version       {@link TableSize}
+ *  a   1                     {@link io.nokv.fsmeta.record.table.TableUsage}
+ *  a   2 name 00             {@link io.nokv.fsmeta.record.table.TableRecord}
+ *  a   3 table               a {@link io.nokv.fsmeta.record.table.TableRecord.Link} to the table's name
+ *  a   4 table version       {@link io.nokv.fsmeta.record.table.TableSize}
  *  a   5 id                  empty body: a key space or sequence that waits for its deletion
- *  a   6                     {@link TableCreators}
+ *  a   6                     {@link io.nokv.fsmeta.record.table.TableCreators}
  *  a   7                     an unfinished restore: the end of its ids, as a {@link NumberRecord}
  *  a   8                     the first of those ids, as a {@link NumberRecord}; since format 6, and 1 if absent
  *  z   space key             a row or an index entry as the SQL layer encodes it, without a header

@@ -55,7 +55,7 @@ public record Usage(long bytes, long inodes) {
     }
 
     /** Version 2 of the U and G rows of a directory scope counts a hard-linked inode in every scope that has one of its names. */
-    static int version(long scope) {
+    public static int version(long scope) {
         return scope > Namespace.ROOT_INODE ? 2 : ValueHeader.VERSION;
     }
 

@@ -7,7 +7,7 @@ import io.nokv.base.error.NokvException;
 
 /** The three bytes before every value: magic, kind letter, version. */
 public final class ValueHeader {
-    static final int MAGIC = 0xF5;
+    public static final int MAGIC = 0xF5;
     public static final int VERSION = 1;
 
     /** From this version on a value must not be read by programs that do not know it. */

@@ -1,5 +1,5 @@
 /**
- * The rows of the namespace: how keys and values are laid out, declared here and nowhere else, with the way back from
+ * The rows of the namespace: how keys and values are laid out, declared in this package and those below it, with the way back from
  * bytes to meaning. Start at {@link io.nokv.fsmeta.record.Keys}, {@link io.nokv.fsmeta.record.RowKey} and
  * {@link io.nokv.fsmeta.record.RowKind}.
  *
@@ -11,75 +11,75 @@
  * inode = group &lt;&lt; 24 | seq. A directory owns a group: its inode is group &lt;&lt; 24, files made in it are numbered in it.
  *
  * mount 0: the registry of mounts        group kind rest                value
- *   a mount's name                         0    M   name bytes          {@link io.nokv.fsmeta.record.RegistryRecord}
- *   a user's name                          0    A   name bytes          {@link io.nokv.fsmeta.record.UserRecord}
+ *   a mount's name                         0    M   name bytes          {@link io.nokv.fsmeta.record.settings.RegistryRecord}
+ *   a user's name                          0    A   name bytes          {@link io.nokv.fsmeta.record.settings.UserRecord}
  *   the hold of a backup                   0    k   0 id bytes          {@link io.nokv.fsmeta.record.blob.HoldRecord}
  *   a mount's snapshots that holds keep    0    k   1 mount version     a number of {@link io.nokv.fsmeta.record.blob.HeldPinsRecord}
  *   the settings of a mount's journal      0    j   mount               {@link io.nokv.fsmeta.record.journal.JournalSettings}
- *   the next mount number                  0    F                       {@link io.nokv.fsmeta.record.FenceRecord}
+ *   the next mount number                  0    F                       {@link io.nokv.fsmeta.record.settings.FenceRecord}
  *   new snapshots keep only their version  0    x                       {@link io.nokv.fsmeta.record.MarkerRecord}
- *   the last restore of the database       0    e                       {@link io.nokv.fsmeta.record.RestoreRecord}
- *   a restore that is not completed yet    0    e   01                  {@link io.nokv.fsmeta.record.RestoreRecord#marker}
+ *   the last restore of the database       0    e                       {@link io.nokv.fsmeta.record.settings.RestoreRecord}
+ *   a restore that is not completed yet    0    e   01                  {@link io.nokv.fsmeta.record.settings.RestoreRecord#marker}
  *
  * mount 0, group n: the settings of mount n
- *   state of the mount                     n    M                       {@link io.nokv.fsmeta.record.MountRecord}
- *   the next free group, in a cluster      n    F                       {@link io.nokv.fsmeta.record.GroupFenceRecord}
+ *   state of the mount                     n    M                       {@link io.nokv.fsmeta.record.settings.MountRecord}
+ *   the next free group, in a cluster      n    F                       {@link io.nokv.fsmeta.record.settings.GroupFenceRecord}
  *   a group that may have H, u or d rows   n    N   group               empty body
- *   limits of a quota scope                n    Q   inode               {@link io.nokv.fsmeta.record.QuotaRecord}
- *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
+ *   limits of a quota scope                n    Q   inode               {@link io.nokv.fsmeta.record.usage.QuotaRecord}
+ *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.history.SnapshotRecord}
  *   the versions whose blobs are kept      n    h                       {@link io.nokv.fsmeta.record.blob.HorizonRecord}
  *   a pinned version below the horizon     n    h   version             the number 0
  *   a version with one pinned tree         n    h   2^61 + version      its directory, as a {@link io.nokv.fsmeta.record.NumberRecord}
  *   the owner of the blobs                 n    o                       {@link io.nokv.fsmeta.record.blob.BlobOwnerRecord}
- *   the unfinished restore of the mount    n    e                       {@link io.nokv.fsmeta.record.MountRestoreRecord}
- *   a draft                                n    f   inode               {@link io.nokv.fsmeta.record.DraftRecord}
- *   a recorded path                        n    g   kind, inode, name   {@link io.nokv.fsmeta.record.PathRecord}
- *   a snapshot schedule                    n    s   inode               {@link io.nokv.fsmeta.record.SnapshotScheduleRecord}
+ *   the unfinished restore of the mount    n    e                       {@link io.nokv.fsmeta.record.settings.MountRestoreRecord}
+ *   a draft                                n    f   inode               {@link io.nokv.fsmeta.record.history.DraftRecord}
+ *   a recorded path                        n    g   kind, inode, name   {@link io.nokv.fsmeta.record.inode.PathRecord}
+ *   a snapshot schedule                    n    s   inode               {@link io.nokv.fsmeta.record.history.SnapshotScheduleRecord}
  *   a snapshot that it has taken           n    s   inode version       its time, as a {@link io.nokv.fsmeta.record.NumberRecord}
- *   a stored SQL view                      n    v   name bytes          {@link io.nokv.fsmeta.record.ViewRecord}
+ *   a stored SQL view                      n    v   name bytes          {@link io.nokv.fsmeta.record.table.ViewRecord}
  *
  * mount n, group 0: what concerns the whole mount
- *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.GroupFenceRecord}
- *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.JobLeaseRecord}
+ *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.settings.GroupFenceRecord}
+ *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.session.JobLeaseRecord}
  *   the source of a directory              0    i   part number         {@link io.nokv.fsmeta.record.SourceRecord}
  *   the same as N above, in format 3       0    N   group               empty body
  *   a blob that only a pin or a hold keeps 0    p   version id          empty body
  *   a blob in the release queue            0    r   id                  empty body
  *   the journal and its consumers          0    j   generation ...      {@link io.nokv.fsmeta.record.JournalKeys}
- *   a session                              0    L   session             {@link io.nokv.fsmeta.record.SessionRecord}
- *   quota reserved for a restore           0    T   job name bytes      {@link io.nokv.fsmeta.record.ReservationRecord}
- *   a usage counter (also in other groups) 0    W   scope               {@link io.nokv.fsmeta.record.UsageCounter}
- *   header of the subtree totals           0    t   0                   {@link io.nokv.fsmeta.record.TotalsHeader}
- *   subtree totals of 32 directories       0    t   page                {@link io.nokv.fsmeta.record.TotalsPage}
- *   subtree totals of a snapshot           0    w   version, root, part {@link io.nokv.fsmeta.record.SnapshotTotalsRecord}
- *   the groups with counters of a scope    0    Z   scope               {@link io.nokv.fsmeta.record.CounterListRecord}
+ *   a session                              0    L   session             {@link io.nokv.fsmeta.record.session.SessionRecord}
+ *   quota reserved for a restore           0    T   job name bytes      {@link io.nokv.fsmeta.record.usage.ReservationRecord}
+ *   a usage counter (also in other groups) 0    W   scope               {@link io.nokv.fsmeta.record.usage.UsageCounter}
+ *   header of the subtree totals           0    t   0                   {@link io.nokv.fsmeta.record.usage.TotalsHeader}
+ *   subtree totals of 32 directories       0    t   page                {@link io.nokv.fsmeta.record.usage.TotalsPage}
+ *   subtree totals of a snapshot           0    w   version, root, part {@link io.nokv.fsmeta.record.usage.SnapshotTotalsRecord}
+ *   the groups with counters of a scope    0    Z   scope               {@link io.nokv.fsmeta.record.usage.CounterListRecord}
  *   an inode in an index of attributes     0    Y   index value inode   empty body ({@link io.nokv.fsmeta.record.IndexedValue})
- *   a row of an index on columns           0    y   index ...           {@link io.nokv.fsmeta.record.ColumnIndexRows}
+ *   a row of an index on columns           0    y   index ...           {@link io.nokv.fsmeta.record.table.ColumnIndexRows}
  *   the catalog of permanent tables        0    a   part ...            {@link io.nokv.fsmeta.record.TableKeys}
  *   their rows, indexes and sequences      0    z   id ...              {@link io.nokv.fsmeta.record.TableKeys}
- *   how far an index is built              0    B   index               {@link io.nokv.fsmeta.record.IndexRecord}
+ *   how far an index is built              0    B   index               {@link io.nokv.fsmeta.record.table.IndexRecord}
  *
  * mount n, group g &gt; 0: one directory and the inodes numbered in it (the root's group is 1)
- *   content of a file                      g    c   seq                 {@link io.nokv.fsmeta.record.ContentRecord}
+ *   content of a file                      g    c   seq                 {@link io.nokv.fsmeta.record.inode.ContentRecord}
  *   extent of a file with many             g    C   seq list end        {@link io.nokv.fsmeta.record.ExtentRecord}
  *   a blob whose id names this group       g    b   id                  {@link io.nokv.fsmeta.record.blob.BlobRecord}
  *   its size, and the trees that need it   g    b   id 0                {@link io.nokv.fsmeta.record.blob.BlobHoldersRecord}
  *   upload by expiry (also group 0)        g    u   millis id           empty body
  *   removed references (also group 0)      g    d   version random      {@link io.nokv.fsmeta.record.blob.DropRecord}
- *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.DentryRecord}
- *   grant of a scope (earlier releases)    g    G                       {@link io.nokv.fsmeta.record.GrantRecord}
- *   how often an open file was opened      g    E   seq                 {@link io.nokv.fsmeta.record.OpenFileRecord}
+ *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.inode.DentryRecord}
+ *   grant of a scope (earlier releases)    g    G                       {@link io.nokv.fsmeta.record.usage.GrantRecord}
+ *   how often an open file was opened      g    E   seq                 {@link io.nokv.fsmeta.record.session.OpenFileRecord}
  *   open file by session (also group 0)    g    H   session inode       empty body
- *   the locks of a file                    g    K   seq                 {@link io.nokv.fsmeta.record.LocksRecord}
- *   a file that a session has open         g    O   seq session         {@link io.nokv.fsmeta.record.OpenFileRecord}
- *   inode                                  g    I   seq                 {@link io.nokv.fsmeta.record.InodeRecord}
+ *   the locks of a file                    g    K   seq                 {@link io.nokv.fsmeta.record.session.LocksRecord}
+ *   a file that a session has open         g    O   seq session         {@link io.nokv.fsmeta.record.session.OpenFileRecord}
+ *   inode                                  g    I   seq                 {@link io.nokv.fsmeta.record.inode.InodeRecord}
  *   session of a writer (reserved)         g    L   seq id bytes
  *   name of a hard-linked inode            g    P   seq parent name     empty body
- *   answer to a request that begins here   g    R   16 bytes of id      {@link io.nokv.fsmeta.record.RequestRecord}
- *   the rest of a long one, in parts       g    R   id part             {@link io.nokv.fsmeta.record.RequestRecord}
- *   state of the directory                 g    S                       {@link io.nokv.fsmeta.record.DirectoryState}
+ *   answer to a request that begins here   g    R   16 bytes of id      {@link io.nokv.fsmeta.record.session.RequestRecord}
+ *   the rest of a long one, in parts       g    R   id part             {@link io.nokv.fsmeta.record.session.RequestRecord}
+ *   state of the directory                 g    S                       {@link io.nokv.fsmeta.record.inode.DirectoryState}
  *   usage of a scope (earlier releases)    g    U                       {@link io.nokv.fsmeta.record.Usage}
- *   extended attribute of an inode         g    X   seq name bytes      {@link io.nokv.fsmeta.record.XattrRecord}
+ *   extended attribute of an inode         g    X   seq name bytes      {@link io.nokv.fsmeta.record.inode.XattrRecord}
  * </pre>
  *
  * All rows of one directory share the prefix up to the group, so listing it is one contiguous scan and a create writes

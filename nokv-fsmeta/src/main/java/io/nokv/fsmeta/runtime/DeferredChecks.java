@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.record.RefreshedRows;
+import io.nokv.fsmeta.record.inode.RefreshedRows;
 import io.nokv.fsmeta.txn.RowRun;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.txn.View.Versioned;

@@ -2,8 +2,8 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.MigrationRecord;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.settings.MigrationRecord;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.backup.FormatStamp;
 import io.nokv.kv.layout.VersionedKey;

@@ -4,7 +4,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;

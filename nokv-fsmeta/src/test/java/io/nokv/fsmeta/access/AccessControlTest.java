@@ -136,8 +136,10 @@ class AccessControlTest {
             }
             Object[] arguments = new Object[method.getParameterCount()];
             for (int i = 0; i < arguments.length; i++) {
-                arguments[i] = method.getGenericParameterTypes()[i].getTypeName().equals("java.util.List<java.lang.Long>")
-                        ? List.of(Namespace.ROOT_INODE) : argument(method.getParameterTypes()[i]);
+                arguments[i] = method.getGenericParameterTypes()[i].getTypeName()
+                        .equals("java.util.List<java.lang.Long>")
+                                ? List.of(Namespace.ROOT_INODE)
+                                : argument(method.getParameterTypes()[i]);
             }
             String outcome = "not refused";
             try {
@@ -200,7 +202,8 @@ class AccessControlTest {
                 Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree",
                         "cloneSubtree", "transact", "restoreTables", "restoreMount", "ownedObjects",
                         "registerMount",
-                        "retireMount", "writeLimits", "attachments", "setQuota", "compareAndSetQuota", "checkUsage", "purgeMount",
+                        "retireMount", "writeLimits", "attachments", "setQuota", "compareAndSetQuota", "checkUsage",
+                        "purgeMount",
                         "changeAuthority",
                         "createIndex",
                         "dropIndex",

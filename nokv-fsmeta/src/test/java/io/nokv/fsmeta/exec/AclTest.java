@@ -24,7 +24,7 @@ import io.nokv.fsmeta.exec.read.AclMismatches;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.ArrayList;

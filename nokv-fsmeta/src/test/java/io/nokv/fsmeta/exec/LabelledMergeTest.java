@@ -20,7 +20,7 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Tier;

@@ -6,6 +6,7 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.nokv.base.codec.CounterRecord.Delta;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
@@ -16,9 +17,8 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.UsageReport.Difference;
 import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.base.codec.CounterRecord.Delta;
+import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Tier;
 import java.util.List;

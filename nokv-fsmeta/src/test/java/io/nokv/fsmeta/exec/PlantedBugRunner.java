@@ -1,8 +1,8 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;

@@ -23,7 +23,7 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.Usage;
-import io.nokv.fsmeta.record.UsageCounter;
+import io.nokv.fsmeta.record.usage.UsageCounter;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Await;

@@ -18,7 +18,7 @@ import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.UserRecord;
+import io.nokv.fsmeta.record.settings.UserRecord;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.ReferenceTxnRunner;
 import io.nokv.fsmeta.txn.Txn;

@@ -478,7 +478,8 @@ final class RpcScenarios {
         Quota quota = new Quota(MOUNT, ROOT, 1, 2, 3, 4);
         all.add(scenario(Rpc.GET_QUOTA_USAGE, call("quota", MOUNT, ROOT), quota, c -> c.quota(MOUNT, ROOT)));
         all.add(scenario(Rpc.GET_ATTACHMENTS, call("attachments", MOUNT, List.of(7L, 8L, 9L)),
-                new DirectoryAttachments(List.of(7L, 9L), List.of(9L)), c -> c.attachments(MOUNT, List.of(7L, 8L, 9L))));
+                new DirectoryAttachments(List.of(7L, 9L), List.of(9L)),
+                c -> c.attachments(MOUNT, List.of(7L, 8L, 9L))));
         all.add(scenario(Rpc.GET_WRITE_LIMITS, call("writeLimits", MOUNT, EntryPath.of("/a/b")),
                 new WriteLimits(5, List.of(new WriteLimits.Limit(ROOT, 9), new WriteLimits.Limit(-8, 7))),
                 c -> c.writeLimits(MOUNT, EntryPath.of("/a/b"))));

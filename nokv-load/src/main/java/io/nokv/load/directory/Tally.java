@@ -146,9 +146,10 @@ final class Tally {
                     + " new entries were matched by attributes, and have received the custom attributes of absent ones");
         }
         if (written.trashed.sum() > 0) {
-            warn(WarningCode.UNREAD_SOURCE, (entries.get() == 0 ? "the source is empty" : "a mount point has disappeared")
-                    + ", so the entries were moved to the trash; if its file system is not mounted, "
-                    + "get them back with nokv trash restore");
+            warn(WarningCode.UNREAD_SOURCE,
+                    (entries.get() == 0 ? "the source is empty" : "a mount point has disappeared")
+                            + ", so the entries were moved to the trash; if its file system is not mounted, "
+                            + "get them back with nokv trash restore");
         }
         return new ImportReport(entries.get(), directories, files, symlinks, special, links, bytes,
                 written.created.sum(),

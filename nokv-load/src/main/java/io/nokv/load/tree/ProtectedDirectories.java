@@ -120,7 +120,8 @@ final class ProtectedDirectories {
                 .forEach(each -> found.put(each.getKey(), each.getValue()));
         for (int done = 0; done < directories.size();) {
             List<Map.Entry<String, Entry>> rest = directories.subList(done, directories.size());
-            done += usesCall ? query(rest.subList(0, Math.min(rest.size(), DirectoryAttachments.MAX_DIRECTORIES)))
+            done += usesCall
+                    ? query(rest.subList(0, Math.min(rest.size(), DirectoryAttachments.MAX_DIRECTORIES)))
                     : checkFirst(rest.subList(0, Math.min(rest.size(), MAX_STEPS)));
         }
     }
@@ -143,7 +144,8 @@ final class ProtectedDirectories {
         return directories.size();
     }
 
-    private static void addNamed(List<Map.Entry<String, Entry>> directories, Set<Long> inodes, Map<String, Entry> into) {
+    private static void addNamed(List<Map.Entry<String, Entry>> directories, Set<Long> inodes,
+            Map<String, Entry> into) {
         directories.stream().filter(each -> inodes.contains(each.getValue().inode()))
                 .forEach(each -> into.put(each.getKey(), each.getValue()));
     }

@@ -208,8 +208,10 @@ class RecordedScansTest {
     @Tag(Tier.SLOW)
     void theTwoEntriesOfADeletedFileAreReleasedInOneBatch() throws IOException {
         // The file with the lowest inode number comes first.
-        index(Way.COMPARISON, "mkdir d; (cd d; touch $(seq 521); mv $(ls -i | sort -n | awk 'NR == 1 { print $2 }') ../single)");
-        Set<String> files = tree.items().keySet().stream().filter(path -> path.startsWith("d/")).collect(Collectors.toSet());
+        index(Way.COMPARISON,
+                "mkdir d; (cd d; touch $(seq 521); mv $(ls -i | sort -n | awk 'NR == 1 { print $2 }') ../single)");
+        Set<String> files = tree.items().keySet().stream().filter(path -> path.startsWith("d/"))
+                .collect(Collectors.toSet());
         tree.labelAll(files.toArray(String[]::new));
         tree.labelAll("single");
         change(Way.COMPARISON, "mkdir ../files; mv d/* ../files; mv d ..");

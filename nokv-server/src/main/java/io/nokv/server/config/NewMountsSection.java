@@ -4,7 +4,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.nokv.server.database;
 
 import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;

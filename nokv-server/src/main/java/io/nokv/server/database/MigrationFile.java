@@ -7,7 +7,7 @@ import io.nokv.cluster.member.FormatMark;
 
 /**
  * The empty file that shows that a data directory had format 6 or earlier. It is written before the format is raised, so a crash cannot lose that fact
- * before the namespace has stored its {@link io.nokv.fsmeta.record.MigrationRecord}.
+ * before the namespace has stored its {@link io.nokv.fsmeta.record.settings.MigrationRecord}.
  */
 public final class MigrationFile {
     private static final String FILE = "nokv.migrated";

@@ -4,7 +4,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.http.StatsGroup;

@@ -7,7 +7,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.exec.draft.DraftTable;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.sql.exec.VersionTime;
 import java.io.IOException;

@@ -45,13 +45,15 @@ public record PlannedStatement(String sql, List<Column> columns, List<Column.Typ
             boolean callsVolatile, boolean callsLate,
             boolean byPaths, boolean isCheap, boolean ofTables, List<ChangePart> changes) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, brief, locksRows,
-                claimsChanges, mergesOrLabels, callsVolatile, callsLate, byPaths, isCheap, ofTables, all, changes, padded);
+                claimsChanges, mergesOrLabels, callsVolatile, callsLate, byPaths, isCheap, ofTables, all, changes,
+                padded);
     }
 
     /** Returns the plan for a transaction block. There, a statement that publishes writes to the transaction, as one that claims does. */
     public PlannedStatement inBlock() {
         return publishes
-                ? with(fragments, locks, true, true, isVolatile, callsOnDemand, usesPaths, cheap, readsOnlyTables, parts)
+                ? with(fragments, locks, true, true, isVolatile, callsOnDemand, usesPaths, cheap, readsOnlyTables,
+                        parts)
                 : this;
     }
 

@@ -5,7 +5,7 @@ import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;

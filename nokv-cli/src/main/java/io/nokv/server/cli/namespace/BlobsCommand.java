@@ -99,7 +99,7 @@ public final class BlobsCommand implements Runnable {
         Table run(MountContents contents) throws IOException {
             contents.claimStore(force);
             BlobSample.problem(contents).ifPresent(problem -> terminal.warn(WarningCode.MISSING_BLOBS, problem
-                            + "; if the blobs were moved, record their place with nokv mount set-storage"));
+                    + "; if the blobs were moved, record their place with nokv mount set-storage"));
             if (isPrivate) {
                 contents.makeStorePrivate();
             }

@@ -317,7 +317,8 @@ public final class DraftCommand implements Runnable {
             DraftInfo draft = draft(namespace);
             Table table = table(namespace, List.of(draft));
             namespace.drafts().drop(mount(), draft.inode(), keepFiles);
-            draft.snapshotWarning(namespace).ifPresent(warning -> terminal.warn(WarningCode.UNFINISHED_CLEANUP, warning));
+            draft.snapshotWarning(namespace)
+                    .ifPresent(warning -> terminal.warn(WarningCode.UNFINISHED_CLEANUP, warning));
             return table;
         }
     }

@@ -30,7 +30,8 @@ final class ImportedBytes {
                         + ", and cannot read those that their source has changed; find them with nokv snapshot check, or store the bytes with nokv push");
             }
         } catch (NamespaceException e) {
-            terminal.warn(WarningCode.INCOMPLETE_CHECK, "cannot check " + path + " for imported files: " + e.getMessage());
+            terminal.warn(WarningCode.INCOMPLETE_CHECK,
+                    "cannot check " + path + " for imported files: " + e.getMessage());
         }
     }
 

@@ -43,7 +43,8 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
     @Override
     protected Table ask(Namespace namespace) {
         long directory = SnapshotVersion.present(namespace, mount(), path);
-        long wanted = SnapshotVersion.findByInode(namespace, mount(), path, directory, version, this::warnOfReplacement);
+        long wanted = SnapshotVersion.findByInode(namespace, mount(), path, directory, version,
+                this::warnOfReplacement);
         if (directory == 0) {
             directory = SnapshotVersion.removedDirectory(namespace, mount(), path, wanted, version);
         } else {

@@ -105,7 +105,8 @@ final class InviteCommand extends UserCommand.InSql {
             try {
                 statement.execute("DROP USER " + name(name));
             } catch (SQLException _) {
-                terminal.warn(WarningCode.UNFINISHED_CLEANUP, "the user remains; run nokv user drop " + name + " before you try again");
+                terminal.warn(WarningCode.UNFINISHED_CLEANUP,
+                        "the user remains; run nokv user drop " + name + " before you try again");
             }
             throw e;
         }

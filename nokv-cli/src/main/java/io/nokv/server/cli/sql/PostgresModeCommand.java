@@ -103,7 +103,8 @@ public final class PostgresModeCommand extends UserCommand.InSql {
             if (dialect != null || !Arrays.asList("42601", "0A000", "42501").contains(e.getSQLState())) {
                 throw e;
             }
-            terminal.warn(WarningCode.INCOMPLETE_CHECK, "the mode may change the values of views, defaults and checks; listing them requires a superuser and a server of release 0.7.0 or later");
+            terminal.warn(WarningCode.INCOMPLETE_CHECK,
+                    "the mode may change the values of views, defaults and checks; listing them requires a superuser and a server of release 0.7.0 or later");
         }
         return lines;
     }

@@ -195,7 +195,8 @@ public final class UserCommand implements Runnable {
             Servers servers = where.givenJdbcUrl() == null ? where.servers() : null;
             try {
                 if (servers != null && servers.storeNewPassword(name, password, terminal.environment())) {
-                    terminal.err().println("nokv: updated your stored login; restart the mounts and programs that use it");
+                    terminal.err()
+                            .println("nokv: updated your stored login; restart the mounts and programs that use it");
                 }
             } catch (IOException e) {
                 throw new CommandFailure(ExitCode.FAILED,

@@ -57,7 +57,8 @@ public final class OwnedReport {
         byVerb.remove("");
         for (Map.Entry<String, List<String>> verb : byVerb.entrySet()) {
             for (String objects : isListed ? verb.getValue() : List.of("any " + String.join(", ", verb.getValue()))) {
-                terminal.warn(WarningCode.OMITTED_OBJECTS, ControlCharacters.escape(operation + " " + verb.getKey() + " " + objects));
+                terminal.warn(WarningCode.OMITTED_OBJECTS,
+                        ControlCharacters.escape(operation + " " + verb.getKey() + " " + objects));
             }
         }
     }

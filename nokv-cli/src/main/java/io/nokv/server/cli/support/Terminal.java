@@ -42,7 +42,8 @@ public final class Terminal {
     /** Creates streams whose output and error stream are either both a terminal or both not. */
     public Terminal(InputStream in, PrintStream out, PrintStream err, boolean interactiveInput,
             boolean interactiveOutput) {
-        this(in, out, err, interactiveInput, interactiveOutput, interactiveOutput, Environment.ofProcess(), new ConcurrentSkipListSet<>());
+        this(in, out, err, interactiveInput, interactiveOutput, interactiveOutput, Environment.ofProcess(),
+                new ConcurrentSkipListSet<>());
     }
 
     private Terminal(InputStream in, PrintStream out, PrintStream err, boolean interactiveInput,

@@ -97,7 +97,8 @@ public final class LoginCommand implements Callable<Integer> {
         }
         Stream.of(DatabaseChoice.URL_VARIABLE, "NOKV_USER", "NOKV_TOKEN_FILE")
                 .filter(name -> environment.get(name) != null)
-                .forEach(name -> terminal.warn(WarningCode.DATABASE_CHOICE, "the variable " + name + " overrides the login; unset it"));
+                .forEach(name -> terminal.warn(WarningCode.DATABASE_CHOICE,
+                        "the variable " + name + " overrides the login; unset it"));
         return ExitCode.OK;
     }
 

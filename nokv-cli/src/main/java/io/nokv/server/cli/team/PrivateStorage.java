@@ -32,9 +32,10 @@ record PrivateStorage(Terminal terminal, UserPrincipal owner) {
                 restrict(store);
             } else if (!store.isEmpty()) {
                 // Closing a store outside the project would lock out its present users.
-                terminal.warn(WarningCode.EXPOSED_DATA, "the users of mount " + mount.name() + " need direct access to " + store
-                        + "; run nokv mount set-storage " + mount.name()
-                        + " --serve-blobs, and then this command again");
+                terminal.warn(WarningCode.EXPOSED_DATA,
+                        "the users of mount " + mount.name() + " need direct access to " + store
+                                + "; run nokv mount set-storage " + mount.name()
+                                + " --serve-blobs, and then this command again");
             }
         }
     }
@@ -55,7 +56,8 @@ record PrivateStorage(Terminal terminal, UserPrincipal owner) {
                 terminal.out().println("Made " + directory + " private.");
             }
         } else if (!place.isEmpty()) {
-            terminal.warn(WarningCode.EXPOSED_DATA, "the credentials of " + place + " bypass all grants; give them only to servers");
+            terminal.warn(WarningCode.EXPOSED_DATA,
+                    "the credentials of " + place + " bypass all grants; give them only to servers");
         }
     }
 }

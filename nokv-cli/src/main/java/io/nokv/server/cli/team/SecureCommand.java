@@ -90,7 +90,8 @@ public final class SecureCommand implements Callable<Integer> {
         for (String file : List.of(config.tls().key(), config.adminPasswordFile())) {
             if (Path.of(file).normalize().startsWith(project.directory())
                     && !Path.of(file).startsWith(secrets.directory())) {
-                terminal.warn(WarningCode.EXPOSED_DATA, "Git can add the secret " + file + "; move it to " + secrets.directory());
+                terminal.warn(WarningCode.EXPOSED_DATA,
+                        "Git can add the secret " + file + "; move it to " + secrets.directory());
             }
         }
         List<X509Certificate> chain = CertificateFiles.read(certificate);

@@ -168,8 +168,9 @@ public final class BackupCommand implements Callable<Integer> {
                     new SystemClock(), new Pace(rate)::took);
             print(result);
             if (!canHold && holdMillis != 0 && !includesBlobs()) {
-                terminal.warn(WarningCode.BACKUP_PROTECTION, "a backup of a stopped node holds no blobs, so the bytes of its "
-                        + "files can be deleted by the cluster; back up a running node instead");
+                terminal.warn(WarningCode.BACKUP_PROTECTION,
+                        "a backup of a stopped node holds no blobs, so the bytes of its "
+                                + "files can be deleted by the cluster; back up a running node instead");
             }
             result.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
             Path blobs = BlobDirectories.beside(where.dataDirectory());

@@ -12,18 +12,18 @@ import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.NokvConfig;
-import io.nokv.server.folders.Dataset;
-import io.nokv.server.folders.FolderState;
-import io.nokv.server.folders.FolderTarget;
-import io.nokv.server.folders.LocalTree;
-import io.nokv.server.folders.Pointer;
-import io.nokv.server.folders.Report;
-import io.nokv.server.folders.TrackedPath;
-import io.nokv.server.folders.Transfers;
-import io.nokv.server.folders.WorkingCopy;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ServerUrl;
+import io.nokv.server.versioning.Dataset;
+import io.nokv.server.versioning.FolderState;
+import io.nokv.server.versioning.FolderTarget;
+import io.nokv.server.versioning.LocalTree;
+import io.nokv.server.versioning.Pointer;
+import io.nokv.server.versioning.Report;
+import io.nokv.server.versioning.TrackedPath;
+import io.nokv.server.versioning.Transfers;
+import io.nokv.server.versioning.WorkingCopy;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.net.URI;
@@ -300,8 +300,9 @@ abstract class FolderCommand implements Callable<Integer> {
                     dataset.path().toString(),
                     label, report.version(), label.isEmpty() ? base.mark() : null).write(folder);
             if (label.isEmpty()) {
-                progress.warn(WarningCode.UNKEPT_VERSION, "no label has this version of " + dataset.path() + ", so it expires with the"
-                        + " retention period; before you commit it, label it with nokv push --label LABEL");
+                progress.warn(WarningCode.UNKEPT_VERSION,
+                        "no label has this version of " + dataset.path() + ", so it expires with the"
+                                + " retention period; before you commit it, label it with nokv push --label LABEL");
             }
         }
     }

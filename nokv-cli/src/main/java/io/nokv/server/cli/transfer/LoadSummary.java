@@ -31,7 +31,8 @@ final class LoadSummary {
             StatusLine.print(terminal, counters.retainedNotice());
         }
         if (counters.invalidAcls.sum() > 0) {
-            terminal.warn(WarningCode.ALTERED_ATTRIBUTES, "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
+            terminal.warn(WarningCode.ALTERED_ATTRIBUTES,
+                    "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
         }
         if (json) {
             Table table = new Table("rows", "created", "updated", "deleted", "unchanged", "rejected", "transactions",

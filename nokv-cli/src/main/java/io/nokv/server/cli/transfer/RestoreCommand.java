@@ -113,8 +113,9 @@ public final class RestoreCommand implements Callable<Integer> {
                                 target, moment, backup.bytes(), database.namespace().mounts().size()));
                 RestoreNotices.print(terminal, database);
                 if (where.config().store().isElsewhere()) {
-                    terminal.warn(WarningCode.RESTORE_TARGET, "the PostgreSQL store is unchanged; to serve the restored "
-                            + "database, remove \"store.url\" from the configuration");
+                    terminal.warn(WarningCode.RESTORE_TARGET,
+                            "the PostgreSQL store is unchanged; to serve the restored "
+                                    + "database, remove \"store.url\" from the configuration");
                 }
             }
         }

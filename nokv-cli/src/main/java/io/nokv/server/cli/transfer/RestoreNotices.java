@@ -40,7 +40,8 @@ final class RestoreNotices {
                             + "; if the backup has no blobs, copy them to " + ControlCharacters.escape(store)
                             + ", or record their place with nokv mount set-storage"));
         } catch (IOException e) {
-            terminal.warn(WarningCode.INCOMPLETE_CHECK, "cannot check the blobs of mount " + mount + ": " + e.getMessage());
+            terminal.warn(WarningCode.INCOMPLETE_CHECK,
+                    "cannot check the blobs of mount " + mount + ": " + e.getMessage());
         }
     }
 }

@@ -31,7 +31,8 @@ final class UnreadableFiles {
     /** Prints the omission, if there is one, and returns the exit code. */
     int report(Terminal terminal) {
         if (count > 0) {
-            String text = "the export omits the contents and user.* attributes of the files that you may not read: " + count
+            String text = "the export omits the contents and user.* attributes of the files that you may not read: "
+                    + count
                     + ", such as " + ControlCharacters.escape(example)
                     + "; for a complete export, log in as a user without a uid";
             if (mayLackBytes) {

@@ -7,12 +7,12 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Topic;
-import io.nokv.fsmeta.record.DentryRecord;
-import io.nokv.fsmeta.record.InodeBody;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LegacyKeys;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.record.inode.InodeBody;
+import io.nokv.fsmeta.record.inode.InodeRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
 import io.nokv.fsmeta.txn.Txn;
 
 /**

@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

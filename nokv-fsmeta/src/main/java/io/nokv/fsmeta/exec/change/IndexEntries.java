@@ -2,13 +2,13 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.record.IndexRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MarkerRecord;
-import io.nokv.fsmeta.record.MountRecord.Index;
-import io.nokv.fsmeta.record.MountRecord.IndexState;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.SourceRecord;
+import io.nokv.fsmeta.record.settings.MountRecord.Index;
+import io.nokv.fsmeta.record.settings.MountRecord.IndexState;
+import io.nokv.fsmeta.record.table.IndexRecord;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.Arrays;
 import java.util.List;

@@ -10,13 +10,13 @@ import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.record.DentryRecord;
-import io.nokv.fsmeta.record.InodeBody;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.LinkNameRecord;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.record.inode.InodeBody;
+import io.nokv.fsmeta.record.inode.InodeRecord;
+import io.nokv.fsmeta.record.inode.LinkNameRecord;
 
 /**
  * Link. Inode missing or parent missing: NOT_FOUND; a directory: IS_A_DIRECTORY; parent of another type: NOT_A_DIRECTORY;

@@ -2,9 +2,9 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.Set;
 import java.util.TreeSet;

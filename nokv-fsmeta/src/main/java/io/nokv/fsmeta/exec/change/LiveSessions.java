@@ -5,7 +5,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.SessionRecord;
+import io.nokv.fsmeta.record.session.SessionRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.Map;

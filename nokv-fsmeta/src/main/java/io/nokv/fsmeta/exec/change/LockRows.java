@@ -3,7 +3,7 @@ package io.nokv.fsmeta.exec.change;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.LocksRecord;
+import io.nokv.fsmeta.record.session.LocksRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.record.ContentRecord;
+import io.nokv.fsmeta.record.inode.ContentRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

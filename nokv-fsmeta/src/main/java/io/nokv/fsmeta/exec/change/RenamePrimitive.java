@@ -9,12 +9,12 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
-import io.nokv.fsmeta.record.DentryRecord;
-import io.nokv.fsmeta.record.DirectoryState;
-import io.nokv.fsmeta.record.InodeBody;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.LinkNameRecord;
+import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.record.inode.DirectoryState;
+import io.nokv.fsmeta.record.inode.InodeBody;
+import io.nokv.fsmeta.record.inode.InodeRecord;
+import io.nokv.fsmeta.record.inode.LinkNameRecord;
 
 /**
  * Rename. A parent or the source missing: NOT_FOUND; a parent of another type: NOT_A_DIRECTORY; then, in this order:

@@ -13,10 +13,10 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.record.DentryRecord;
-import io.nokv.fsmeta.record.InodeBody;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.record.inode.InodeBody;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import java.util.function.UnaryOperator;
 
 /**

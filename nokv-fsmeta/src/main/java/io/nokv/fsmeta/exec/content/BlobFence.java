@@ -48,7 +48,8 @@ public final class BlobFence {
      */
     void checkLease(Txn txn, long mount, String name) {
         if (move(txn, mount).phase().isFenced()) {
-            throw new NamespaceException(Reason.OVERLOADED, "mount " + name + " accepts no uploads while it switches to "
+            throw new NamespaceException(Reason.OVERLOADED, "mount " + name
+                    + " accepts no uploads while it switches to "
                     + "another blob store; try again shortly, or repeat nokv blobs move if that was interrupted");
         }
     }

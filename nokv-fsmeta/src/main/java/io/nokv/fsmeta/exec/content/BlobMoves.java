@@ -11,7 +11,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.record.settings.MountRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.Pairing;
-import io.nokv.fsmeta.record.InodeRecord;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -19,7 +19,7 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.Map;

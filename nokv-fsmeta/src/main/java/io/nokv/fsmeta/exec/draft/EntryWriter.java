@@ -16,7 +16,7 @@ import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.snapshot.ContentCopy;
 import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
-import io.nokv.fsmeta.record.ContentRecord;
+import io.nokv.fsmeta.record.inode.ContentRecord;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.exec.content.StoredContent;
-import io.nokv.fsmeta.record.ContentRecord;
+import io.nokv.fsmeta.record.inode.ContentRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

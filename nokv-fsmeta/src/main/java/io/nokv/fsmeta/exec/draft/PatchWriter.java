@@ -29,7 +29,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
-import io.nokv.fsmeta.record.ContentRecord;
+import io.nokv.fsmeta.record.inode.ContentRecord;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

@@ -5,7 +5,7 @@ import io.nokv.fsmeta.api.SnapshotRetention.Space;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;

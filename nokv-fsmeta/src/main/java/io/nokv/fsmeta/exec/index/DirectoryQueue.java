@@ -4,7 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.record.ColumnIndexRows;
+import io.nokv.fsmeta.record.table.ColumnIndexRows;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.Arrays;

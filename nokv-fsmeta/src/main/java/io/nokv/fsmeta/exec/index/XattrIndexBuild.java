@@ -5,12 +5,12 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.record.IndexRecord;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.MountRecord.Index;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
+import io.nokv.fsmeta.record.settings.MountRecord.Index;
+import io.nokv.fsmeta.record.table.IndexRecord;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.nokv.fsmeta.exec.lease;
 
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.record.DentryRecord;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.KeyHead;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.View;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
-import io.nokv.fsmeta.record.DentryRecord;
+import io.nokv.fsmeta.record.inode.DentryRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.port.StatementScope;
-import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.txn.Peers;
 import java.util.Comparator;
 import java.util.List;

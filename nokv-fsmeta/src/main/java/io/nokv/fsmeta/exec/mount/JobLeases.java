@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.port.Ports;
-import io.nokv.fsmeta.record.JobLeaseRecord;
+import io.nokv.fsmeta.record.session.JobLeaseRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.nokv.fsmeta.exec.support.TopicCache;
 import io.nokv.fsmeta.record.JournalKeys;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.record.journal.JournalSettings;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;

@@ -11,13 +11,13 @@ import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.exec.support.Attempts;
-import io.nokv.fsmeta.record.DirectoryState;
-import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.MountRestoreRecord;
-import io.nokv.fsmeta.record.RestoreRecord;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.inode.DirectoryState;
+import io.nokv.fsmeta.record.settings.GroupFenceRecord;
+import io.nokv.fsmeta.record.settings.MountRestoreRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 import io.nokv.fsmeta.txn.Txn;
 
 /** The reservation that lets a restored mount keep the inode numbers of its original. Thread-safe. */

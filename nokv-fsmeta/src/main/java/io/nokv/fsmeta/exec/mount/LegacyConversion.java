@@ -8,7 +8,7 @@ import io.nokv.fsmeta.record.LegacyKeys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;

@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.fsmeta.record.DirectoryState;
+import io.nokv.fsmeta.record.inode.DirectoryState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.fsmeta.record.GroupFenceRecord;
-import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.record.settings.GroupFenceRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 import io.nokv.fsmeta.txn.Peers;
 
 /** The policy by which transactions get inode numbers. */

@@ -1,10 +1,10 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.port.Entropy;
-import io.nokv.fsmeta.record.DirectoryState;
-import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.record.inode.DirectoryState;
+import io.nokv.fsmeta.record.settings.GroupFenceRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 
 /**
  * The inode numbers that a restored database leaves out, because the original may have issued them after the backup. Each amount is random, so that

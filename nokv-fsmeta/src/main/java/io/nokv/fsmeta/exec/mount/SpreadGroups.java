@@ -6,9 +6,9 @@ import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.exec.read.GroupFence;
 import io.nokv.fsmeta.exec.support.Attempts;
-import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.settings.GroupFenceRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.stream.IntStream;
 

@@ -17,7 +17,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableKeys;
-import io.nokv.fsmeta.record.ViewRecord;
+import io.nokv.fsmeta.record.table.ViewRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.nio.charset.StandardCharsets;

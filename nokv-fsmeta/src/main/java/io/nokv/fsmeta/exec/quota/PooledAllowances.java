@@ -6,7 +6,7 @@ import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
-import io.nokv.fsmeta.record.UsageCounter;
+import io.nokv.fsmeta.record.usage.UsageCounter;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

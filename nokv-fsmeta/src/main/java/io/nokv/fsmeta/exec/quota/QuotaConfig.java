@@ -2,9 +2,9 @@ package io.nokv.fsmeta.exec.quota;
 
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.usage.QuotaRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.Map;
 import java.util.SortedMap;

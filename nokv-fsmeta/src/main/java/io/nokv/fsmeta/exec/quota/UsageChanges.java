@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
-import io.nokv.fsmeta.record.UsageCounter;
+import io.nokv.fsmeta.record.usage.UsageCounter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

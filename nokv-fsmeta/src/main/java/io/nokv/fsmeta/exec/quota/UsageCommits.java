@@ -7,7 +7,7 @@ import io.nokv.fsmeta.exec.quota.UsageChanges.Change;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
-import io.nokv.fsmeta.record.UsageCounter;
+import io.nokv.fsmeta.record.usage.UsageCounter;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;

@@ -3,7 +3,7 @@ package io.nokv.fsmeta.exec.read;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
-import io.nokv.fsmeta.record.DentryHead;
+import io.nokv.fsmeta.record.inode.DentryHead;
 import java.util.EnumSet;
 import java.util.Set;
 

@@ -5,11 +5,11 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
-import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.inode.DentryRecord;
 import java.util.ArrayList;
 import java.util.List;
 

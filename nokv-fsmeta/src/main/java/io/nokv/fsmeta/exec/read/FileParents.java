@@ -1,10 +1,10 @@
 package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

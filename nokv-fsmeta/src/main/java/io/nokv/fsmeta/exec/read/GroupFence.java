@@ -1,9 +1,9 @@
 package io.nokv.fsmeta.exec.read;
 
-import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LegacyKeys;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.settings.GroupFenceRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.Arrays;

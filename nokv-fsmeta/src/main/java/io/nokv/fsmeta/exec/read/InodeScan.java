@@ -2,11 +2,11 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;

@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.nokv.fsmeta.exec.read;
 
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.MountRestoreRecord;
-import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.record.settings.MountRestoreRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 import io.nokv.fsmeta.txn.View;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LegacyKeys;
-import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.record.history.SnapshotRecord;
+import io.nokv.fsmeta.record.usage.QuotaRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.Comparator;
 import java.util.SortedMap;

@@ -2,9 +2,9 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.record.ContentKeys;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.txn.Span;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.record.inode.XattrRecord;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,12 +2,12 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.record.DentryRecord;
-import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.txn.ChainedRows;
 import io.nokv.fsmeta.txn.ForwardingView;
 import io.nokv.fsmeta.txn.RemoteReads;

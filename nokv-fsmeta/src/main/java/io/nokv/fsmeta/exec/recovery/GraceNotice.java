@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.exec.recovery;
 
-import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -3,7 +3,7 @@ package io.nokv.fsmeta.exec.recovery;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.exec.support.Attempts;
-import io.nokv.fsmeta.record.MigrationRecord;
+import io.nokv.fsmeta.record.settings.MigrationRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.function.UnaryOperator;

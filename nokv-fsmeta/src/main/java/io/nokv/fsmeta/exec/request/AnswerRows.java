@@ -7,7 +7,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.RequestRecord;
+import io.nokv.fsmeta.record.session.RequestRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.Arrays;

@@ -20,9 +20,9 @@ import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.PathWalk;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.inode.InodeRecord;
 import org.jspecify.annotations.Nullable;
 
 /** The resolution of the paths of one step, with the user's rights. It records what the commit must verify. Not thread-safe. */

@@ -11,7 +11,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
-import io.nokv.fsmeta.record.RequestRecord;
+import io.nokv.fsmeta.record.session.RequestRecord;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -17,7 +17,7 @@ import io.nokv.fsmeta.exec.mount.SourceTable;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
-import io.nokv.fsmeta.record.QuotaRecord;
+import io.nokv.fsmeta.record.usage.QuotaRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.ArrayList;

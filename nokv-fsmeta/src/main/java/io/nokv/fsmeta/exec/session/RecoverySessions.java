@@ -7,7 +7,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.SessionRecord;
+import io.nokv.fsmeta.record.session.SessionRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 

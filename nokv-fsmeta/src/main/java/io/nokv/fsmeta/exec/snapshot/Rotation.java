@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.fsmeta.record.SnapshotScheduleRecord;
+import io.nokv.fsmeta.record.history.SnapshotScheduleRecord;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

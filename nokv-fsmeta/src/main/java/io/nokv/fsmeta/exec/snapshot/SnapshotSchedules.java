@@ -29,7 +29,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.record.SnapshotScheduleRecord;
+import io.nokv.fsmeta.record.history.SnapshotScheduleRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;

@@ -8,7 +8,7 @@ import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
-import io.nokv.fsmeta.record.InodeBody;
+import io.nokv.fsmeta.record.inode.InodeBody;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec.support;
 
 import io.nokv.base.port.Clock;
-import io.nokv.fsmeta.record.RestoreRecord;
+import io.nokv.fsmeta.record.settings.RestoreRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,7 +3,7 @@ package io.nokv.fsmeta.exec.table;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.TableKeys;
-import io.nokv.fsmeta.record.TableUsage;
+import io.nokv.fsmeta.record.table.TableUsage;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.HashMap;

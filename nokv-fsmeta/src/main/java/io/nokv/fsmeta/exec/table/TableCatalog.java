@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.TableKeys;
-import io.nokv.fsmeta.record.TableRecord;
+import io.nokv.fsmeta.record.table.TableRecord;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.Collections;
 import java.util.HashSet;

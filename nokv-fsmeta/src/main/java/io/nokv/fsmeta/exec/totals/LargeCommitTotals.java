@@ -5,7 +5,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.record.TotalsHeader;
+import io.nokv.fsmeta.record.usage.TotalsHeader;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.watch.Annotations;

@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec.totals;
 
-import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.usage.DirectoryTotals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

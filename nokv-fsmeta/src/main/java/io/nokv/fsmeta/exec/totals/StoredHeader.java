@@ -2,7 +2,7 @@ package io.nokv.fsmeta.exec.totals;
 
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.TotalsHeader;
+import io.nokv.fsmeta.record.usage.TotalsHeader;
 import io.nokv.fsmeta.txn.View;
 import org.jspecify.annotations.Nullable;
 

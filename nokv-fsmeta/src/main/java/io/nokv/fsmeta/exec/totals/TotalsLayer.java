@@ -1,6 +1,6 @@
 package io.nokv.fsmeta.exec.totals;
 
-import io.nokv.fsmeta.record.DirectoryTotals;
+import io.nokv.fsmeta.record.usage.DirectoryTotals;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

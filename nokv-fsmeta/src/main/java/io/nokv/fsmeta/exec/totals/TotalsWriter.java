@@ -2,11 +2,11 @@ package io.nokv.fsmeta.exec.totals;
 
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.exec.support.Attempts;
-import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.record.TotalsHeader;
-import io.nokv.fsmeta.record.TotalsPage;
+import io.nokv.fsmeta.record.usage.DirectoryTotals;
+import io.nokv.fsmeta.record.usage.TotalsHeader;
+import io.nokv.fsmeta.record.usage.TotalsPage;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;

@@ -21,7 +21,7 @@ import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.forward.ForwardingNamespace;
 import io.nokv.fsmeta.forward.Leaders;
-import io.nokv.fsmeta.record.MountDefaultsRecord;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.cluster.KvNode;

@@ -48,12 +48,15 @@ class FencedMountTest {
                 owner.claimStore(false);
             }
             MountContents contents = MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withAccess(access));
-            try (TestMount _ = TestMount.of(contents, () -> FuseMount.mount(client, retries::stop, MOUNT, Namespace.ROOT_INODE, contents, mounted,
-                    new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE), System::nanoTime, Protocol.ALL_FEATURES))) {
+            try (TestMount _ = TestMount.of(contents,
+                    () -> FuseMount.mount(client, retries::stop, MOUNT, Namespace.ROOT_INODE, contents, mounted,
+                            new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE), System::nanoTime,
+                            Protocol.ALL_FEATURES))) {
                 // The second write leaves prefetched leases, which the fence aborts.
                 Files.write(mounted.resolve("first"), bytes);
                 Files.write(mounted.resolve("second"), bytes);
-                BlobMove.Store target = BlobMove.Store.of(MountStorage.NONE.withBlobStore(scratch.resolve("new").toString()));
+                BlobMove.Store target = BlobMove.Store
+                        .of(MountStorage.NONE.withBlobStore(scratch.resolve("new").toString()));
                 BlobMove move = blobs.moveBlobs(MOUNT, BlobMove.Phase.COPYING, 0, target);
                 move = blobs.moveBlobs(MOUNT, BlobMove.Phase.FENCED, move.sequence(), target);
                 MountBlobs.forEachPage(client, MOUNT, page -> MountBlobs.abortUploads(client, MOUNT, page));
@@ -65,7 +68,8 @@ class FencedMountTest {
                 blobs.moveBlobs(MOUNT, BlobMove.Phase.COPYING, move.sequence(), target);
                 write.get();
                 assertFalse(hasEnded);
-                assertArrayEquals(bytes, contents.readAll(((Number) Files.getAttribute(mounted.resolve("fenced"), "unix:ino")).longValue(), 0));
+                assertArrayEquals(bytes, contents
+                        .readAll(((Number) Files.getAttribute(mounted.resolve("fenced"), "unix:ino")).longValue(), 0));
             }
         }
     }

@@ -166,8 +166,10 @@ class PagesTest {
                 List<String> lines = Files.readAllLines(page);
                 String link = "[" + lines.getFirst().replaceFirst("^# (\\d{4}): ", "$1. ") + "]("
                         + page.getFileName() + ")";
-                String name = lines.getFirst().substring(2).toLowerCase(Locale.ROOT).replace("'", "").replaceAll("[^a-z0-9]+", "-");
-                if (!page.endsWith(name + ".md") || !index.contains(link) || !DECISION_STATUS.matcher(lines.get(1)).matches()) {
+                String name = lines.getFirst().substring(2).toLowerCase(Locale.ROOT).replace("'", "")
+                        .replaceAll("[^a-z0-9]+", "-");
+                if (!page.endsWith(name + ".md") || !index.contains(link)
+                        || !DECISION_STATUS.matcher(lines.get(1)).matches()) {
                     wrong.add(link + " " + lines.get(1));
                 }
             }

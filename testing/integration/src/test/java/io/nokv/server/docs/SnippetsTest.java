@@ -78,12 +78,15 @@ class SnippetsTest {
 
     @Test
     void theReadmeListsASnapshotOverJdbc() throws Exception {
-        Matcher block = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(SourceTree.resolve("README.md")));
+        Matcher block = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(SourceTree.resolve("README.md")));
         assertTrue(block.find() && block.group(1).contains("localhost:8765"));
         try (LocalServer server = LocalServer.start(directory.resolve("data"))) {
-            CapturedRun.of("sql", "jdbc:nokv://" + server.jdbcAddress(), "-e", "INSERT INTO files (path, size) VALUES ('/a', 7)").expect(0);
-            Path program = Files.writeString(directory.resolve("Readme.java"), "import java.sql.*; void main() throws SQLException {"
-                    + block.group(1).replace("localhost:8765", server.jdbcAddress()) + "}");
+            CapturedRun.of("sql", "jdbc:nokv://" + server.jdbcAddress(), "-e",
+                    "INSERT INTO files (path, size) VALUES ('/a', 7)").expect(0);
+            Path program = Files.writeString(directory.resolve("Readme.java"),
+                    "import java.sql.*; void main() throws SQLException {"
+                            + block.group(1).replace("localhost:8765", server.jdbcAddress()) + "}");
             Ended ended = run(Jvm.of(program.toString()).command().command().toArray(String[]::new));
             assertEquals(0, ended.code(), ended.out());
             assertTrue(ended.out().contains("a 7\n"), ended.out());

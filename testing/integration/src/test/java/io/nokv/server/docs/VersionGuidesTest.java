@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.Programs;
 import io.nokv.server.cli.UserShell;
-import io.nokv.server.folders.Folders;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.server.versioning.Folders;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;

@@ -17,7 +17,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.support.TotalsOptions;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.TotalsHeader;
+import io.nokv.fsmeta.record.usage.TotalsHeader;
 import io.nokv.raft.region.Peer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.nokv.sim.namespace;
 
 import io.nokv.base.codec.CounterRecord;
-import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;

@@ -1,0 +1,75 @@
+package io.nokv.server.versioning;
+
+import io.nokv.fsmeta.api.Stat;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The tree that a new version gets. Each of its entries comes from a folder or from a stored version. */
+final class ComposedTree extends FileTree {
+    private final FileTree main;
+    /** The entries that do not come from {@link #main}. */
+    private final Map<String, StoredTree> sources = new HashMap<>();
+
+    ComposedTree(FileTree main) {
+        super(main.items);
+        this.main = main;
+        this.topMode = main.topMode;
+        this.blocks = main.blocks;
+    }
+
+    /** Gives a path the entry of a stored version, or none if {@code item} is null. */
+    void take(String path, @Nullable Item item, StoredTree from) {
+        if (item == null) {
+            items.remove(path);
+        } else {
+            items.put(path, item.withStamp(0, 0, true).withStorage(Item.Storage.PUSHED));
+            sources.put(path, from);
+        }
+    }
+
+    Set<StoredTree> storedSources() {
+        return Set.copyOf(sources.values());
+    }
+
+    private FileTree source(String path) {
+        return sources.containsKey(path) ? sources.get(path) : main;
+    }
+
+    /** Reads the modes and the digests of the stored entries that the live directory lacks. A listing has only their versioned state. */
+    void load(StoredTree live, Transfers transfers) throws IOException {
+        BiPredicate<String, Item> isNeeded = (path, item) -> source(path) instanceof StoredTree
+                && !Item.areSame(item, live.items.get(path));
+        hash(isNeeded, transfers);
+        transfers.forEach(paths(isNeeded), path -> {
+            StoredTree from = (StoredTree) source(path);
+            items.put(path,
+                    from.withStoredAttributes(path, item(path), from.stat(path, Stat.Part.XATTRS), transfers.listener)
+                            .withStorage(Item.Storage.PUSHED));
+        });
+    }
+
+    /** Passes the digests that a push has computed to the folder. */
+    void returnDigests() {
+        main.items.replaceAll((path, item) -> item.lacksDigest() ? item(path) : item);
+    }
+
+    @Override
+    InputStream open(String path) throws IOException {
+        return source(path).open(path);
+    }
+
+    @Override
+    boolean hasListedStamp(String path) throws IOException {
+        return source(path).hasListedStamp(path);
+    }
+
+    @Override
+    IOException mismatch(String path) {
+        return source(path).mismatch(path);
+    }
+}

@@ -1,0 +1,236 @@
+package io.nokv.server.versioning;
+
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.PatchBatch;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.TreeRef;
+import io.nokv.server.versions.VersionHistory;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The directory of a mount that a folder is pushed to or pulled from. It need not exist. */
+public record Dataset(MountContents contents, EntryPath path) {
+    private static final int MAX_COMPARED_LABELS = 16;
+
+    /** Lists a fixed snapshot of the dataset, or only its differences from the listing in {@code known}. */
+    StoredTree list(SnapshotInfo version, FolderRecord known) throws IOException {
+        StoredTree tree = StoredTree.list(contents, version.rootInode(), version.readVersion(), known);
+        tree.skipSpecial();
+        return tree;
+    }
+
+    /** Returns the fixed snapshots of the dataset, the newest first. */
+    public List<SnapshotInfo> versions() {
+        return versions(find(0));
+    }
+
+    public VersionHistory history() {
+        long directory = find(0);
+        return new VersionHistory(namespace(), mount(), directory, versions(directory));
+    }
+
+    /** Returns the size of the files of each version. */
+    public List<Long> sizes(List<SnapshotInfo> versions) throws IOException {
+        List<Long> sizes = new ArrayList<>();
+        FolderRecord known = new FolderRecord();
+        for (SnapshotInfo version : versions) {
+            StoredTree tree = list(version, known);
+            sizes.add(tree.items.values().stream().mapToLong(Item::size).sum());
+            known = FolderRecord.ofListing(tree);
+        }
+        return sizes;
+    }
+
+    /** Returns whether the live directory is missing or has no entries. */
+    public boolean isEmpty() {
+        long directory = find(0);
+        return directory == 0 || namespace().readDirPlus(mount(), directory, null, 1, 0).entries().isEmpty();
+    }
+
+    /** Returns the dataset's own label that has the tree of the live directory, after creating it if necessary. */
+    public SnapshotInfo labelLive(CommitLabel label) {
+        long directory = find(0);
+        SnapshotInfo equal = snapshotOf(directory, namespace().readVersion());
+        return equal != null && equal.rootInode() == directory
+                ? equal
+                : label(label);
+    }
+
+    /** Labels the live directory. */
+    public SnapshotInfo label(CommitLabel label) {
+        return namespace().createFixedSnapshot(mount(), find(0), label.name(), label.message(), label.author(), false);
+    }
+
+    /** Returns the dataset's own fixed snapshot with a label, or fails. */
+    public SnapshotInfo version(String label) throws IOException {
+        return versions().stream().filter(one -> one.label().equals(label)).findFirst()
+                .orElseThrow(() -> new IOException(path + " has no version called " + label + "; nokv log lists them"));
+    }
+
+    Namespace namespace() {
+        return contents.namespace();
+    }
+
+    String mount() {
+        return contents.mount();
+    }
+
+    /** Returns the inode of the directory, or 0 if there is none. */
+    long find(long version) {
+        return find(path, version);
+    }
+
+    long find(EntryPath directory, long version) {
+        try {
+            Entry entry = namespace().lookupPath(mount(), directory.bytes(), true, version);
+            if (!entry.attributes().isDirectory()) {
+                throw new NamespaceException(Reason.NOT_A_DIRECTORY, directory + " is not a directory");
+            }
+            return entry.inode();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return 0;
+        }
+    }
+
+    /** Returns the snapshot that a label means for this path, or null. */
+    @Nullable
+    SnapshotInfo labelled(String label) {
+        try {
+            return namespace().resolveVersion(mount(), label, path).snapshot();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.SNAPSHOT_NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Returns the fixed snapshots of the dataset, the newest first. */
+    List<SnapshotInfo> versions(long directory) {
+        return namespace().snapshots(mount()).stream()
+                .filter(one -> one.fixed() != null && (one.rootInode() == directory || one.fixed().path().equals(path)))
+                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).toList();
+    }
+
+    /**
+     * Returns a fixed snapshot that has the tree of a version, or null. Unlike a bare version, it stays readable. It may
+     * be of a directory above the dataset, or the older one to which the dataset was rolled back.
+     */
+    public @Nullable SnapshotInfo snapshotOf(long directory, long version) {
+        List<SnapshotInfo> candidates = namespace().snapshots(mount()).stream()
+                .filter(one -> one.fixed() != null && one.readVersion() <= version
+                        && (one.rootInode() == directory || path.startsWith(one.fixed().path())))
+                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_COMPARED_LABELS)
+                .toList();
+        for (SnapshotInfo one : candidates) {
+            try {
+                if ((one.readVersion() == version || !differs(directory, one.readVersion(), version))
+                        && (one.rootInode() == directory || one.equals(labelled(one.label())))) {
+                    return one;
+                }
+            } catch (NamespaceException e) {
+                if (e.reason() == Reason.UNSUPPORTED) {
+                    // A user with a uid cannot compare trees.
+                    return find(one.readVersion()) != directory || hasChangeAfter(directory, version, one.readVersion())
+                            ? null
+                            : one;
+                } else if (!Set.of(Reason.NOT_FOUND, Reason.VERSION_TOO_OLD, Reason.TOO_LARGE, Reason.OVERLOADED)
+                        .contains(e.reason())) {
+                    throw e;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether anything below a directory differs between two versions. */
+    private boolean differs(long directory, long earlier, long later) {
+        try (Rows<Difference> changes = namespace().diffTrees(new TreeRef(mount(), directory, earlier),
+                new TreeRef(mount(), directory, later), _ -> {})) {
+            for (Difference change = changes.next(); change != null; change = changes.next()) {
+                if ((change.after() == null ? change.pathBefore() : change.pathAfter()).length > 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private boolean hasChangeAfter(long top, long version, long earlier) {
+        Deque<Attributes> directories = new ArrayDeque<>(List.of(namespace().getAttr(mount(), top, version)));
+        boolean isChanged = directories.element().version() > earlier;
+        while (!isChanged && !directories.isEmpty()) {
+            long directory = directories.pop().inode();
+            FileName after = null;
+            do {
+                DirPage page = namespace().readDirPlus(mount(), directory, after, Namespace.MAX_PAGE, version);
+                isChanged = page.entries().stream().anyMatch(entry -> entry.attributes().version() > earlier);
+                page.entries().stream().map(Entry::attributes).filter(Attributes::isDirectory)
+                        .forEach(directories::push);
+                after = page.next();
+            } while (!isChanged && after != null);
+        }
+        return isChanged;
+    }
+
+    PatchBatch readPatch(long directory, long id, int batch) {
+        return directory == 0 ? PatchBatch.NONE : namespace().drafts().readPatch(mount(), directory, id, batch);
+    }
+
+    /** Returns whether the database has a mark. A server of an earlier release cannot open a database with marks. */
+    boolean hasHistory(HistoryMark mark) {
+        try {
+            return namespace().drafts().hasHistory(mount(), mark);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns a text that identifies the dataset, whichever address its server has. */
+    String identity() {
+        return mount() + " " + namespace().mount(mount()).registeredAtMillis() + " " + path;
+    }
+
+    /** Returns the id that distinguishes the database from its restored copies, or 0 if the user sees no directory on the path. */
+    long databaseId() {
+        for (EntryPath at = path;; at = at.parent()) {
+            long directory = find(at, 0);
+            if (directory != 0 || at.name() == null) {
+                try (Namespace.Watch watch = namespace().watch(mount(),
+                        directory == 0 ? Namespace.ROOT_INODE : directory, 0, 1_000)) {
+                    return watch.databaseId();
+                } catch (NamespaceException e) {
+                    if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_PERMITTED
+                            && e.reason() != Reason.READ_ONLY) {
+                        throw e;
+                    }
+                    return 0;
+                }
+            }
+        }
+    }
+}

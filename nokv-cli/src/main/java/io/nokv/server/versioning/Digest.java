@@ -1,0 +1,80 @@
+package io.nokv.server.versioning;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.fsmeta.api.Content;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A SHA-256. Four numbers take less than half the memory of its text. */
+record Digest(long a, long b, long c, long d) {
+    private static final Pattern CHECKSUM = Pattern.compile(Content.SHA256_PREFIX + "[0-9a-f]{64}");
+    private static final int BUFFER_BYTES = 256 << 10;
+    /** Creating a digest takes longer than hashing a short text. */
+    private static final ThreadLocal<MessageDigest> OF_TEXTS = ThreadLocal.withInitial(Digest::sha256);
+
+    static Digest of(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        return new Digest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    static Digest ofBytes(byte[] bytes, int length) {
+        MessageDigest sha = sha256();
+        sha.update(bytes, 0, length);
+        return of(sha.digest());
+    }
+
+    static Digest ofText(String text) {
+        return of(OF_TEXTS.get().digest(text.getBytes(UTF_8)));
+    }
+
+    /** Returns the digest in a file's checksum, or null for another kind of checksum. */
+    static @Nullable Digest ofChecksum(String checksum) {
+        return CHECKSUM.matcher(checksum).matches()
+                ? of(HexFormat.of().parseHex(checksum, Content.SHA256_PREFIX.length(), checksum.length()))
+                : null;
+    }
+
+    /** Copies a stream and returns its digest, or null if it does not have {@code size} bytes. */
+    static @Nullable Digest copy(InputStream in, long size, OutputStream out, LongConsumer progress)
+            throws IOException {
+        MessageDigest sha = sha256();
+        byte[] buffer = new byte[Math.clamp(size, 1, BUFFER_BYTES)];
+        long total = 0;
+        for (int count = in.read(buffer); count >= 0 && total <= size; count = in.read(buffer)) {
+            sha.update(buffer, 0, count);
+            out.write(buffer, 0, count);
+            total += count;
+            progress.accept(count);
+        }
+        return total == size ? of(sha.digest()) : null;
+    }
+
+    String checksum() {
+        return Content.SHA256_PREFIX + hex();
+    }
+
+    String hex() {
+        return firstHalf() + HexFormat.of().toHexDigits(c) + HexFormat.of().toHexDigits(d);
+    }
+
+    String firstHalf() {
+        return HexFormat.of().toHexDigits(a) + HexFormat.of().toHexDigits(b);
+    }
+
+    static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JVM has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.nokv.server.versioning;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.server.project.Environment;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Runs of the user's {@code git} in a directory. */
+public record GitCommand(Path directory, Environment environment) {
+    /** Returns the output of a command, and fails unless it succeeds. */
+    public String run(String... arguments) throws IOException {
+        return new String(run("", List.of(arguments)), UTF_8);
+    }
+
+    /** Returns the records of a command whose output is separated by NUL characters. */
+    List<String> records(String... arguments) throws IOException {
+        return Stream.of(run(arguments).split("\0", -1)).filter(one -> !one.isEmpty()).toList();
+    }
+
+    /** Runs a command with a standard input. Files replace the pipes, so that neither side can block the other. */
+    byte[] run(String input, List<String> arguments) throws IOException {
+        Path in = Files.createTempFile("nokv-git", ".in");
+        Path errors = Files.createTempFile("nokv-git", ".err");
+        try {
+            ProcessBuilder git = new ProcessBuilder(
+                    Stream.concat(Stream.of("git", "-c", "core.fsmonitor=false"), arguments.stream()).toList())
+                    .directory(directory.toFile()).redirectInput(Files.writeString(in, input).toFile())
+                    .redirectError(errors.toFile());
+            git.environment().putAll(environment.variables());
+            Process process = git.start();
+            byte[] output;
+            try (InputStream stream = process.getInputStream()) {
+                output = stream.readAllBytes();
+            }
+            if (process.onExit().join().exitValue() != 0) {
+                throw new IOException("git " + arguments.getFirst() + " failed in " + directory + ": "
+                        + new String(Files.readAllBytes(errors), UTF_8).strip());
+            }
+            return output;
+        } finally {
+            Files.delete(in);
+            Files.delete(errors);
+        }
+    }
+
+    /** Returns the texts of a conflicted file in the index: 1 is the ancestor's, 2 ours, and 3 theirs. It is empty without a conflict. */
+    public Map<Integer, String> conflictStages(String name) throws IOException {
+        Map<Integer, String> stages = new TreeMap<>();
+        for (String entry : records("ls-files", "--unmerged", "-z", "--", ":(literal)" + name)) {
+            String[] fields = entry.split("[ \t]", 4);
+            stages.put(Integer.valueOf(fields[2]), run("cat-file", "blob", fields[1]));
+        }
+        return stages;
+    }
+}

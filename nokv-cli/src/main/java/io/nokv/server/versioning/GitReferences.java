@@ -1,0 +1,128 @@
+package io.nokv.server.versioning;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.server.project.Environment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The versions that a Git repository names, by either kind of pointer: in its reachable commits, stashes, indexes and work trees. */
+public final class GitReferences {
+    private static final List<String> PATHS = List.of("--", "*" + Pointer.SUFFIX, "*" + FolderTarget.FILE);
+    private static final List<String> UNFINISHED = List.of("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
+            "REBASE_HEAD");
+    private static final Pattern VERSION = Pattern.compile("^version: ?(\\d{1,19})\\s*$", Pattern.MULTILINE);
+    private static final Pattern CHANGE = Pattern.compile(":\\d+ 100\\d+ \\w+ (\\w+) \\w+");
+
+    /** A directory of a mount. */
+    public record Place(String mount, String dataset) {}
+
+    /** The versions in all pointers, including both sides of a conflict. */
+    public final Set<Long> versions = new HashSet<>();
+    /** The versions in the valid pointers of each dataset. */
+    public final Map<Place, Set<Long>> datasets = new TreeMap<>(
+            Comparator.comparing(Place::mount).thenComparing(Place::dataset));
+    private final Set<String> blobs = new TreeSet<>();
+
+    /** Reads the repository around a directory. It fails for a shallow clone, which lacks commits. */
+    public GitReferences(Environment environment) throws IOException {
+        GitCommand git = new GitCommand(
+                Path.of(new GitCommand(environment.directory(), environment).run("rev-parse", "--show-toplevel")
+                        .stripTrailing()),
+                environment);
+        if (!git.run("rev-parse", "--is-shallow-repository").strip().equals("false")) {
+            throw new IOException(
+                    "this is a shallow clone, which lacks the pointers of older commits; run git fetch --unshallow");
+        }
+        // Only the newest stash is a reference.
+        StringBuilder tips = new StringBuilder(git.run("stash", "list", "--format=%H"));
+        for (String line : git.run("worktree", "list", "--porcelain").split("\n\n", -1)) {
+            if (line.startsWith("worktree ") && line.lines().noneMatch("bare"::equals)) {
+                Path tree = Path.of(line.lines().findFirst().orElseThrow().substring("worktree ".length()));
+                if (!Files.isDirectory(tree)) {
+                    throw new IOException(
+                            "cannot read the work tree " + tree + "; mount it, or run git worktree prune");
+                }
+                tips.append(readWorkTree(new GitCommand(tree, environment)));
+            }
+        }
+        String commits = new String(git.run(tips.toString(), List.of("rev-list", "--all", "--stdin")), UTF_8);
+        String changes = new String(
+                git.run(commits, withPaths("diff-tree", "--stdin", "-r", "-m", "--root", "--raw", "-z",
+                        "--no-abbrev", "--no-renames", "--no-commit-id")),
+                UTF_8);
+        Stream.of(changes.split("\0", -1)).map(CHANGE::matcher).filter(Matcher::matches)
+                .forEach(change -> blobs.add(change.group(1)));
+        readBlobs(git);
+    }
+
+    private static List<String> withPaths(String... arguments) {
+        return Stream.concat(Stream.of(arguments), PATHS.stream()).toList();
+    }
+
+    /** Reads the index and the files of a work tree, and returns the commits of its unfinished merge or rebase. */
+    private String readWorkTree(GitCommand git) throws IOException {
+        for (String entry : git.records(withPaths("ls-files", "--stage", "-z").toArray(String[]::new))) {
+            if (entry.startsWith("100")) {
+                blobs.add(entry.split(" ", 3)[1]);
+            }
+        }
+        // Without an option for the ignore rules, this includes the ignored files.
+        for (String name : git.records(withPaths("ls-files", "--cached", "--others", "-z").toArray(String[]::new))) {
+            Path file = git.directory().resolve(name);
+            if (Files.isRegularFile(file) && Files.size(file) <= FolderTarget.MAX_BYTES) {
+                add(new String(Files.readAllBytes(file), UTF_8));
+            }
+        }
+        return git.run(Stream.concat(Stream.of("rev-list", "--no-walk", "--ignore-missing"),
+                Stream.concat(UNFINISHED.stream(), Stream.of("--"))).toArray(String[]::new));
+    }
+
+    private void readBlobs(GitCommand git) throws IOException {
+        StringBuilder small = new StringBuilder();
+        for (String line : new String(git.run(String.join("\n", blobs), List.of("cat-file", "--batch-check")), UTF_8)
+                .lines()
+                .toList()) {
+            String[] fields = line.split(" ", -1);
+            if (fields.length != 3) {
+                throw new IOException("Git cannot read a pointer: " + line + "; fetch the repository again");
+            } else if (Long.parseLong(fields[2]) <= FolderTarget.MAX_BYTES) {
+                small.append(fields[0]).append('\n');
+            }
+        }
+        byte[] output = git.run(small.toString(), List.of("cat-file", "--batch"));
+        for (int at = 0; at < output.length;) {
+            int start = at;
+            while (output[at] != '\n') {
+                at++;
+            }
+            int size = Integer.parseInt(new String(output, start, at - start, UTF_8).split(" ", -1)[2]);
+            add(new String(output, at + 1, size, UTF_8));
+            at += size + 2;
+        }
+    }
+
+    private void add(String text) {
+        List<Long> named = VERSION.matcher(text).results().map(line -> Long.parseUnsignedLong(line.group(1))).toList();
+        versions.addAll(named);
+        try {
+            Map<String, String> fields = FolderTarget.fields(text);
+            datasets.computeIfAbsent(
+                    new Place(FolderTarget.required(fields, "mount"), FolderTarget.required(fields, "dataset")),
+                    _ -> new HashSet<>()).addAll(named);
+        } catch (IllegalArgumentException _) {
+            // A damaged pointer keeps its versions, but adds no dataset.
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.nokv.server.versioning;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.error.WarningCode;
+import io.nokv.server.project.Environment;
+import io.nokv.server.project.Project;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The settings by which Git ignores tracked data and merges its pointers. They also apply to a repository that is created later. */
+public final class GitSetup {
+    private static final String ATTRIBUTES = ".gitattributes";
+    private static final String ATTRIBUTE = "*" + Pointer.SUFFIX + " merge=nokv";
+
+    private GitSetup() {}
+
+    /** Writes the ignore rule and the attribute, and warns of whatever still keeps Git from recording only the pointer. */
+    public static void track(TrackedPath path, Environment environment, Transfers.Listener listener)
+            throws IOException {
+        // Without a trailing slash, the rule also matches a symlink.
+        addLine(path.directory().resolve(".gitignore"), "/" + path.name().replaceAll("[\\\\*?\\[ ]", "\\\\$0"));
+        addLine(path.root().resolve(ATTRIBUTES), ATTRIBUTE);
+        if (GitRepository.around(path.directory()) == null) {
+            return;
+        }
+        GitCommand git = new GitCommand(path.directory(), environment);
+        try {
+            if (git.records("ls-files", "-z", "--", ":(literal)" + path.name()).stream()
+                    .anyMatch(file -> !RelativePaths.hasName(file, FolderTarget.FILE))) {
+                listener.warn(WarningCode.GIT_SETUP, "Git tracks files of " + path.relative()
+                        + "; remove them from it with git rm -r --cached " + path.relative());
+            }
+            if (!git.records("ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--",
+                    ":(literal)" + path.name() + Pointer.SUFFIX).isEmpty()) {
+                listener.warn(WarningCode.GIT_SETUP,
+                        "Git ignores " + path.relative() + Pointer.SUFFIX + "; add it with git add -f");
+            }
+        } catch (IOException e) {
+            listener.warn(WarningCode.INCOMPLETE_CHECK, "cannot check what Git tracks: " + e.getMessage());
+        }
+    }
+
+    static boolean hasAttribute(Path root) throws IOException {
+        return Files.isReadable(root.resolve(ATTRIBUTES)) && lines(root.resolve(ATTRIBUTES)).contains(ATTRIBUTE);
+    }
+
+    private static List<String> lines(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), UTF_8).lines().toList();
+    }
+
+    private static void addLine(Path file, String line) throws IOException {
+        if (Files.isSymbolicLink(file)) {
+            throw new IOException(file + " is a symlink, which Git does not follow; replace it by a file");
+        } else if (Files.notExists(file) || !lines(file).contains(line)) {
+            byte[] old = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+            Files.writeString(file, (old.length == 0 || old[old.length - 1] == '\n' ? "" : "\n") + line + "\n",
+                    StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+    }
+
+    /** Defines the merge driver in the repository around a path, unless it has one. Git does not clone that setting. */
+    static void defineDriver(TrackedPath path, Environment environment, Transfers.Listener listener) {
+        try {
+            GitRepository repository = GitRepository.around(path.directory());
+            if (repository != null && !repository.hasSetting("\\[merge \"nokv\"]")) {
+                new GitCommand(path.directory(), environment).run("config", "merge.nokv.driver",
+                        program(environment) + " merge --driver %O %A %B -- %P");
+            }
+        } catch (IOException e) {
+            listener.warn(WarningCode.GIT_SETUP,
+                    "Git will not merge pointers by itself, so run nokv merge after a conflict: "
+                            + e.getMessage());
+        }
+    }
+
+    private static String program(Environment environment) {
+        String launcher = System.getProperty("nokv.launcher");
+        return launcher == null || Stream.of(Objects.toString(environment.get("PATH"), "").split(":", -1))
+                .anyMatch(directory -> directory.startsWith("/") && Files.isExecutable(Path.of(directory, "nokv")))
+                        ? "nokv"
+                        : "'" + Path.of(launcher).toAbsolutePath().toString().replace("'", "'\\''").replace("%", "%%")
+                                + "'";
+    }
+
+    /** Returns whether the executable bits of a path's files mean anything. Git has tested that for its repository. */
+    static boolean hasExecutableBits(TrackedPath path) throws IOException {
+        GitRepository repository = GitRepository.around(path.directory());
+        // Neither Git nor NoKV makes a pointer executable, but WSL shows it so on a Windows drive.
+        return repository != null
+                ? !repository.hasSetting("(?i)filemode\\s*=\\s*false")
+                : !Files.isExecutable(path.hasPointer() ? path.pointerFile() : path.root().resolve(Project.FILE));
+    }
+}

@@ -1,0 +1,77 @@
+package io.nokv.server.versioning;
+
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.PatchBatch;
+import io.nokv.fsmeta.api.PatchEdit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes that a push need not upload, because the dataset, a parent version or the patch of an interrupted push has them. */
+final class KnownContents {
+    private final PushPlan plan;
+    private final Map<Digest, Content> staged;
+    private final List<StoredTree> parents;
+    private final Map<Digest, StoredFile> stored = new HashMap<>();
+
+    private record StoredFile(StoredTree tree, String path) {}
+
+    /** @param parents the labelled versions whose blobs the push may use */
+    KnownContents(PushPlan plan, Map<Digest, Content> staged, List<StoredTree> parents) {
+        this.plan = plan;
+        this.staged = staged;
+        this.parents = parents;
+        for (StoredTree tree : Stream.concat(Stream.of(plan.stored), parents.stream()).toList()) {
+            tree.pathsByDigest(plan.writes.stream().map(plan.folder::item))
+                    .forEach((digest, path) -> stored.putIfAbsent(digest, new StoredFile(tree, path)));
+        }
+    }
+
+    /** Returns the complete files with blobs in a patch. */
+    static Map<Digest, Content> readStaged(Dataset dataset, long directory, long id, Predicate<Digest> isWanted) {
+        Map<Digest, Content> files = new HashMap<>();
+        List<Extent> extents = new ArrayList<>();
+        for (int number = 0, count = 1; number < count; number++) {
+            PatchBatch batch = dataset.readPatch(directory, id, number);
+            count = batch.batches();
+            for (PatchEdit edit : batch.edits()) {
+                if (edit.kind() != PatchEdit.Kind.ADD_EXTENTS) {
+                    extents.clear();
+                }
+                extents.addAll(edit.content().extents());
+                Digest digest = Digest.ofChecksum(edit.content().checksum());
+                if (digest != null && isWanted.test(digest) && !extents.isEmpty()
+                        && extents.stream().mapToLong(Extent::length).sum() == edit.content().size()) {
+                    files.put(digest, Content.ofExtents(edit.content().size(), extents));
+                }
+            }
+        }
+        return files;
+    }
+
+    boolean has(String path) {
+        Digest digest = plan.folder.item(path).digest();
+        return stored.containsKey(digest) || staged.containsKey(digest);
+    }
+
+    Content content(String path) {
+        Digest digest = plan.folder.item(path).digest();
+        StoredFile equal = stored.get(digest);
+        return equal == null ? Objects.requireNonNull(staged.get(digest)) : equal.tree.content(equal.path);
+    }
+
+    /** Returns the first parent's large file at a path, or null if its blocks are unknown. */
+    ChangedBlocks.@Nullable Earlier earlier(String path) throws IOException {
+        Item old = parents.isEmpty() ? null : parents.getFirst().items.get(path);
+        BlockDigests.Blocks blocks = old == null || old.size() < BlockDigests.MIN_FILE_BYTES
+                || old.storage() == Item.Storage.UNAVAILABLE ? null : plan.folder.blocks.read(old);
+        return blocks == null ? null : new ChangedBlocks.Earlier(parents.getFirst().content(path), blocks);
+    }
+}

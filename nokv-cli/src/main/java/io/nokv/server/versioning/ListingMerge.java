@@ -1,0 +1,51 @@
+package io.nokv.server.versioning;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.api.MergeConflict;
+import io.nokv.fsmeta.api.MergeOptions.Winner;
+import io.nokv.fsmeta.merge.MergePlan;
+import io.nokv.fsmeta.merge.Pair;
+import io.nokv.fsmeta.merge.TreePath;
+import java.util.HashSet;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The result of {@link MergePlan} for three listings. A pull merges a version into a folder, and a merge one version into another. */
+final class ListingMerge {
+    /** The start of the paths that stand for lost entries of the base. No real entry has such a name. */
+    static final String UNKNOWN_PATH = FolderState.PREFIX + ".";
+
+    /** The paths at which the target gets the state of the source. */
+    final Set<String> taken = new HashSet<>();
+    /** The conflicts, which are empty if there is a winner. */
+    final SortedSet<String> conflicts = new TreeSet<>();
+
+    /** @param differing the paths at which the source and the target differ */
+    ListingMerge(PullSides sides, Winner winner, NavigableSet<String> differing, Transfers.Listener listener) {
+        MergePlan<ListedNode> plan = new MergePlan<>(sides, ListedNode.top(sides.target()), winner, _ -> {})
+                .compute(new Pair<>(TreePath.TOP, null, ListedNode.top(sides.base), ListedNode.top(sides.source())));
+        plan.edits.forEach(edit -> taken.addAll(RelativePaths.atOrBelow(differing, text(edit.pair().path().bytes()))));
+        for (MergeConflict conflict : plan.conflicts) {
+            String path = text(conflict.path());
+            String inSource = text(conflict.pathInDraft());
+            if (winner == Winner.NONE) {
+                conflicts.add(
+                        path.isEmpty() ? "." : path.startsWith(UNKNOWN_PATH) ? text(conflict.pathInOrigin()) : path);
+            } else if (conflict.isDuplicated() && !sides.target().containsKey(inSource)
+                    && Item.areSame(sides.base.get(path), sides.source().get(inSource))) {
+                taken.remove(inSource);
+            } else {
+                conflict.duplicateWarning().ifPresent(warning -> listener.warn(WarningCode.MERGE_RESULT, warning));
+            }
+        }
+    }
+
+    private static String text(byte @Nullable [] path) {
+        return path == null ? "" : new String(path, UTF_8);
+    }
+}

@@ -1,0 +1,164 @@
+package io.nokv.server.versioning;
+
+import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Patch;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
+import io.nokv.server.versions.VersionHistory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The publication of a tree as the child of labelled versions. The live directory may be of any branch. The push
+ * replaces it, but only where a label holds what it had. Used once.
+ */
+final class VersionPush {
+    /** The pushes of several branches can interrupt each other. A new attempt uploads nothing twice. */
+    private static final int MAX_ATTEMPTS = 10;
+
+    /** A step before the first upload. */
+    interface Preparation {
+        void run(long bytes) throws IOException;
+    }
+
+    /** The listing of the new version, once it is published. */
+    @Nullable
+    StoredTree published;
+    private final Dataset dataset;
+    private final ComposedTree tree;
+    private final List<StoredTree> parents;
+    private final FolderRecord record;
+    private final Push.Options options;
+    private final Transfers transfers;
+    private final Map<Digest, Boolean> verified = new ConcurrentHashMap<>();
+    /** Whether to reuse the staged files. A verifying push trusts only its own. */
+    private boolean resumes;
+
+    /** @param record has the id of the patch, the identities of local entries, and a listing of the dataset */
+    VersionPush(Dataset dataset, ComposedTree tree, List<StoredTree> parents, FolderRecord record, Push.Options options,
+            Transfers transfers) {
+        this.dataset = dataset;
+        this.tree = tree;
+        this.parents = parents;
+        this.record = record;
+        this.options = options;
+        this.transfers = transfers;
+        this.resumes = !options.verify();
+    }
+
+    /**
+     * Publishes the tree. The conflicts of the report are the changes of the live directory that no label holds.
+     *
+     * @param differences the changes since the first parent
+     */
+    Report run(SortedMap<String, Report.Kind> differences, Preparation preparation) throws IOException {
+        for (int attempt = 1;; attempt++) {
+            try {
+                return attempt(differences, preparation);
+            } catch (NamespaceException e) {
+                resumes &= e.reason() != Reason.BLOB_NOT_FOUND;
+                if (!Publication.needsNewAttempt(e) || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Report attempt(SortedMap<String, Report.Kind> differences, Preparation preparation) throws IOException {
+        List<StoredTree> sources = Stream.concat(parents.stream(), tree.storedSources().stream()).distinct().toList();
+        List<Long> parentVersions = parents.stream().map(parent -> parent.version).toList();
+        if (!options.dryRun() && !parents.isEmpty()) {
+            archive(parentVersions);
+        }
+        long version = dataset.namespace().readVersion();
+        long directory = dataset.find(version);
+        transfers.listener.phase("listing " + dataset.path(), 0);
+        StoredTree live = StoredTree.list(dataset.contents(), directory, version, record);
+        live.skipSpecial();
+        Publication.keepSkipped(tree, live, dataset);
+        Map<Digest, Content> staged = resumes
+                ? KnownContents.readStaged(dataset, directory, record.patchId, _ -> true)
+                : Map.of();
+        Publication.hashCandidates(tree, Stream.concat(Stream.of(live), sources.stream()).toList(), staged, transfers);
+        SortedSet<String> lost = tree.compareWith(live, transfers);
+        lost.retainAll(options.force() ? Set.of() : unlabelledChanges(live));
+        if (!lost.isEmpty()) {
+            return new Report(0, differences, lost, 0, 0, 0);
+        }
+        tree.load(live, transfers);
+        keepPrivate(live);
+        if (options.verify()) {
+            Publication.verify(tree, live, verified, transfers);
+        }
+        PushPlan plan = new PushPlan(tree, live, record.base, transfers.listener);
+        Publication publication = new Publication(dataset, plan,
+                new KnownContents(plan, staged, options.verify() ? List.of() : sources), differences, transfers);
+        if (options.dryRun()) {
+            return publication.report();
+        }
+        preparation.run(publication.report().bytes());
+        Patch patch = publication.stage(record.patchId,
+                VersionHistory.withParents(Objects.requireNonNull(options.label()), parentVersions));
+        resumes = true;
+        long committed = publication.publish(patch);
+        published = live;
+        return publication.report().withVersion(committed);
+    }
+
+    /** Gives an entry that another branch has removed from the live directory no wider permissions than it has in the parents. */
+    private void keepPrivate(StoredTree live) throws IOException {
+        for (StoredTree parent : parents) {
+            transfers.forEach(tree.paths((path, _) -> parent.items.containsKey(path) && !live.items.containsKey(path)),
+                    path -> {
+                        int earlier = parent
+                                .withStoredAttributes(path, parent.item(path), parent.stat(path, Stat.Part.XATTRS),
+                                        transfers.listener)
+                                .mode();
+                        Item item = tree.item(path);
+                        tree.items.put(path, item.withAttributes(item.mode() & (earlier | 0700), item.mtimeNs()));
+                    });
+        }
+    }
+
+    private void archive(List<Long> versions) {
+        try {
+            dataset.history().archive(versions);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.PERMISSION_DENIED && e.reason() != Reason.XATTR_NOT_FOUND) {
+                throw e;
+            }
+            // A user may have the permission to write only a subdirectory.
+            transfers.listener.warn(WarningCode.UNKEPT_VERSION,
+                    "until the next push of another user, the history of " + dataset.path()
+                            + " depends on its labels: " + e.getMessage());
+        }
+    }
+
+    /** Returns the paths at which the live directory differs from its last label, unless it was rolled back to another one. */
+    private Set<String> unlabelledChanges(StoredTree live) throws IOException {
+        SnapshotInfo last = dataset.versions(live.directory).stream().filter(one -> one.readVersion() <= live.version)
+                .findFirst().orElse(null);
+        if (last == null) {
+            return live.items.keySet();
+        }
+        StoredTree held = parents.stream()
+                .filter(parent -> parent.version == last.readVersion()).findFirst()
+                .orElse(null);
+        Set<String> changes = live.compareWith(held == null ? dataset.list(last, record) : held, transfers);
+        return changes.isEmpty()
+                || new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty) != null
+                        ? Set.of()
+                        : changes;
+    }
+}

@@ -1,0 +1,307 @@
+package io.nokv.server.versioning;
+
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.server.project.Environment;
+import io.nokv.server.project.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A tracked folder or file with its base, which it locks. Not thread-safe.
+ *
+ * <p>Three trees take part: the version that the pointer names, the base that the folder last pushed or pulled, and the
+ * folder. A checkout changes the first, and a pull then moves the user's changes to it. A push adds those changes to
+ * the pointer's version. It writes the pointer before the base, so a crash leaves at most an unused label.
+ */
+public final class WorkingCopy implements AutoCloseable {
+    /**
+     * The surroundings of a command.
+     *
+     * @param dryRun whether to change nothing, and to take no lock
+     */
+    public record Setting(Environment environment, LocalTree.Exclusions exclusions, Transfers transfers,
+            boolean dryRun) {}
+
+    /** The user's consent to an unusual step. */
+    public interface Confirmation {
+        /** Fails unless the user agrees. */
+        void require(String fact);
+    }
+
+    /**
+     * The result of a push.
+     *
+     * @param version the one that has the folder's files; null after a conflict, or in a dry run that would publish
+     */
+    public record Pushed(Report report, @Nullable SnapshotInfo version) {}
+
+    private final TrackedPath path;
+    private final boolean isFile;
+    private final Dataset dataset;
+    private final Setting setting;
+    private final Transfers transfers;
+    private final FolderState state;
+    private final FolderRecord record;
+
+    public WorkingCopy(TrackedPath path, boolean isFile, Dataset dataset, Setting setting) throws IOException {
+        this.path = path;
+        this.isFile = isFile;
+        this.dataset = dataset;
+        this.setting = setting;
+        this.transfers = setting.transfers;
+        if (!setting.dryRun) {
+            GitSetup.defineDriver(path, setting.environment, transfers.listener);
+        }
+        this.state = FolderState.ofTracked(path, dataset, setting.dryRun, transfers.listener);
+        this.record = state.record;
+    }
+
+    /** Asks once before commands follow a symlink in place of the folder. A commit of another user may have created it. */
+    public void confirmSymlink(Confirmation confirmation) throws IOException {
+        if (!isFile && Files.isSymbolicLink(path.data())) {
+            Path accepted = path.stateDirectory().resolve("symlink");
+            Path target = Files.readSymbolicLink(path.data());
+            // Git cannot create a file with this mode.
+            if (!Files.isRegularFile(accepted, LinkOption.NOFOLLOW_LINKS) || !PrivateFiles.isPrivate(accepted)
+                    || !Files.readString(accepted).equals(target.toString())) {
+                confirmation.require(path.relative() + " is a symlink to " + target);
+                if (!setting.dryRun) {
+                    PrivateFiles.write(accepted, target.toString());
+                }
+            }
+        }
+    }
+
+    private LocalTree list() throws IOException {
+        LocalTree folder = isFile
+                ? LocalTree.list(path.directory(), path.name(), new IgnoreRules(), setting.exclusions, state,
+                        transfers.listener)
+                : LocalTree.list(path.data(), null, IgnoreRules.above(path.data(), path.root()), setting.exclusions,
+                        state,
+                        transfers.listener);
+        folder.hasExecutableBits = GitSetup.hasExecutableBits(path);
+        folder.takeExecutableBits(record.base::get);
+        state.reconcile(folder, transfers);
+        return folder;
+    }
+
+    /**
+     * Gives a folder without a base of its own that of the label which has all its files. A cache or a copy may have
+     * brought them from any version. Git may also have brought the ignore rules, which stay as local changes.
+     */
+    private void recognize(LocalTree folder, SnapshotInfo wanted) throws IOException {
+        if (!state.isForeign || folder.items.isEmpty()) {
+            return;
+        }
+        StoredTree version = dataset.list(wanted, record);
+        folder.takeExecutableBits(file -> record.base.getOrDefault(file, version.items.get(file)));
+        Predicate<String> isData = file -> folder.items.containsKey(file)
+                && !RelativePaths.hasName(file, IgnoreRules.FILE);
+        List<String> others = folder.compareWith(version, transfers).stream().filter(isData).toList();
+        StoredTree found = others.isEmpty()
+                ? version
+                : new LabelSearch(dataset, record, transfers).find(folder, others,
+                        differing -> differing.stream().noneMatch(isData));
+        if (found != null) {
+            found.hash((file, _) -> folder.items.containsKey(file), transfers);
+            NavigableMap<String, Item> base = new TreeMap<>(found.items);
+            base.keySet().retainAll(folder.items.keySet());
+            state.setBase(base, found.version, folder);
+            record.hasGaps = false;
+        }
+    }
+
+    /** Returns the user's changes as {@code local}, and those that a pull would bring as {@code remote}. */
+    public FolderStatus status(SnapshotInfo recorded) throws IOException {
+        LocalTree folder = list();
+        recognize(folder, recorded);
+        return FolderStatus.of(folder, state.list(recorded.rootInode(), recorded.readVersion(), folder), List.of(),
+                state,
+                transfers);
+    }
+
+    /** Moves the folder to a version. It keeps the user's changes, except that it restores missing files. */
+    public Report pull(SnapshotInfo version, Pull.Options options) throws IOException {
+        if (!isFile && !setting.dryRun) {
+            Pull.createFolder(path.data(), dataset, version.rootInode(), version.readVersion());
+        }
+        LocalTree folder = list();
+        if (options.policy() != Pull.Policy.MIRROR) {
+            recognize(folder, version);
+        }
+        return new Pull(folder, state, options, transfers).run(version.rootInode(), version.readVersion());
+    }
+
+    /** Moves the base of a converted folder out of it, and deletes its target. */
+    public void convert(SnapshotInfo version) throws IOException {
+        if (!isFile && Files.exists(path.data().resolve(FolderTarget.FILE), LinkOption.NOFOLLOW_LINKS)) {
+            LocalTree folder = list();
+            folder.hash((file, item) -> item.hasSizeOf(record.base.get(file)), transfers);
+            state.complete();
+            state.save(folder, state.list(version.rootInode(), version.readVersion(), folder), version.rootInode(),
+                    version.readVersion());
+            Files.delete(path.data().resolve(FolderTarget.FILE));
+        }
+    }
+
+    /** The writer of the pointer to a new version. */
+    public interface PointerUpdate {
+        void write(SnapshotInfo version) throws IOException;
+    }
+
+    /**
+     * Publishes the user's changes as a child of a version. Without changes and without {@code isLabelled}, it publishes nothing.
+     *
+     * @param parent null for the first version
+     * @param isLabelled whether the user has chosen the label
+     * @param replacement confirms a push whose differences are not known to be the user's changes
+     */
+    public Pushed push(@Nullable SnapshotInfo parent, Push.Options options, boolean isLabelled,
+            Confirmation replacement,
+            PointerUpdate pointer) throws IOException {
+        LocalTree folder = list();
+        if (!options.force()) {
+            state.requireMounted(folder);
+        }
+        folder.warnOfContents(transfers.listener);
+        StoredTree whole = parent == null
+                ? StoredTree.list(dataset.contents(), 0, 0, record)
+                : dataset.list(parent, record);
+        StoredTree visible = visiblePart(whole, folder);
+        SortedMap<String, Report.Kind> differences = Report.between(visible.items, folder.items);
+        ComposedTree tree = new ComposedTree(folder);
+        visible.skippedItems.forEach((file, item) -> tree.take(file, item, whole));
+        CommitLabel label = Objects.requireNonNull(options.label());
+        SnapshotInfo equal = isLabelled ? existing(label.name(), tree, options) : differences.isEmpty() ? parent : null;
+        if (equal != null && (isLabelled || !options.verify()
+                || Publication.verify(tree, whole, new ConcurrentHashMap<>(), transfers))) {
+            if (!setting.dryRun) {
+                finish(folder, tree, equal, dataset.list(equal, record), pointer);
+            }
+            return new Pushed(new Report(equal.readVersion(), differences, new TreeSet<>(), 0, 0, 0), equal);
+        }
+        requireOwnChanges(folder, visible, differences.keySet(), replacement);
+        VersionPush push = new VersionPush(dataset, tree, parent == null ? List.of() : List.of(whole), record, options,
+                transfers);
+        Report report = push.run(differences, bytes -> {
+            // An interrupted push must find its patch again, and should not hash its files again.
+            if (!state.isSaved() || bytes >= Push.LONG_UPLOAD_BYTES) {
+                tree.returnDigests();
+                state.save(folder, whole, whole.directory, whole.version);
+            }
+        });
+        if (push.published == null) {
+            return new Pushed(report, null);
+        }
+        SnapshotInfo version = dataset.version(label.name());
+        finish(folder, tree, version, push.published, pointer);
+        return new Pushed(report, version);
+    }
+
+    /** Returns the entries of the parent that the folder stands for. The new version keeps the others. */
+    private StoredTree visiblePart(StoredTree whole, LocalTree folder) throws IOException {
+        folder.takeExecutableBits(file -> record.base.getOrDefault(file, whole.items.get(file)));
+        folder.compareWith(whole, transfers);
+        whole.hash((file, item) -> item.hasSizeOf(record.base.get(file)), transfers);
+        StoredTree visible = whole.seenFrom(folder);
+        if (record.isPartial) {
+            visible.paths((file, _) -> !record.base.containsKey(file) && !folder.items.containsKey(file))
+                    .forEach(visible::skip);
+        }
+        visible.reportSkipped(transfers.listener);
+        Publication.keepSkipped(folder, visible, dataset);
+        return visible;
+    }
+
+    /** Returns the version that already has a label and exactly this tree, or null if the label is free. */
+    private @Nullable SnapshotInfo existing(String label, ComposedTree tree, Push.Options options) throws IOException {
+        SnapshotInfo found = dataset.versions().stream().filter(one -> one.label().equals(label)).findFirst()
+                .orElse(null);
+        StoredTree stored = found == null ? null : dataset.list(found, record);
+        if (stored != null && (!stored.compareWith(tree, transfers).isEmpty()
+                || (options.verify() && !Publication.verify(tree, stored, new ConcurrentHashMap<>(), transfers)))) {
+            throw new IOException("the label '" + label + "' already names another version of " + dataset.path()
+                    + "; choose another label");
+        }
+        return found;
+    }
+
+    /** Requires a confirmation unless the base proves that the user has made each difference from the parent. */
+    private void requireOwnChanges(LocalTree folder, StoredTree parent, Set<String> differing,
+            Confirmation replacement) {
+        if (differing.isEmpty() || parent.items.isEmpty()) {
+            return;
+        }
+        List<String> unpulled = differing.stream()
+                .filter(file -> !Item.areSame(parent.items.get(file), record.base.get(file))).toList();
+        if (Files.notExists(path.data())) {
+            replacement.require(path.relative() + " is missing");
+        } else if (state.isForeign || state.isSuperseded()) {
+            replacement
+                    .require(path.relative() + " is not the copy that was last pushed or pulled here, and differs from"
+                            + " its version at " + Report.sample(differing));
+        } else if (!unpulled.isEmpty()) {
+            replacement.require(path.relative() + " has not pulled the version that its pointer names, which changes "
+                    + Report.sample(unpulled));
+        } else if (isEmptied(folder)) {
+            replacement.require(path.relative() + " has none of the files of its version any more");
+        }
+    }
+
+    /** Returns whether the base has files, and the folder has none of them at its path or under a new name. */
+    private boolean isEmptied(LocalTree folder) {
+        Supplier<Stream<Map.Entry<String, Item>>> files = () -> record.base.entrySet().stream()
+                .filter(entry -> !Item.isDirectory(entry.getValue())
+                        && !RelativePaths.name(entry.getKey()).startsWith("."));
+        if (files.get().findAny().isEmpty()
+                || files.get().anyMatch(entry -> folder.items.containsKey(entry.getKey()))) {
+            return false;
+        }
+        Set<Long> identities = folder.items.values().stream().map(Item::identity).collect(Collectors.toSet());
+        return files.get().noneMatch(entry -> identities.contains(entry.getValue().identity()));
+    }
+
+    private void finish(LocalTree folder, ComposedTree tree, SnapshotInfo version, StoredTree listing,
+            PointerUpdate pointer)
+            throws IOException {
+        pointer.write(version);
+        tree.returnDigests();
+        state.setBase(folder.items, version.readVersion(), folder);
+        record.hasGaps &= record.isPartial;
+        state.complete();
+        state.save(folder, listing, version.rootInode(), version.readVersion());
+    }
+
+    /** Returns the message for the paths at which a live directory has changes that no label holds. It can be used after the dataset is closed. */
+    public static UnaryOperator<String> explainUnlabelled(Dataset dataset) {
+        // The last push may be of another branch, whose changes the merge must not bring along.
+        String base = dataset.versions().stream().findFirst().map(last -> " --base " + last.label()).orElse("");
+        String path = dataset.path().toString();
+        return paths -> path + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create "
+                + path + " --fixed --label LABEL, which nokv merge LABEL" + base
+                + " can add to your version, or discard them with --force";
+    }
+
+    @Override
+    public void close() throws IOException {
+        state.close();
+    }
+}

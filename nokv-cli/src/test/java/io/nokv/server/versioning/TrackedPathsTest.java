@@ -1,0 +1,297 @@
+package io.nokv.server.versioning;
+
+import static io.nokv.server.cli.UserShell.assertContains;
+import static io.nokv.server.versioning.Folders.large;
+import static io.nokv.server.versioning.Folders.read;
+import static io.nokv.server.versioning.Folders.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.server.cli.UserShell;
+import io.nokv.server.project.Environment;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The pointer beside a folder or a file names its tree, whatever happens to the data between two commands. */
+@Tag(Tier.SYSTEM)
+class TrackedPathsTest {
+    private GitTeam team;
+    private UserShell repo;
+    private Path data;
+
+    @BeforeEach
+    void createRepository(@TempDir Path top) throws IOException, InterruptedException {
+        team = new GitTeam(top);
+        repo = team.newRepository("ada");
+        data = repo.file("data");
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        team.close();
+    }
+
+    private String git(String commands) throws IOException {
+        return Git.run(repo.directory(), commands);
+    }
+
+    /** Writes a file, and commits the new version with a tag of its label. */
+    private void commit(String label, String file, String text) throws IOException {
+        write(data, file, text);
+        repo.ok((Files.exists(repo.file("data.nokv")) ? "push" : "track data") + " --label " + label);
+        git("add -A; commit -q -m " + label + "; tag " + label);
+    }
+
+    private void checkOut(String revision) throws IOException {
+        git("checkout -q " + revision);
+        repo.ok("pull");
+    }
+
+    @Test
+    void gitGetsOnlyPointersAndTheRootCoversThemAll() throws IOException {
+        commit("v1", "cat/1", "cat");
+        write(repo.directory(), "models/best [1].pt", large("one"));
+        write(repo.directory(), "models/notes", "in Git");
+        repo.run("track", "models/best [1].pt").expect(0);
+        assertEquals(
+                List.of(".gitattributes", ".gitignore", "data.nokv", "models/.gitignore", "models/best [1].pt.nokv",
+                        "models/notes", "nokv.project"),
+                git("add -A; commit -q -m both; ls-files").lines().toList());
+        assertEquals(List.of("cat"), List.of(data.toFile().list()));
+
+        write(data, "cat/2", "new");
+        write(repo.directory(), "models/best [1].pt", large("two"));
+        assertContains("local: CREATED data/cat/2 CHANGED models/best [1].pt unpulled: none",
+                repo.ok("status").out().replaceAll("\\s+", " "));
+        assertEquals(2, repo.ok("push").out().lines().count());
+        git("commit -q -a -m next");
+        repo.ok("push");
+        assertEquals("", git("status --porcelain"));
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.cd("models").ok("pull");
+        assertEquals(read(data), read(clone.file("data")));
+        assertEquals(read(repo.file("models")), read(clone.file("models")));
+        checkOut("HEAD~1");
+        assertEquals(large("one"), Files.readString(repo.file("models/best [1].pt")));
+        assertContains("cat/2", repo.cd("data/cat").ok("snapshot diff /datasets/data v1").out());
+    }
+
+    @Test
+    void anExistingDatasetIsTrackedWithALabelOfItsLiveFiles() throws IOException {
+        write(repo.file("source"), "a", "one");
+        write(repo.file("source"), "b", "two");
+        repo.ok("push source /datasets/data --label v1 --state ./state");
+        repo.ok("rm /datasets/data/b");
+        repo.fails(2, "must read a label", "track data");
+        repo.ok("track data --accept");
+        repo.ok("pull");
+        assertEquals(Map.of("a", "one"), read(data));
+        assertEquals(read(data), team.filesOf(Pointer.read(repo.file("data.nokv")).label()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPushThatIsKilledAroundItsPointerCanBeRepeated(boolean writesPointer) throws IOException {
+        commit("v1", "a", "one");
+        write(data, "b", large("two"));
+        Environment environment = new Environment(repo.directory(), repo.variables());
+        TrackedPath path = TrackedPath.of(data, environment);
+        Pointer first = Pointer.read(path.pointerFile());
+        try (MountContents contents = MountContents.open(team.server.database().namespace(), "default",
+                ContentOptions.DEFAULT)) {
+            Dataset dataset = new Dataset(contents, EntryPath.of(first.dataset()));
+            try (WorkingCopy copy = new WorkingCopy(path, false, dataset, new WorkingCopy.Setting(environment,
+                    new LocalTree.Exclusions(List.of(), true), new Transfers(1, _ -> {}), false))) {
+                assertThrows(FolderDatabase.Killed.class, () -> copy.push(first.resolve(dataset),
+                        new Push.Options(new CommitLabel("v2", "", ""), false, false, false), true, _ -> {},
+                        version -> {
+                            (writesPointer ? first.to(version) : first).write(path.pointerFile());
+                            throw new FolderDatabase.Killed();
+                        }));
+            }
+        }
+        assertContains("; 0 bytes", repo.ok("push --label v2").out());
+        assertEquals("v2", Pointer.read(path.pointerFile()).label());
+        repo.ok("pull @v1");
+        assertEquals(Map.of("a", "one"), read(data));
+    }
+
+    @Test
+    void badInputTracksNothing() throws IOException {
+        commit("v1", "cat/1", "cat");
+        repo.fails(1, "data is tracked, which includes", "track data/cat");
+        repo.fails(1, "neither missing nor the dataset", "track missing");
+        repo.fails(1, "is not inside a project", "track .");
+        repo.fails(1, "is already tracked", "track data /other");
+        repo.fails(1, "is tracked in default:/datasets/data", "push data /other --label v2");
+        repo.fails(1, "no version called v9", "pull @v9");
+        write(data, "cat/2", "new");
+        repo.fails(1, "already names another version", "push --label v1");
+        assertEquals("", git("status --porcelain"));
+        write(repo.directory(), "data.nokv", "type: folder\n");
+        repo.fails(1, "is no valid pointer", "pull");
+    }
+
+    @Test
+    void aCachedFolderOfAnotherCommitGivesWayToThePointer() throws IOException {
+        commit("v1", "a", "one");
+        write(data, "gone", "only in v1");
+        repo.ok("push --label v1b");
+        Folders.copy(data, repo.file("../cached"));
+        Files.delete(data.resolve("gone"));
+        commit("v2", "a", "two");
+        for (UserShell job : List.of(team.cloneOf(repo, "ci"), repo)) {
+            Folders.delete(job.file("data"));
+            Folders.copy(repo.file("../cached"), job.file("data"));
+            job.fails(2, "is not the copy that was last pushed or pulled", "push");
+            job.ok("pull");
+            assertEquals(Map.of("a", "two"), read(job.file("data")));
+        }
+        Folders.delete(data);
+        write(data, "a", "in no version");
+        repo.fails(1, "local changes: data/a", "pull");
+    }
+
+    @Test
+    void aMissingEmptiedOrReplacedFolderIsPushedOnlyAfterAConfirmation() throws IOException {
+        commit("v1", "part-a", "a");
+        Files.delete(data.resolve("part-a"));
+        repo.fails(2, "has none of the files", "push");
+        assertContains("1 created", repo.ok("pull").out());
+        Folders.delete(data);
+        repo.fails(2, "data is missing", "push");
+        write(data, "part-b", "b");
+        repo.fails(2, "--replace", "push");
+        repo.ok("push --replace --label v2");
+        assertEquals(Map.of("part-b", "b"), team.filesOf("v2"));
+    }
+
+    @Test
+    void aSymlinkedFolderIsRecordedAndFollowedOnlyAfterAConfirmation() throws IOException {
+        Files.createSymbolicLink(data, Files.createDirectory(repo.file("../disk")));
+        commit("v1", "a", "one");
+        commit("v2", "a", "two");
+        UserShell clone = team.cloneOf(repo, "ben");
+        Files.createSymbolicLink(clone.file("data"), Files.createDirectory(repo.file("../private")));
+        clone.fails(2, "data is a symlink to", "pull");
+        clone.ok("pull --accept");
+        assertEquals(Map.of("a", "two"), read(repo.file("../private")));
+    }
+
+    @Test
+    void aCheckoutShowsInTheStatusAndAPushWaitsForThePull() throws IOException {
+        commit("v1", "x", "one");
+        commit("v2", "x", "two");
+        git("checkout -q v1");
+        write(data, "mine", "new");
+        assertEquals("CHANGED data/x", repo.status("unpulled"));
+        assertEquals("CREATED data/mine", repo.status("local"));
+        repo.fails(2, "has not pulled the version that its pointer names", "push");
+        repo.ok("pull --only x");
+        git("checkout -q v2");
+        assertContains("keeping local changes of mine", repo.ok("pull").err());
+        assertEquals(Map.of("x", "two", "mine", "new"), read(data));
+        repo.ok("pull @v1 --only x");
+        repo.ok("push --label v3");
+        assertEquals(Map.of("x", "one", "mine", "new"), team.filesOf("v3"));
+    }
+
+    @Test
+    void unfetchedAndIgnoredPathsComeFromTheParentAndNotFromAnotherBranch() throws IOException {
+        write(data, "b/1", "one");
+        commit("v1", "a/1", "one");
+        UserShell clone = team.cloneOf(repo, "ben");
+        write(data, "run.log", "of the branch");
+        commit("other", "b/1", "of the branch");
+        write(clone.directory(), ".nokvignore", "*.log\n/data/a/secret\n");
+        clone.ok("pull --only a");
+        write(clone.file("data"), "a/2", "two");
+        write(clone.file("data"), "a/secret", "password");
+        clone.ok("push --label v2");
+        assertEquals(Map.of("a/1", "one", "a/2", "two", "b/1", "one"), team.filesOf("v2"));
+    }
+
+    @Test
+    void aPulledFileIsNewerThanWhatWasBuiltFromTheOldOne() throws IOException {
+        write(data, "a", "one");
+        Files.setLastModifiedTime(data.resolve("a"), FileTime.fromMillis(1_000));
+        repo.ok("track data --label v1");
+        commit("v2", "a", "two");
+        FileTime built = Files.getLastModifiedTime(data.resolve("a"));
+        repo.ok("pull @v1");
+        assertTrue(Files.getLastModifiedTime(data.resolve("a")).compareTo(built) > 0);
+    }
+
+    @Test
+    void aFileSystemWithoutExecutableBitsChangesNone() throws IOException {
+        write(data, "run", "script");
+        assertTrue(data.resolve("run").toFile().setExecutable(true));
+        commit("v1", "a", "one");
+        git("config core.fileMode false");
+        assertTrue(data.resolve("a").toFile().setExecutable(true));
+        assertEquals("none", repo.status("local"));
+        write(data, "b", "two");
+        assertTrue(data.resolve("b").toFile().setExecutable(true));
+        repo.ok("push --label v2");
+        assertEquals(Map.of("run", "script*", "a", "one", "b", "two"), team.filesOf("v2"));
+    }
+
+    @Test
+    void rulesThatGitHasChangedAreALocalChangeOfAClone() throws IOException {
+        write(data, ".nokvignore", "*.tmp\n");
+        commit("v1", "a", "one");
+        write(data, ".nokvignore", "*.log\n");
+        git("add -f data/.nokvignore; commit -q -m rules");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        assertEquals(read(data), read(clone.file("data")));
+    }
+
+    @Test
+    void aConvertedFolderKeepsItsChangesAndItsOldCommits() throws IOException {
+        write(data, "cat/1", "one");
+        write(data, "cat/2", "two");
+        write(repo.directory(), ".gitignore", "data/*/\n");
+        repo.ok("push data /old --label v1");
+        git("add -A; commit -q -m v1; tag v1");
+        UserShell colleague = team.cloneOf(repo, "ben");
+        colleague.cd("data").ok("pull");
+        Files.delete(data.resolve("cat/2"));
+        repo.fails(2, "last push of any branch", "track data");
+        assertFalse(Files.exists(repo.file("data.nokv")));
+        repo.ok("track data --accept");
+        assertEquals(List.of("cat"), List.of(data.toFile().list()));
+        assertContains("1 removed", repo.ok("push --label v2").out());
+        git("add -A; commit -q -m v2");
+
+        write(colleague.file("data"), "cat/1", "edited");
+        Git.run(colleague.directory(), "pull -q");
+        colleague.ok("pull");
+        assertEquals(Map.of("cat/1", "edited"), read(colleague.file("data")));
+
+        git("checkout -q v1");
+        repo.cd("data").ok("pull");
+        assertEquals(Map.of("cat/1", "one", "cat/2", "two"), read(data));
+        checkOut("main");
+        assertEquals(Map.of("cat/1", "one"), read(data));
+        assertEquals(1, repo.ok("prune").out().lines().count());
+    }
+}

@@ -1,0 +1,101 @@
+package io.nokv.fsmeta.record.history;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.record.OwnerField;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.ValueHeader;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A published snapshot; root and version are in its key.
+ *
+ * @param owner the id of the user, or {@link Principals#NO_ID}
+ * @param expiresAtMillis when it is retired automatically; 0 for never
+ * @param hasLegacyRights whether the snapshot is from format 1 or 2, and the migration of its mount has kept the POSIX rights of that format
+ * @param keepsHistory whether all later versions stay readable too, as they do for every snapshot of format 3 or earlier
+ * @param fixed null unless the snapshot is fixed
+ */
+public record SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis,
+        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed) {
+    /** The version that appends the expiry to the owner. */
+    private static final int EXPIRING = 3;
+    /** The version that has the same fields and says {@code hasLegacyRights}. Release 0.3.0 reads it as {@link #EXPIRING}. */
+    private static final int LEGACY_RIGHTS = 4;
+    /** The version of a snapshot that keeps only its own version. It appends {@code hasLegacyRights}, and needs format 4. */
+    private static final int EXACT = 5;
+    /** The version of a fixed snapshot. It appends the path, the message and the author, and needs format 5. */
+    private static final int FIXED = 6;
+    /** The version in the key of a snapshot whose real version is that of the commit which wrote the row. Needs format 6. */
+    public static final long OWN_COMMIT = 0;
+
+    public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis) {
+        this(label, createdAtMillis, owner, expiresAtMillis, false, true, null);
+    }
+
+    public SnapshotRecord(String label, long createdAtMillis, long owner) {
+        this(label, createdAtMillis, owner, 0);
+    }
+
+    public SnapshotRecord(String label, long createdAtMillis) {
+        this(label, createdAtMillis, Principals.NO_ID);
+    }
+
+    public SnapshotRecord withLegacyRights() {
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed);
+    }
+
+    public SnapshotRecord withHistory(boolean keeps) {
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed);
+    }
+
+    public byte[] encode() {
+        if (fixed != null) {
+            return ValueHeader.write(RowKind.SNAPSHOT, FIXED).varint(createdAtMillis)
+                    .bytes(label.getBytes(StandardCharsets.UTF_8)).u64(owner).varint(0).u8(0)
+                    .bytes(fixed.path().bytes())
+                    .bytes(fixed.message().getBytes(StandardCharsets.UTF_8))
+                    .bytes(fixed.author().getBytes(StandardCharsets.UTF_8)).toBytes();
+        }
+        if (expiresAtMillis != 0 || hasLegacyRights || !keepsHistory) {
+            int version = hasLegacyRights ? LEGACY_RIGHTS : EXPIRING;
+            ByteWriter out = ValueHeader.write(RowKind.SNAPSHOT, keepsHistory ? version : EXACT).varint(createdAtMillis)
+                    .bytes(label.getBytes(StandardCharsets.UTF_8)).u64(owner).varint(expiresAtMillis);
+            return (keepsHistory ? out : out.u8(hasLegacyRights ? 1 : 0)).toBytes();
+        }
+        return OwnerField.finish(OwnerField.begin(RowKind.SNAPSHOT, owner).varint(createdAtMillis)
+                .bytes(label.getBytes(StandardCharsets.UTF_8)), owner);
+    }
+
+    public static SnapshotRecord decode(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        int version = ValueHeader.read(in, RowKind.SNAPSHOT);
+        long created = in.varint();
+        String label = new String(in.bytes(), StandardCharsets.UTF_8);
+        if (version < EXPIRING) {
+            return new SnapshotRecord(label, created, OwnerField.read(in, version));
+        }
+        SnapshotRecord record = new SnapshotRecord(label, created, in.u64(), in.varint(),
+                version < EXACT ? version == LEGACY_RIGHTS : in.u8() != 0, version < EXACT,
+                version < FIXED ? null : readFixed(in));
+        ValueHeader.end(in, version, FIXED);
+        return record;
+    }
+
+    private static SnapshotInfo.Fixed readFixed(ByteReader in) {
+        try {
+            return new SnapshotInfo.Fixed(EntryPath.of(in.bytes()), new String(in.bytes(), StandardCharsets.UTF_8),
+                    new String(in.bytes(), StandardCharsets.UTF_8));
+        } catch (NamespaceException e) {
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "stored metadata is damaged: a fixed snapshot has an invalid path: " + e.getMessage(), e);
+        }
+    }
+}
