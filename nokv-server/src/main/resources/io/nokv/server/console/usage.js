@@ -34,31 +34,58 @@ export function isOfAccount(kind, value) {
   return id === undefined ? byName : `(${byName} OR ${column} = ${integer(id)}${prefix === undefined ? '' : ` AND ${kind}_name IS NULL`})`;
 }
 
-function key({ by, time, path, coverage }) {
+/** Returns the conditions for the files of each age group, with the group's name. */
+function ages({ time, coverage }) {
+  const isKnown = time === 'atime' ? [coverage.hasAccessTime()] : [];
+  const limit = (i, comparison) => (AGES[i] === undefined ? [] : [`${time} ${comparison} now() - INTERVAL '${AGES[i][0]} days'`]);
+  return AGE_NAMES.slice(0, -1).map((name, i) => [name, [...limit(i, '>'), ...limit(i - 1, '<='), ...isKnown].join(' AND ')])
+    .concat(isKnown.map((condition) => [UNKNOWN_AGE, `NOT (${condition})`]));
+}
+
+/**
+ * Returns how a view groups files. The server groups by columns, and filters by ranges, many times faster than it computes an expression for each file.
+ *
+ * `keys` are the expressions by which it groups files, each with the name of its column. `label` computes a group's name from these columns. `ranges`, if
+ * present, has the name and the condition of each group.
+ */
+function grouping(view) {
+  const { by, path } = view;
   const top = path === null || path === '/' ? '/' : `${path}/`;
   const depth = top.split('/').length - 1;
+  const ofColumns = (label, ...columns) => ({ label, keys: columns.map((column) => [column, column]) });
+  const computed = (expression) => ({ label: 'label', keys: [[expression, 'label']] });
   return {
-    ...ACCOUNTS,
-    directory: `CASE WHEN depth > ${depth} THEN ${visibleLiteral(top)} || split_part(path, '/', ${depth + 1}) ELSE '' END`,
-    extension: "coalesce(extension, '')",
-    age: `CASE\n${time === 'atime' ? `    WHEN NOT (${coverage.hasAccessTime()}) THEN '${UNKNOWN_AGE}'\n` : ''}`
-      + `${AGES.map(([days, name]) => `    WHEN ${time} > now() - INTERVAL '${days} days' THEN '${name}'\n`).join('')}    ELSE '${AGE_NAMES.at(-2)}' END`,
-  }[by];
+    name: `"${by}"`,
+    ...{
+      owner: () => ofColumns(ACCOUNTS.owner, 'owner_name', 'uid'),
+      group: () => ofColumns(ACCOUNTS.group, 'group_name', 'gid'),
+      extension: () => ofColumns("coalesce(extension, '')", 'extension'),
+      directory: () => computed(`CASE WHEN depth > ${depth} THEN ${visibleLiteral(top)} || split_part(path, '/', ${depth + 1}) ELSE '' END`),
+      age: () => ({
+        ...computed(`CASE${ages(view).map(([name, condition]) => `\n    WHEN ${condition} THEN '${name}'`).join('')} END`),
+        // A condition on the path would walk the tree once for each range.
+        ranges: view.time === 'atime' && view.coverage.hasAccessTime().includes('path') ? null : ages(view),
+      }),
+    }[by](),
+  };
 }
 
 /**
  * Returns a query for the column `files` and a measure, in which a file with several names counts once. Only those files need the slower WITHIN DISTINCT.
  *
- * @param group an expression and the name of its column; null for one total
+ * @param group a result of `grouping`; null for one total
  * @param from the clauses FROM and WHERE
  */
 export function totalsQuery(group, measure, from) {
   const { column, ofFile } = MEASURES[measure];
-  const grouping = group === null ? '' : '\nGROUP BY 1';
-  const part = (links, once) => `SELECT ${group === null ? '' : `${group.join(' AS ')},\n  `}count(*)${once} AS files${ofFile === null ? '' : `, sum(${ofFile})${once} AS ${column}`}\n`
-    + `${from} AND link_count ${links}${grouping}`;
-  return `SELECT ${group === null ? '' : `${group[1]}, `}sum(files) AS files${ofFile === null ? '' : `, sum(${column}) AS ${column}`} FROM (\n`
-    + `${`${part('<= 1', '')}\nUNION ALL\n${part('> 1', ' WITHIN DISTINCT (inode)')}`.replace(/^/gm, '  ')}\n) parts${grouping}`;
+  const keys = group?.keys ?? [];
+  const sums = (once) => `count(*)${once} AS files${ofFile === null ? '' : `, sum(${ofFile})${once} AS ${column}`}\n${from}`;
+  const part = (links, once) => `SELECT ${keys.map(([key, name]) => `${key === name ? key : `${key} AS ${name}`}, `).join('')}${sums(once)} AND link_count ${links}`
+    + (group === null ? '' : `\nGROUP BY ${keys.map((_, i) => i + 1).join(', ')}`);
+  const singles = group?.ranges?.map(([name, condition]) => `SELECT '${name}' AS label, ${sums('')} AND link_count <= 1 AND ${condition}\nHAVING count(*) > 0`);
+  const parts = [...singles ?? [part('<= 1', '')], part('> 1', ' WITHIN DISTINCT (inode)')];
+  return `SELECT ${group === null ? '' : `${group.label} AS ${group.name}, `}sum(files) AS files${ofFile === null ? '' : `, sum(${column}) AS ${column}`} FROM (\n`
+    + `${parts.join('\nUNION ALL\n').replace(/^/gm, '  ')}\n) parts${group === null ? '' : '\nGROUP BY 1'}`;
 }
 
 /** Returns the query for the groups of a view at a version, or at the latest one for null. Its columns are the grouping, `files` and the measure. */
@@ -68,7 +95,7 @@ function groups(view, version) {
     return `SELECT path AS directory, files${ofFile === null ? '' : `, ${column}`}\n`
       + `FROM DU(${visibleLiteral(view.path)}, 1${version === null ? '' : `, snapshot => ${integer(version)}`})`;
   }
-  return totalsQuery([key(view), `"${view.by}"`], view.measure, `FROM files${version === null ? '' : ` FOR VERSION AS OF ${integer(version)}`}\n`
+  return totalsQuery(grouping(view), view.measure, `FROM files${version === null ? '' : ` FOR VERSION AS OF ${integer(version)}`}\n`
     + `WHERE type <> 'DIRECTORY'${view.path === null || view.path === '/' ? '' : ` AND starts_with(path, ${visibleLiteral(`${view.path}/`)})`}`
     + view.only.map(([kind, value]) => `\n  AND ${isOfAccount(kind, value)}`).join(''));
 }

@@ -3,13 +3,16 @@ package io.nokv.server.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Delays;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -28,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleBenchmarkTest {
     private static final int FILES = Integer.getInteger("nokv.entries", 1_000_000);
     private static final int REPEATS = 3;
+    /** Longer than the pause before the server fills its column cache. */
+    private static final Duration IDLE = Duration.ofSeconds(3);
     private static final List<String> USERS = List.of("admin", "ada");
     private static final List<String> EXTENSIONS = List.of("jpg", "json", "parquet", "log", "wav", "txt", "tar");
     private static final String ALL = String.format(Locale.ROOT, "%,d files", FILES);
@@ -107,6 +112,18 @@ class ConsoleBenchmarkTest {
         return millis;
     }
 
+    /** Waits until the server's background work after the load has ended, which includes the fill of the column cache. Returns the seconds that it took. */
+    private static long awaitIdle(ChildProcess server) {
+        ProcessHandle process = ProcessHandle.of(server.pid()).orElseThrow();
+        long start = System.nanoTime();
+        Await.until("the server to become idle", () -> {
+            Duration before = process.info().totalCpuDuration().orElseThrow();
+            Delays.hold(IDLE);
+            return process.info().totalCpuDuration().orElseThrow().minus(before).compareTo(IDLE.dividedBy(10)) < 0;
+        });
+        return Duration.ofNanos(System.nanoTime() - start).minus(IDLE).toSeconds();
+    }
+
     @Test
     void everyPageShowsAMillionEntries() throws Exception {
         Path list = directory.resolve("list.csv");
@@ -115,6 +132,7 @@ class ConsoleBenchmarkTest {
                 directory.resolve("data").toString(), "--project-defaults", "--jdbc-port", "0", "--grpc-port", "0",
                 "--http-port", "0", "--postgres-port", "0"), directory.resolve("server.log"))) {
             CapturedRun.of("load", list.toString(), "--path", "/data", "--addr", server.address("grpc")).expect(0);
+            System.out.println("The server was busy for " + awaitIdle(server) + " s after the load.");
             new ConsoleRequests(server.address("http"), null).write("CREATE USER admin SUPERUSER PASSWORD 'p'");
             String snapshot = new ConsoleRequests(server.address("http"), "admin:p").write("""
                     SELECT read_version FROM SNAPSHOT_SUBTREE('/data', label => 'auto-2026-06-01-0000');
