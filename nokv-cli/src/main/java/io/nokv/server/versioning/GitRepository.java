@@ -55,24 +55,27 @@ record GitRepository(Path workTree, Path directory) {
         return Files.isReadable(config) && text(config).lines().anyMatch(line -> line.strip().matches(pattern));
     }
 
+    /** Adds a pattern to {@code info/exclude}. Returns false if the file already has it. */
+    boolean addExclusion(String pattern) throws IOException {
+        Path info = commonDirectory().resolve("info");
+        Path file = info.resolve("exclude");
+        if (!Files.notExists(file) && text(file).lines().anyMatch(pattern::equals)) {
+            return false;
+        }
+        Files.createDirectories(info);
+        Files.writeString(file, "\n" + pattern + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND,
+                LinkOption.NOFOLLOW_LINKS);
+        return true;
+    }
+
     /** Keeps state files out of the repository around one of them, if there is any. It changes no file that Git tracks. */
     static void exclude(Path state, Transfers.Listener listener) {
         try {
             GitRepository git = around(state.resolveSibling("."));
-            if (git == null) {
-                return;
-            }
-            Path info = git.commonDirectory().resolve("info");
-            Path file = info.resolve("exclude");
-            if (Files.notExists(file) || text(file).lines().noneMatch(EXCLUDED::equals)) {
-                Files.createDirectories(info);
-                Files.writeString(file, "\n" + EXCLUDED + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND,
-                        LinkOption.NOFOLLOW_LINKS);
-                if (Files.exists(state) && tracks(state)) {
-                    listener.warn(WarningCode.GIT_SETUP,
-                            "Git tracks " + state + ", which is valid only in one copy of the folder;"
-                                    + " remove it with git rm --cached");
-                }
+            if (git != null && git.addExclusion(EXCLUDED) && Files.exists(state) && tracks(state)) {
+                listener.warn(WarningCode.GIT_SETUP,
+                        "Git tracks " + state + ", which is valid only in one copy of the folder;"
+                                + " remove it with git rm --cached");
             }
         } catch (IOException e) {
             listener.warn(WarningCode.GIT_SETUP,

@@ -23,9 +23,9 @@ public final class GitSetup {
     /** Writes the ignore rule and the attribute, and warns of whatever still keeps Git from recording only the pointer. */
     public static void track(TrackedPath path, Environment environment, Transfers.Listener listener)
             throws IOException {
-        // Without a trailing slash, the rule also matches a symlink.
-        addLine(path.directory().resolve(".gitignore"), "/" + path.name().replaceAll("[\\\\*?\\[ ]", "\\\\$0"));
+        addLine(path.directory().resolve(".gitignore"), ignoreRule(path.name()));
         addLine(path.root().resolve(ATTRIBUTES), ATTRIBUTE);
+        exclude(path, listener);
         if (GitRepository.around(path.directory()) == null) {
             return;
         }
@@ -43,6 +43,28 @@ public final class GitSetup {
             }
         } catch (IOException e) {
             listener.warn(WarningCode.INCOMPLETE_CHECK, "cannot check what Git tracks: " + e.getMessage());
+        }
+    }
+
+    /** Returns the pattern for exactly one relative path. It has no trailing slash, so that it also matches a symlink. */
+    private static String ignoreRule(String path) {
+        return "/" + path.replaceAll("[\\\\*?\\[ ]", "\\\\$0").replaceAll("[\r\n]", "?");
+    }
+
+    /**
+     * Makes the repository around a path ignore the data on every branch. A checkout leaves the data in place, but can
+     * remove its rule from {@code .gitignore}.
+     */
+    static void exclude(TrackedPath path, Transfers.Listener listener) {
+        try {
+            GitRepository repository = GitRepository.around(path.directory());
+            if (repository != null) {
+                repository.addExclusion(ignoreRule(repository.workTree()
+                        .relativize(path.directory().toRealPath().resolve(path.name())).toString()));
+            }
+        } catch (IOException e) {
+            listener.warn(WarningCode.GIT_SETUP, "cannot make Git ignore " + path.relative() + " on all branches ("
+                    + e.getMessage() + "); add it to .git/info/exclude");
         }
     }
 

@@ -69,6 +69,7 @@ public final class WorkingCopy implements AutoCloseable {
         this.transfers = setting.transfers;
         if (!setting.dryRun) {
             GitSetup.defineDriver(path, setting.environment, transfers.listener);
+            GitSetup.exclude(path, transfers.listener);
         }
         this.state = FolderState.ofTracked(path, dataset, setting.dryRun, transfers.listener);
         this.record = state.record;

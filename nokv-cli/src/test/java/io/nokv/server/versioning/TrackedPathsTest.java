@@ -95,6 +95,22 @@ class TrackedPathsTest {
     }
 
     @Test
+    void gitIgnoresTheDataOnABranchWithoutItsPointerAndAfterARename() throws IOException {
+        git("add -A; commit -q -m code; branch older");
+        commit("v1", "a", "private");
+        git("checkout -q older");
+        assertEquals("", git("status --porcelain"));
+        git("checkout -q main");
+        Files.createDirectory(repo.file("sets [1]"));
+        Files.move(repo.file("data.nokv"), repo.file("sets [1]/images.nokv"));
+        git("add -A; commit -q -m rename");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        assertEquals(Map.of("a", "private"), read(clone.file("sets [1]/images")));
+        assertEquals("", Git.run(clone.directory(), "status --porcelain"));
+    }
+
+    @Test
     void anExistingDatasetIsTrackedWithALabelOfItsLiveFiles() throws IOException {
         write(repo.file("source"), "a", "one");
         write(repo.file("source"), "b", "two");
