@@ -85,11 +85,11 @@ public record TrackedPath(Path root, Path data) {
                     String name = entry.getFileName().toString();
                     if (isPointerName(name) && !Files.isDirectory(entry)) {
                         found.add(of(entry, environment));
-                    } else if (!name.startsWith(".") && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                    } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && obstacle(entry, device) == null
                             && Files.isReadable(entry) && !isWorkTree(entry)
                             && !(Project.isMarked(top) && Project.isMarked(entry))
                             && Files.notExists(entry.resolveSibling(name + Pointer.SUFFIX))
-                            && device.equals(Files.getAttribute(entry, "unix:dev")) && !LocalTree.hasOwnData(entry)) {
+                            && !LocalTree.hasOwnData(entry)) {
                         directories.push(entry);
                     }
                 }
@@ -97,6 +97,32 @@ public record TrackedPath(Path root, Path data) {
         }
         found.sort(Comparator.comparing(TrackedPath::data));
         return found;
+    }
+
+    /** Returns the reason why a search on a device skips a directory, or null. */
+    private static @Nullable String obstacle(Path directory, Object device) throws IOException {
+        if (directory.getFileName().toString().startsWith(".")) {
+            return "hidden";
+        } else if (Files.isSymbolicLink(directory)) {
+            return "a symlink";
+        }
+        return Files.exists(directory) && !device.equals(Files.getAttribute(directory, "unix:dev"))
+                ? "another file system"
+                : null;
+    }
+
+    /** Fails if {@link #findAll} would miss the pointer. Git cannot record one below a symlink either. */
+    public void requireSearchable() throws IOException {
+        Object device = Files.getAttribute(root, "unix:dev");
+        for (Path at = root; !at.equals(directory());) {
+            at = at.resolve(data.getName(at.getNameCount()));
+            String obstacle = obstacle(at, device);
+            if (obstacle != null) {
+                throw new IOException(relative() + " is below " + root.relativize(at) + ", which is " + obstacle
+                        + ", so a push or pull of all paths would miss its pointer;"
+                        + " move it, or track a symlink to its folder from an ordinary directory");
+            }
+        }
     }
 
     public Path pointerFile() {

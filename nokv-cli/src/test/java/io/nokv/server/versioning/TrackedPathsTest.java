@@ -167,6 +167,16 @@ class TrackedPathsTest {
     }
 
     @Test
+    void noPointerIsWrittenWhereABareCommandWouldMissIt() throws IOException {
+        Files.createSymbolicLink(data, Files.createDirectory(repo.file("../disk")));
+        write(data, "raw/a", "one");
+        write(repo.directory(), ".hidden/sets/raw/a", "one");
+        repo.fails(1, "below data, which is a symlink", "track data/raw");
+        repo.fails(1, "below .hidden, which is hidden", "track .hidden/sets/raw");
+        repo.ok("track data");
+    }
+
+    @Test
     void aCachedFolderOfAnotherCommitGivesWayToThePointer() throws IOException {
         commit("v1", "a", "one");
         write(data, "gone", "only in v1");

@@ -128,6 +128,7 @@ public final class TrackCommand implements Callable<Integer> {
                 && !Files.isRegularFile(path.data(), LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(path.relative() + " is neither a folder nor a regular file");
         }
+        path.requireSearchable();
         return path;
     }
 
