@@ -151,6 +151,15 @@ class TrackedPathsTest {
     }
 
     @Test
+    void aDefaultNameDoesNotJoinLocalFilesWithAnotherDataset() throws IOException {
+        commit("v1", "train", "one");
+        write(repo.directory(), "validation/data/test", "two");
+        repo.fails(1, "/datasets/data exists already", "track validation/data --accept");
+        assertFalse(Files.exists(repo.file("validation/data.nokv")));
+        repo.ok("track validation/data /datasets/validation");
+    }
+
+    @Test
     void badInputTracksNothing() throws IOException {
         commit("v1", "cat/1", "cat");
         repo.fails(1, "data is tracked, which includes", "track data/cat");

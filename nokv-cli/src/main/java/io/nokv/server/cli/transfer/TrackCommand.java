@@ -148,6 +148,11 @@ public final class TrackCommand implements Callable<Integer> {
         boolean isConverted = target != null && target.mount().equals(unversioned.mount())
                 && FolderCommand.parse(target.dataset()).equals(directory);
         if (isConverted || !dataset.isEmpty() || !dataset.versions().isEmpty()) {
+            if (named == null && !isConverted && Files.exists(path.data())) {
+                // Many unrelated folders are called data. A pull would mix the files of both.
+                throw new IOException(directory + " exists already, and may have other data than " + path.relative()
+                        + "; name a new dataset, or this one to share its versions: nokv track " + local + " DATASET");
+            }
             Pointer pointer = unversioned.to(existingVersion(dataset, isConverted ? target : null, first));
             Files.createDirectories(path.directory());
             pointer.write(path.pointerFile());
