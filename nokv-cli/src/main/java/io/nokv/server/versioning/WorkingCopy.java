@@ -199,7 +199,9 @@ public final class WorkingCopy implements AutoCloseable {
             }
             return new Pushed(new Report(equal.readVersion(), differences, new TreeSet<>(), 0, 0, 0), equal);
         }
-        requireOwnChanges(folder, visible, differences.keySet(), replacement);
+        if (parent != null && !differences.isEmpty()) {
+            requireOwnChanges(folder, visible, differences.keySet(), replacement);
+        }
         VersionPush push = new VersionPush(dataset, tree, parent == null ? List.of() : List.of(whole), record, options,
                 transfers);
         Report report = push.run(differences, bytes -> {
@@ -248,9 +250,6 @@ public final class WorkingCopy implements AutoCloseable {
     /** Requires a confirmation unless the base proves that the user has made each difference from the parent. */
     private void requireOwnChanges(LocalTree folder, StoredTree parent, Set<String> differing,
             Confirmation replacement) {
-        if (differing.isEmpty() || parent.items.isEmpty()) {
-            return;
-        }
         List<String> unpulled = differing.stream()
                 .filter(file -> !Item.areSame(parent.items.get(file), record.base.get(file))).toList();
         if (Files.notExists(path.data())) {

@@ -250,6 +250,19 @@ class TrackedPathsTest {
     }
 
     @Test
+    void anEmptyVersionGetsOnlyTheUsersChanges() throws IOException {
+        Files.createDirectory(data);
+        repo.ok("track data --label empty");
+        git("add -A; commit -q -m empty; checkout -q -b experiment");
+        commit("experiment", "exp", "unmerged");
+        git("checkout -q main");
+        repo.fails(2, "has not pulled the version that its pointer names", "push");
+        UserShell clone = team.cloneOf(repo, "ben");
+        write(clone.file("data"), "secret", "was here before the pointer");
+        clone.fails(2, "is not the copy that was last pushed or pulled", "push");
+    }
+
+    @Test
     void unfetchedAndIgnoredPathsComeFromTheParentAndNotFromAnotherBranch() throws IOException {
         write(data, "b/1", "one");
         commit("v1", "a/1", "one");
