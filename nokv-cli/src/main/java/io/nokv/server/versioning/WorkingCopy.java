@@ -141,7 +141,9 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Moves the folder to a version. It keeps the user's changes, except that it restores missing files. */
     public Report pull(SnapshotInfo version, Pull.Options options) throws IOException {
-        if (!isFile && !setting.dryRun) {
+        if (isFile) {
+            requireFile(version);
+        } else if (!setting.dryRun) {
             Pull.createFolder(path.data(), dataset, version.rootInode(), version.readVersion());
         }
         LocalTree folder = list();
@@ -149,6 +151,16 @@ public final class WorkingCopy implements AutoCloseable {
             recognize(folder, version);
         }
         return new Pull(folder, state, options, transfers).run(version.rootInode(), version.readVersion());
+    }
+
+    /** Fails if a version has only other entries than the tracked file, as after a rename of the pointer. */
+    private void requireFile(SnapshotInfo version) throws IOException {
+        Set<String> stored = dataset.list(version, record).items.keySet();
+        if (!stored.isEmpty() && !stored.contains(path.name())) {
+            throw new IOException(dataset.path() + "@" + version.label() + " has no file " + path.name() + ", only "
+                    + Report.sample(stored) + "; give the pointer its former name, or publish the file with nokv push "
+                    + path.relative() + " --replace from a copy that has it");
+        }
     }
 
     /** Moves the base of a converted folder out of it, and deletes its target. */

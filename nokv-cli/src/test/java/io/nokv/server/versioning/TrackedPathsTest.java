@@ -278,6 +278,21 @@ class TrackedPathsTest {
     }
 
     @Test
+    void aPullFailsIfTheVersionHasTheFileUnderAnotherName() throws IOException {
+        write(repo.directory(), "model.pt", large("weights"));
+        repo.ok("track model.pt --label v1");
+        git("add -A; mv model.pt.nokv best.pt.nokv; commit -q -m rename");
+        Files.move(repo.file("model.pt"), repo.file("best.pt"));
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.fails(1, "has no file best.pt, only model.pt", "pull");
+        assertContains("; 0 bytes", repo.ok("push --replace").out());
+        git("commit -q -a -m push");
+        Git.run(clone.directory(), "pull -q");
+        clone.ok("pull");
+        assertEquals(large("weights"), Files.readString(clone.file("best.pt")));
+    }
+
+    @Test
     void aPulledFileIsNewerThanWhatWasBuiltFromTheOldOne() throws IOException {
         write(data, "a", "one");
         Files.setLastModifiedTime(data.resolve("a"), FileTime.fromMillis(1_000));
