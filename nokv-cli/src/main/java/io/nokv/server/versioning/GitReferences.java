@@ -23,6 +23,7 @@ public final class GitReferences {
     private static final List<String> UNFINISHED = List.of("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
             "REBASE_HEAD");
     private static final Pattern VERSION = Pattern.compile("^version: ?(\\d{1,19})\\s*$", Pattern.MULTILINE);
+    private static final Pattern REFSPEC = Pattern.compile("remote\\.(.+)\\.fetch\n(.*)");
     private static final Pattern CHANGE = Pattern.compile(":\\d+ 100\\d+ \\w+ (\\w+) \\w+");
 
     /** A directory of a mount. */
@@ -35,7 +36,7 @@ public final class GitReferences {
             Comparator.comparing(Place::mount).thenComparing(Place::dataset));
     private final Set<String> blobs = new TreeSet<>();
 
-    /** Reads the repository around a directory. It fails for a shallow clone, which lacks commits. */
+    /** Reads the repository around a directory. It fails for a shallow or single-branch clone, which lacks commits. */
     public GitReferences(Environment environment) throws IOException {
         GitCommand git = new GitCommand(
                 Path.of(new GitCommand(environment.directory(), environment).run("rev-parse", "--show-toplevel")
@@ -45,6 +46,7 @@ public final class GitReferences {
             throw new IOException(
                     "this is a shallow clone, which lacks the pointers of older commits; run git fetch --unshallow");
         }
+        requireAllBranches(git);
         // Only the newest stash is a reference.
         StringBuilder tips = new StringBuilder(git.run("stash", "list", "--format=%H"));
         for (String line : git.run("worktree", "list", "--porcelain").split("\n\n", -1)) {
@@ -65,6 +67,21 @@ public final class GitReferences {
         Stream.of(changes.split("\0", -1)).map(CHANGE::matcher).filter(Matcher::matches)
                 .forEach(change -> blobs.add(change.group(1)));
         readBlobs(git);
+    }
+
+    /** Fails if a remote is set up to fetch only some branches. A formerly shallow clone keeps that setting. */
+    private static void requireAllBranches(GitCommand git) throws IOException {
+        Map<String, Boolean> fetchesAll = new TreeMap<>();
+        git.records("config", "--list", "-z").stream().map(REFSPEC::matcher).filter(Matcher::matches)
+                .forEach(refspec -> fetchesAll.merge(refspec.group(1),
+                        refspec.group(2).matches("\\+?refs/(heads/)?\\*:.+"), Boolean::logicalOr));
+        for (Map.Entry<String, Boolean> remote : fetchesAll.entrySet()) {
+            if (!remote.getValue()) {
+                throw new IOException("this clone fetches only some branches of " + remote.getKey()
+                        + ", so it lacks the pointers of the others; run git remote set-branches " + remote.getKey()
+                        + " '*' and git fetch " + remote.getKey());
+            }
+        }
     }
 
     private static List<String> withPaths(String... arguments) {

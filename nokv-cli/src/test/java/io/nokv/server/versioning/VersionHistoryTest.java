@@ -260,6 +260,21 @@ class VersionHistoryTest {
     }
 
     @Test
+    void pruneRejectsACloneThatFetchesOnlySomeBranches() throws IOException {
+        commit("v1", "a", "one");
+        git("checkout -q -b topic");
+        commit("side", "b", "two");
+        checkOut("main");
+        commit("v2", "c", "three");
+        Git.run(repo.file(".."), "clone -q --depth 1 file://" + repo.directory() + " shallow");
+        UserShell clone = repo.cd("../shallow");
+        Git.run(clone.directory(), "fetch -q --unshallow");
+        clone.fails(1, "only some branches of origin", "prune --retire side");
+        Git.run(clone.directory(), "remote set-branches origin *; fetch -q origin");
+        clone.fails(1, "side is needed", "prune --retire side");
+    }
+
+    @Test
     void pruneKeepsWhatGitOrAMergeNeeds() throws IOException {
         commit("v1", "a", "one");
         for (String label : List.of("tried", "fork", "stashed", "stashed-later", "staged", "elsewhere", "dropped",
