@@ -22,10 +22,11 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
     /**
      * The options of a merge.
      *
+     * @param isLabelled whether the user has chosen the label, which is then created even if one side is the result
      * @param winner null if a conflict prevents the merge
      * @param force whether to discard the changes of the live directory that no label holds
      */
-    public record Options(CommitLabel label, @Nullable Side winner, boolean force) {}
+    public record Options(CommitLabel label, boolean isLabelled, @Nullable Side winner, boolean force) {}
 
     /** Merges two versions from their common ancestor in the history. */
     public SnapshotInfo fromHistory(SnapshotInfo ours, SnapshotInfo theirs, Options options) throws IOException {
@@ -40,11 +41,17 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
      */
     public SnapshotInfo from(@Nullable SnapshotInfo base, SnapshotInfo ours, SnapshotInfo theirs, Options options)
             throws IOException {
-        if (ours.equals(theirs) || theirs.equals(base)) {
-            return ours;
-        } else if (ours.equals(base)) {
-            return theirs;
+        SnapshotInfo result = ours.equals(theirs) || theirs.equals(base) ? ours : ours.equals(base) ? theirs : null;
+        if (result == null) {
+            return publish(base, ours, theirs, options);
         }
+        return options.isLabelled && !result.label().equals(options.label.name())
+                ? publish(result, result, result, options)
+                : result;
+    }
+
+    private SnapshotInfo publish(@Nullable SnapshotInfo base, SnapshotInfo ours, SnapshotInfo theirs, Options options)
+            throws IOException {
         transfers.listener.phase("listing " + dataset.path(), 0);
         StoredTree target = hashed(ours, new FolderRecord());
         FolderRecord known = FolderRecord.ofListing(target);
@@ -61,8 +68,8 @@ public record VersionMerge(Dataset dataset, Transfers transfers) {
         ComposedTree tree = new ComposedTree(target);
         merge.taken.forEach(path -> tree.take(path, source.items.get(path), source));
         Report report = new VersionPush(dataset, tree,
-                containsAllOf(base, ours, theirs) ? List.of(target, source) : List.of(target), known,
-                new Push.Options(options.label, options.force, false, false), transfers)
+                !ours.equals(theirs) && containsAllOf(base, ours, theirs) ? List.of(target, source) : List.of(target),
+                known, new Push.Options(options.label, options.force, false, false), transfers)
                 .run(Report.between(target.items, tree.items), _ -> {});
         if (!report.conflicts().isEmpty()) {
             throw new IOException(

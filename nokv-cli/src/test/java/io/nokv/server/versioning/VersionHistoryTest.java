@@ -128,6 +128,19 @@ class VersionHistoryTest {
     }
 
     @Test
+    void aMergeCreatesItsLabelAlsoIfOneSideHasAllChanges() throws IOException {
+        commit("v1", "a", "one");
+        commit("side", "b", "two");
+        repo.ok("pull @v1");
+        repo.ok("merge side --label release");
+        repo.ok("merge v1 --label again");
+        repo.ok("merge side");
+        assertEquals(Map.of("a", "one", "b", "two"), team.filesOf("release"));
+        assertEquals(Map.of("v1", "[] kept", "side", "[v1] kept", "release", "[side] kept", "again",
+                "[release] current"), log(repo));
+    }
+
+    @Test
     void aMergeRecreatesAPrivateDirectoryAsPrivate() throws IOException {
         commit("v1", "a", "one");
         Files.createDirectory(data.resolve("private"), FolderWriter.permissions(0700));

@@ -162,7 +162,8 @@ public final class MergeCommand implements Callable<Integer> {
         VersionMerge merge = new VersionMerge(dataset, new Transfers(TrackedSession.DEFAULT_THREADS, progress));
         SnapshotInfo ours = pointer.resolve(dataset);
         VersionMerge.Options options = new VersionMerge.Options(
-                TrackedSession.label(label, "Merge " + theirs.label() + " into " + ours.label()), winner, force);
+                TrackedSession.label(label, "Merge " + theirs.label() + " into " + ours.label()), label != null,
+                winner, force);
         SnapshotInfo from = base != null ? dataset.version(base) : ancestor == null ? null : ancestor.resolve(dataset);
         SnapshotInfo merged;
         try (TransferProgress.Display _ = progress.show()) {
