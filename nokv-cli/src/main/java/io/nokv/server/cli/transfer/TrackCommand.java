@@ -2,6 +2,8 @@ package io.nokv.server.cli.transfer;
 
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
 import io.nokv.server.cli.support.CommandFailure;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -173,6 +176,13 @@ public final class TrackCommand implements Callable<Integer> {
                 throw new IOException("another user has just created " + directory + "; run the command again");
             }
             terminal.out().println(FolderCommand.summary("pushed", directory.toString(), first.name(), report, false));
+        } catch (NamespaceException e) {
+            // A directory for which the user has no grant appears to be missing.
+            if (!Set.of(Reason.NOT_FOUND, Reason.NOT_PERMITTED, Reason.PERMISSION_DENIED).contains(e.reason())) {
+                throw e;
+            }
+            throw new IOException("cannot write the dataset " + directory + " (" + e.getMessage()
+                    + "); name one in a directory that you may write: nokv track " + local + " DATASET", e);
         }
         return Pointer.read(path.pointerFile());
     }

@@ -60,6 +60,8 @@ final class TrackingGuideTest {
             String again = job.run("rm -rf vision .config\n" + jobScript);
             assertContains("; 0 bytes transferred\n{'day': 205, 'night': 25}", again);
             assertEquals("", team.ada().run("cd vision; git status --porcelain"));
+            assertContains("name one in a directory that you may write",
+                    team.ada().attempt("cd vision; mkdir more; nokv track more").err());
         }
     }
 }
