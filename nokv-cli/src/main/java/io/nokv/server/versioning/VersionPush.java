@@ -1,6 +1,7 @@
 package io.nokv.server.versioning;
 
 import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -155,10 +156,41 @@ final class VersionPush {
         StoredTree held = parents.stream()
                 .filter(parent -> parent.version == last.readVersion()).findFirst()
                 .orElse(null);
-        Set<String> changes = live.compareWith(held == null ? dataset.list(last, record) : held, transfers);
-        return changes.isEmpty()
-                || new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty) != null
-                        ? Set.of()
-                        : changes;
+        held = held == null ? dataset.list(last, record) : held;
+        Set<String> changes = live.compareWith(held, transfers);
+        StoredTree equal = changes.isEmpty()
+                ? held
+                : new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty);
+        Set<String> unlabelled = changedAttributes(live, equal == null ? held : equal);
+        unlabelled.addAll(equal == null ? changes : Set.of());
+        return unlabelled;
+    }
+
+    /**
+     * Returns the entries of other branches whose mode, owner or extended attributes differ from those in a label. The
+     * push removes them from the live directory, although the user has not deleted them.
+     */
+    private Set<String> changedAttributes(StoredTree live, StoredTree label) throws IOException {
+        Set<String> changed = ConcurrentHashMap.newKeySet();
+        transfers.forEach(live.paths((path, item) -> label.items.containsKey(path) && lacks(tree, path, item)
+                && parents.stream().allMatch(parent -> lacks(parent, path, item))), path -> {
+                    Stat now = live.stat(path, Stat.Part.XATTRS);
+                    if (now.entry().attributes().version() > label.version
+                            && !hasSameAttributes(now, label.stat(path, Stat.Part.XATTRS))) {
+                        changed.add(path);
+                    }
+                });
+        return changed;
+    }
+
+    private static boolean lacks(FileTree files, String path, Item item) {
+        Item found = files.items.get(path);
+        return found == null || found.type() != item.type();
+    }
+
+    private static boolean hasSameAttributes(Stat now, Stat then) {
+        Attributes a = now.entry().attributes();
+        Attributes b = then.entry().attributes();
+        return a.mode() == b.mode() && a.uid() == b.uid() && a.gid() == b.gid() && now.xattrs().equals(then.xattrs());
     }
 }

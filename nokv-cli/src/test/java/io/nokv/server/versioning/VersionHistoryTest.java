@@ -14,9 +14,11 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.cli.UserShell;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -171,6 +173,23 @@ class VersionHistoryTest {
         write(data, "e", "five");
         repo.ok("push --force --label v5");
         assertEquals(read(data), team.filesOf("v5"));
+    }
+
+    @Test
+    void aPushKeepsTheUnlabelledAttributesOfAnotherBranchsEntries() throws IOException {
+        commit("v1", "a", "one");
+        write(data, "untouched", "three");
+        commit("side", "pii/b", "two");
+        Namespace namespace = team.server.database().namespace();
+        long file = namespace.stat("default", EntryPath.of("/datasets/data/pii/b"), 0).entry().inode();
+        namespace.apply(new Mutation.SetXattr("default", file, XattrName.of("user.class"), "cat".getBytes(UTF_8),
+                Mutation.XattrMode.ANY), null);
+        repo.ok("chmod 700 /datasets/data/pii");
+        repo.ok("pull @v1");
+        write(data, "c", "four");
+        repo.fails(1, "no label holds: data/pii, data/pii/b;", "push");
+        repo.ok("snapshot create /datasets/data --fixed --label direct");
+        repo.ok("push");
     }
 
     @Test
