@@ -6,6 +6,7 @@ import io.nokv.server.project.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,9 @@ import java.util.stream.Stream;
 public final class GitReferences {
     private static final List<String> PATHS = List.of("--", "*" + Pointer.SUFFIX, "*" + FolderTarget.FILE);
     private static final List<String> UNFINISHED = List.of("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
-            "REBASE_HEAD");
+            "REBASE_HEAD", "MERGE_AUTOSTASH");
+    /** The files in which a stopped rebase names its stash. They are no references. */
+    private static final List<String> AUTOSTASHES = List.of("rebase-merge/autostash", "rebase-apply/autostash");
     private static final Pattern VERSION = Pattern.compile("^version: ?(\\d{1,19})\\s*$", Pattern.MULTILINE);
     private static final Pattern REFSPEC = Pattern.compile("remote\\.(.+)\\.fetch\n(.*)");
     private static final Pattern CHANGE = Pattern.compile(":\\d+ 100\\d+ \\w+ (\\w+) \\w+");
@@ -102,8 +105,16 @@ public final class GitReferences {
                 add(new String(Files.readAllBytes(file), UTF_8));
             }
         }
-        return git.run(Stream.concat(Stream.of("rev-list", "--no-walk", "--ignore-missing"),
-                Stream.concat(UNFINISHED.stream(), Stream.of("--"))).toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(List.of("rev-list", "--no-walk", "--ignore-missing"));
+        arguments.addAll(UNFINISHED);
+        for (String name : AUTOSTASHES) {
+            Path file = git.directory().resolve(git.run("rev-parse", "--git-path", name).stripTrailing());
+            if (Files.exists(file)) {
+                arguments.add(Files.readString(file).strip());
+            }
+        }
+        arguments.add("--");
+        return git.run(arguments.toArray(String[]::new));
     }
 
     private void readBlobs(GitCommand git) throws IOException {

@@ -307,6 +307,24 @@ class VersionHistoryTest {
     }
 
     @Test
+    void pruneKeepsThePointerThatAStoppedRebaseOrMergeHasStashed() throws IOException {
+        commit("v1", "a", "one");
+        for (String branch : List.of("left", "right")) {
+            write(repo.directory(), "code", branch);
+            git("checkout -q -b " + branch + " v1; add code; commit -q -m code");
+            git("checkout -q v1");
+        }
+        git("checkout -q right");
+        repo.ok("push --label stashed");
+        repo.ok("snapshot create /datasets/data --fixed --label newest");
+        for (String command : List.of("rebase", "merge")) {
+            assertFalse(Git.succeeds(repo.directory(), command + " --autostash left"));
+            assertEquals(List.of(), unneeded());
+            git(command + " --abort");
+        }
+    }
+
+    @Test
     void pruneKeepsWhatGitOrAMergeNeeds() throws IOException {
         commit("v1", "a", "one");
         for (String label : List.of("tried", "fork", "stashed", "stashed-later", "staged", "elsewhere", "dropped",
