@@ -6,6 +6,7 @@ import io.nokv.server.project.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -21,8 +22,11 @@ import java.util.stream.Stream;
 public final class GitReferences {
     private static final List<String> PATHS = List.of("--", "*" + Pointer.SUFFIX, "*" + FolderTarget.FILE);
     private static final List<String> UNFINISHED = List.of("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
-            "REBASE_HEAD");
+            "REBASE_HEAD", "MERGE_AUTOSTASH");
+    /** The files in which a stopped rebase names its stash. They are no references. */
+    private static final List<String> AUTOSTASHES = List.of("rebase-merge/autostash", "rebase-apply/autostash");
     private static final Pattern VERSION = Pattern.compile("^version: ?(\\d{1,19})\\s*$", Pattern.MULTILINE);
+    private static final Pattern REFSPEC = Pattern.compile("remote\\.(.+)\\.fetch\n(.*)");
     private static final Pattern CHANGE = Pattern.compile(":\\d+ 100\\d+ \\w+ (\\w+) \\w+");
 
     /** A directory of a mount. */
@@ -35,7 +39,7 @@ public final class GitReferences {
             Comparator.comparing(Place::mount).thenComparing(Place::dataset));
     private final Set<String> blobs = new TreeSet<>();
 
-    /** Reads the repository around a directory. It fails for a shallow clone, which lacks commits. */
+    /** Reads the repository around a directory. It fails for a shallow or single-branch clone, which lacks commits. */
     public GitReferences(Environment environment) throws IOException {
         GitCommand git = new GitCommand(
                 Path.of(new GitCommand(environment.directory(), environment).run("rev-parse", "--show-toplevel")
@@ -45,6 +49,7 @@ public final class GitReferences {
             throw new IOException(
                     "this is a shallow clone, which lacks the pointers of older commits; run git fetch --unshallow");
         }
+        requireAllBranches(git);
         // Only the newest stash is a reference.
         StringBuilder tips = new StringBuilder(git.run("stash", "list", "--format=%H"));
         for (String line : git.run("worktree", "list", "--porcelain").split("\n\n", -1)) {
@@ -67,6 +72,21 @@ public final class GitReferences {
         readBlobs(git);
     }
 
+    /** Fails if a remote is set up to fetch only some branches. A formerly shallow clone keeps that setting. */
+    private static void requireAllBranches(GitCommand git) throws IOException {
+        Map<String, Boolean> fetchesAll = new TreeMap<>();
+        git.records("config", "--list", "-z").stream().map(REFSPEC::matcher).filter(Matcher::matches)
+                .forEach(refspec -> fetchesAll.merge(refspec.group(1),
+                        refspec.group(2).matches("\\+?refs/(heads/)?\\*:.+"), Boolean::logicalOr));
+        for (Map.Entry<String, Boolean> remote : fetchesAll.entrySet()) {
+            if (!remote.getValue()) {
+                throw new IOException("this clone fetches only some branches of " + remote.getKey()
+                        + ", so it lacks the pointers of the others; run git remote set-branches " + remote.getKey()
+                        + " '*' and git fetch " + remote.getKey());
+            }
+        }
+    }
+
     private static List<String> withPaths(String... arguments) {
         return Stream.concat(Stream.of(arguments), PATHS.stream()).toList();
     }
@@ -85,8 +105,16 @@ public final class GitReferences {
                 add(new String(Files.readAllBytes(file), UTF_8));
             }
         }
-        return git.run(Stream.concat(Stream.of("rev-list", "--no-walk", "--ignore-missing"),
-                Stream.concat(UNFINISHED.stream(), Stream.of("--"))).toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(List.of("rev-list", "--no-walk", "--ignore-missing"));
+        arguments.addAll(UNFINISHED);
+        for (String name : AUTOSTASHES) {
+            Path file = git.directory().resolve(git.run("rev-parse", "--git-path", name).stripTrailing());
+            if (Files.exists(file)) {
+                arguments.add(Files.readString(file).strip());
+            }
+        }
+        arguments.add("--");
+        return git.run(arguments.toArray(String[]::new));
     }
 
     private void readBlobs(GitCommand git) throws IOException {

@@ -69,6 +69,7 @@ public final class WorkingCopy implements AutoCloseable {
         this.transfers = setting.transfers;
         if (!setting.dryRun) {
             GitSetup.defineDriver(path, setting.environment, transfers.listener);
+            GitSetup.exclude(path, transfers.listener);
         }
         this.state = FolderState.ofTracked(path, dataset, setting.dryRun, transfers.listener);
         this.record = state.record;
@@ -140,7 +141,9 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** Moves the folder to a version. It keeps the user's changes, except that it restores missing files. */
     public Report pull(SnapshotInfo version, Pull.Options options) throws IOException {
-        if (!isFile && !setting.dryRun) {
+        if (isFile) {
+            requireFile(version);
+        } else if (!setting.dryRun) {
             Pull.createFolder(path.data(), dataset, version.rootInode(), version.readVersion());
         }
         LocalTree folder = list();
@@ -148,6 +151,16 @@ public final class WorkingCopy implements AutoCloseable {
             recognize(folder, version);
         }
         return new Pull(folder, state, options, transfers).run(version.rootInode(), version.readVersion());
+    }
+
+    /** Fails if a version has only other entries than the tracked file, as after a rename of the pointer. */
+    private void requireFile(SnapshotInfo version) throws IOException {
+        Set<String> stored = dataset.list(version, record).items.keySet();
+        if (!stored.isEmpty() && !stored.contains(path.name())) {
+            throw new IOException(dataset.path() + "@" + version.label() + " has no file " + path.name() + ", only "
+                    + Report.sample(stored) + "; give the pointer its former name, or publish the file with nokv push "
+                    + path.relative() + " --replace from a copy that has it");
+        }
     }
 
     /** Moves the base of a converted folder out of it, and deletes its target. */
@@ -198,7 +211,9 @@ public final class WorkingCopy implements AutoCloseable {
             }
             return new Pushed(new Report(equal.readVersion(), differences, new TreeSet<>(), 0, 0, 0), equal);
         }
-        requireOwnChanges(folder, visible, differences.keySet(), replacement);
+        if (parent != null && !differences.isEmpty()) {
+            requireOwnChanges(folder, visible, differences.keySet(), replacement);
+        }
         VersionPush push = new VersionPush(dataset, tree, parent == null ? List.of() : List.of(whole), record, options,
                 transfers);
         Report report = push.run(differences, bytes -> {
@@ -247,9 +262,6 @@ public final class WorkingCopy implements AutoCloseable {
     /** Requires a confirmation unless the base proves that the user has made each difference from the parent. */
     private void requireOwnChanges(LocalTree folder, StoredTree parent, Set<String> differing,
             Confirmation replacement) {
-        if (differing.isEmpty() || parent.items.isEmpty()) {
-            return;
-        }
         List<String> unpulled = differing.stream()
                 .filter(file -> !Item.areSame(parent.items.get(file), record.base.get(file))).toList();
         if (Files.notExists(path.data())) {

@@ -95,6 +95,22 @@ class TrackedPathsTest {
     }
 
     @Test
+    void gitIgnoresTheDataOnABranchWithoutItsPointerAndAfterARename() throws IOException {
+        git("add -A; commit -q -m code; branch older");
+        commit("v1", "a", "private");
+        git("checkout -q older");
+        assertEquals("", git("status --porcelain"));
+        git("checkout -q main");
+        Files.createDirectory(repo.file("sets [1]"));
+        Files.move(repo.file("data.nokv"), repo.file("sets [1]/images.nokv"));
+        git("add -A; commit -q -m rename");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        assertEquals(Map.of("a", "private"), read(clone.file("sets [1]/images")));
+        assertEquals("", Git.run(clone.directory(), "status --porcelain"));
+    }
+
+    @Test
     void anExistingDatasetIsTrackedWithALabelOfItsLiveFiles() throws IOException {
         write(repo.file("source"), "a", "one");
         write(repo.file("source"), "b", "two");
@@ -135,6 +151,15 @@ class TrackedPathsTest {
     }
 
     @Test
+    void aDefaultNameDoesNotJoinLocalFilesWithAnotherDataset() throws IOException {
+        commit("v1", "train", "one");
+        write(repo.directory(), "validation/data/test", "two");
+        repo.fails(1, "/datasets/data exists already", "track validation/data --accept");
+        assertFalse(Files.exists(repo.file("validation/data.nokv")));
+        repo.ok("track validation/data /datasets/validation");
+    }
+
+    @Test
     void badInputTracksNothing() throws IOException {
         commit("v1", "cat/1", "cat");
         repo.fails(1, "data is tracked, which includes", "track data/cat");
@@ -148,6 +173,16 @@ class TrackedPathsTest {
         assertEquals("", git("status --porcelain"));
         write(repo.directory(), "data.nokv", "type: folder\n");
         repo.fails(1, "is no valid pointer", "pull");
+    }
+
+    @Test
+    void noPointerIsWrittenWhereABareCommandWouldMissIt() throws IOException {
+        Files.createSymbolicLink(data, Files.createDirectory(repo.file("../disk")));
+        write(data, "raw/a", "one");
+        write(repo.directory(), ".hidden/sets/raw/a", "one");
+        repo.fails(1, "below data, which is a symlink", "track data/raw");
+        repo.fails(1, "below .hidden, which is hidden", "track .hidden/sets/raw");
+        repo.ok("track data");
     }
 
     @Test
@@ -215,6 +250,19 @@ class TrackedPathsTest {
     }
 
     @Test
+    void anEmptyVersionGetsOnlyTheUsersChanges() throws IOException {
+        Files.createDirectory(data);
+        repo.ok("track data --label empty");
+        git("add -A; commit -q -m empty; checkout -q -b experiment");
+        commit("experiment", "exp", "unmerged");
+        git("checkout -q main");
+        repo.fails(2, "has not pulled the version that its pointer names", "push");
+        UserShell clone = team.cloneOf(repo, "ben");
+        write(clone.file("data"), "secret", "was here before the pointer");
+        clone.fails(2, "is not the copy that was last pushed or pulled", "push");
+    }
+
+    @Test
     void unfetchedAndIgnoredPathsComeFromTheParentAndNotFromAnotherBranch() throws IOException {
         write(data, "b/1", "one");
         commit("v1", "a/1", "one");
@@ -227,6 +275,21 @@ class TrackedPathsTest {
         write(clone.file("data"), "a/secret", "password");
         clone.ok("push --label v2");
         assertEquals(Map.of("a/1", "one", "a/2", "two", "b/1", "one"), team.filesOf("v2"));
+    }
+
+    @Test
+    void aPullFailsIfTheVersionHasTheFileUnderAnotherName() throws IOException {
+        write(repo.directory(), "model.pt", large("weights"));
+        repo.ok("track model.pt --label v1");
+        git("add -A; mv model.pt.nokv best.pt.nokv; commit -q -m rename");
+        Files.move(repo.file("model.pt"), repo.file("best.pt"));
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.fails(1, "has no file best.pt, only model.pt", "pull");
+        assertContains("; 0 bytes", repo.ok("push --replace").out());
+        git("commit -q -a -m push");
+        Git.run(clone.directory(), "pull -q");
+        clone.ok("pull");
+        assertEquals(large("weights"), Files.readString(clone.file("best.pt")));
     }
 
     @Test

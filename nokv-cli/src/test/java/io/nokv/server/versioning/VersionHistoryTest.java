@@ -14,9 +14,11 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.cli.UserShell;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -128,6 +130,19 @@ class VersionHistoryTest {
     }
 
     @Test
+    void aMergeCreatesItsLabelAlsoIfOneSideHasAllChanges() throws IOException {
+        commit("v1", "a", "one");
+        commit("side", "b", "two");
+        repo.ok("pull @v1");
+        repo.ok("merge side --label release");
+        repo.ok("merge v1 --label again");
+        repo.ok("merge side");
+        assertEquals(Map.of("a", "one", "b", "two"), team.filesOf("release"));
+        assertEquals(Map.of("v1", "[] kept", "side", "[v1] kept", "release", "[side] kept", "again",
+                "[release] current"), log(repo));
+    }
+
+    @Test
     void aMergeRecreatesAPrivateDirectoryAsPrivate() throws IOException {
         commit("v1", "a", "one");
         Files.createDirectory(data.resolve("private"), FolderWriter.permissions(0700));
@@ -158,6 +173,23 @@ class VersionHistoryTest {
         write(data, "e", "five");
         repo.ok("push --force --label v5");
         assertEquals(read(data), team.filesOf("v5"));
+    }
+
+    @Test
+    void aPushKeepsTheUnlabelledAttributesOfAnotherBranchsEntries() throws IOException {
+        commit("v1", "a", "one");
+        write(data, "untouched", "three");
+        commit("side", "pii/b", "two");
+        Namespace namespace = team.server.database().namespace();
+        long file = namespace.stat("default", EntryPath.of("/datasets/data/pii/b"), 0).entry().inode();
+        namespace.apply(new Mutation.SetXattr("default", file, XattrName.of("user.class"), "cat".getBytes(UTF_8),
+                Mutation.XattrMode.ANY), null);
+        repo.ok("chmod 700 /datasets/data/pii");
+        repo.ok("pull @v1");
+        write(data, "c", "four");
+        repo.fails(1, "no label holds: data/pii, data/pii/b;", "push");
+        repo.ok("snapshot create /datasets/data --fixed --label direct");
+        repo.ok("push");
     }
 
     @Test
@@ -256,6 +288,39 @@ class VersionHistoryTest {
             dataset.history().archive(List.of(dataset.versions().getFirst().readVersion()));
             assertEquals(archive, namespace.listXattrs("default", dataset.find(0), 0));
             assertEquals(801, dataset.history().nodes().size());
+        }
+    }
+
+    @Test
+    void pruneRejectsACloneThatFetchesOnlySomeBranches() throws IOException {
+        commit("v1", "a", "one");
+        git("checkout -q -b topic");
+        commit("side", "b", "two");
+        checkOut("main");
+        commit("v2", "c", "three");
+        Git.run(repo.file(".."), "clone -q --depth 1 file://" + repo.directory() + " shallow");
+        UserShell clone = repo.cd("../shallow");
+        Git.run(clone.directory(), "fetch -q --unshallow");
+        clone.fails(1, "only some branches of origin", "prune --retire side");
+        Git.run(clone.directory(), "remote set-branches origin *; fetch -q origin");
+        clone.fails(1, "side is needed", "prune --retire side");
+    }
+
+    @Test
+    void pruneKeepsThePointerThatAStoppedRebaseOrMergeHasStashed() throws IOException {
+        commit("v1", "a", "one");
+        for (String branch : List.of("left", "right")) {
+            write(repo.directory(), "code", branch);
+            git("checkout -q -b " + branch + " v1; add code; commit -q -m code");
+            git("checkout -q v1");
+        }
+        git("checkout -q right");
+        repo.ok("push --label stashed");
+        repo.ok("snapshot create /datasets/data --fixed --label newest");
+        for (String command : List.of("rebase", "merge")) {
+            assertFalse(Git.succeeds(repo.directory(), command + " --autostash left"));
+            assertEquals(List.of(), unneeded());
+            git(command + " --abort");
         }
     }
 
