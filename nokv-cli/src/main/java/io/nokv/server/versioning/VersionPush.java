@@ -1,8 +1,10 @@
 package io.nokv.server.versioning;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.DirectoryAttachments;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
@@ -10,6 +12,7 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,6 +100,9 @@ final class VersionPush {
         if (!lost.isEmpty()) {
             return new Report(0, differences, lost, 0, 0, 0);
         }
+        if (!options.force()) {
+            requireNoAttachments(live);
+        }
         tree.load(live, transfers);
         keepPrivate(live);
         if (options.verify()) {
@@ -172,8 +178,7 @@ final class VersionPush {
      */
     private Set<String> changedAttributes(StoredTree live, StoredTree label) throws IOException {
         Set<String> changed = ConcurrentHashMap.newKeySet();
-        transfers.forEach(live.paths((path, item) -> label.items.containsKey(path) && lacks(tree, path, item)
-                && parents.stream().allMatch(parent -> lacks(parent, path, item))), path -> {
+        transfers.forEach(live.paths((path, item) -> label.items.containsKey(path) && isOfOtherBranch(path, item)), path -> {
                     Stat now = live.stat(path, Stat.Part.XATTRS);
                     if (now.entry().attributes().version() > label.version
                             && !hasSameAttributes(now, label.stat(path, Stat.Part.XATTRS))) {
@@ -181,6 +186,37 @@ final class VersionPush {
                     }
                 });
         return changed;
+    }
+
+    /** Fails if the push would remove another branch's directory with a grant, a quota or another attachment. No label could bring that back. */
+    private void requireNoAttachments(StoredTree live) throws IOException {
+        Map<Long, String> removed = new ConcurrentHashMap<>();
+        transfers.forEach(live.paths((path, item) -> Item.isDirectory(item) && isOfOtherBranch(path, item)),
+                path -> removed.put(live.stat(path).entry().inode(), path));
+        List<Long> directories = List.copyOf(removed.keySet());
+        List<String> attached = new ArrayList<>();
+        try {
+            for (int i = 0; i < directories.size(); i += DirectoryAttachments.MAX_DIRECTORIES) {
+                dataset.namespace().attachments(dataset.mount(), directories.subList(i,
+                        Math.min(directories.size(), i + DirectoryAttachments.MAX_DIRECTORIES))).attached()
+                        .forEach(directory -> attached.add(removed.get(directory)));
+            }
+        } catch (NamespaceException e) {
+            // An earlier server cannot report attachments, and a dry run needs no right to write.
+            if (e.reason() != Reason.UNSUPPORTED && !(e.reason() == Reason.NOT_PERMITTED && options.dryRun())) {
+                throw e;
+            }
+        }
+        if (!attached.isEmpty()) {
+            throw NokvException.invalid("the push would remove directories of another branch from " + dataset.path()
+                    + ", with their grants, quotas or other attached objects: " + Report.sample(attached.stream().sorted().toList())
+                    + "; attach those to the dataset itself, merge that branch, or pass --force to drop them");
+        }
+    }
+
+    /** Returns whether a live entry is in neither the new version nor its parents, so that the user has not deleted it. */
+    private boolean isOfOtherBranch(String path, Item item) {
+        return lacks(tree, path, item) && parents.stream().allMatch(parent -> lacks(parent, path, item));
     }
 
     private static boolean lacks(FileTree files, String path, Item item) {

@@ -189,6 +189,10 @@ class VersionHistoryTest {
         write(data, "c", "four");
         repo.fails(1, "no label holds: data/pii, data/pii/b;", "push");
         repo.ok("snapshot create /datasets/data --fixed --label direct");
+        long directory = namespace.stat("default", EntryPath.of("/datasets/data/pii"), 0).entry().inode();
+        namespace.setQuota("default", directory, 1_000, 0);
+        repo.fails(1, "other attached objects: pii;", "push");
+        namespace.setQuota("default", directory, 0, 0);
         repo.ok("push");
     }
 
