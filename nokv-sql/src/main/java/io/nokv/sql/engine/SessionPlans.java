@@ -361,7 +361,7 @@ final class SessionPlans {
         Prepared again = plan(statement.sql(), statement.sharesPlan() ? List.of() : prepared.declared(),
                 prepared.dialect(), definitions, stored);
         if (!signature(again.columns()).equals(signature(prepared.columns()))) {
-            throw SqlState.NOT_SUPPORTED
+            throw SqlState.RESULT_TYPE_CHANGED
                     .failure("cached plan must not change result type; prepare the statement again");
         }
         if (!again.parameters().equals(statement.parameters())) {

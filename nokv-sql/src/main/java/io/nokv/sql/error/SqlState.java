@@ -32,6 +32,8 @@ public enum SqlState {
     NOT_PERMITTED("42501"),
     /** The statement uses unsupported syntax. */
     NOT_SUPPORTED("0A000"),
+    /** The columns of a prepared statement's result have changed. Prepare it again. PostgreSQL clients receive the reason as {@code RevalidateCachedQuery}. */
+    RESULT_TYPE_CHANGED("0A000"),
     INVALID_TABLE_DEFINITION("42P16"),
     WRONG_OBJECT_TYPE("42809"),
     /** The statement is too deep or complex, or planning took too long. */

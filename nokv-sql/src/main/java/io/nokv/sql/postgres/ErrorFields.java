@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlErrors;
+import io.nokv.sql.error.SqlState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -32,8 +33,15 @@ final class ErrorFields {
             fields.put('t', known.table());
             fields.put('n', known.constraint());
         }
-        fields.put('R', known.reason());
+        fields.put('R', routine(known));
         return fields;
+    }
+
+    /** Returns the reason, or the name of PostgreSQL's routine if drivers test for it. pgJDBC discards its cached statements only after that name. */
+    private static String routine(SqlFailure failure) {
+        return failure.reason().equals(SqlState.RESULT_TYPE_CHANGED.name())
+                ? "RevalidateCachedQuery"
+                : failure.reason();
     }
 
     static Map<Character, String> warning(String sqlState, String message) {

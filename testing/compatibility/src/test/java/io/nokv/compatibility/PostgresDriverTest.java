@@ -71,6 +71,35 @@ class PostgresDriverTest {
     }
 
     @Test
+    void theDriverPreparesACachedStatementAgainAfterItsColumnsHaveChanged() throws SQLException {
+        try (Connection c = connect("&prepareThreshold=1"); Connection other = connect("");
+                Statement migration = other.createStatement()) {
+            migration.execute("CREATE TABLE migrated AS SELECT 1 AS a");
+            try {
+                assertEquals(1, countColumns(c));
+                migration.execute("ALTER TABLE migrated ADD COLUMN b int");
+                assertEquals(2, countColumns(c));
+
+                c.setAutoCommit(false);
+                migration.execute("ALTER TABLE migrated ADD COLUMN c int");
+                assertEquals("0A000", assertThrows(SQLException.class, () -> countColumns(c)).getSQLState());
+                c.rollback();
+                assertEquals(3, countColumns(c));
+                c.rollback();
+            } finally {
+                migration.execute("DROP TABLE migrated");
+            }
+        }
+    }
+
+    private static int countColumns(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT * FROM migrated");
+                ResultSet rows = query.executeQuery()) {
+            return rows.getMetaData().getColumnCount();
+        }
+    }
+
+    @Test
     void everyTypeGoesThereAndBack() throws SQLException {
         try (Connection c = connect("&prepareThreshold=-1");
                 PreparedStatement query = c.prepareStatement("SELECT CAST(? AS BIGINT), CAST(? AS INTEGER),"
