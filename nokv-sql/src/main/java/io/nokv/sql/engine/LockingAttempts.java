@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -111,7 +112,7 @@ final class LockingAttempts {
                 transaction.reads.requireCurrentCopies(run.plan(), txn);
             }
             StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS,
-                    context.isReadCommitted() ? transaction.exclusiveLocksLeft() : 0, escalation);
+                    maxExclusiveLocks(escalation), escalation);
             Run current = run.with(locks, spentMillis);
             boolean defers = mayDefer && txn.deferLocks();
             mayDefer = false;
@@ -141,6 +142,16 @@ final class LockingAttempts {
                 transaction.restarted();
             }
         }
+    }
+
+    /** Returns the number of rows that a plain change locks exclusively. */
+    private int maxExclusiveLocks(LockEscalation escalation) {
+        if (context.isReadCommitted()) {
+            return context.transaction.exclusiveLocksLeft();
+        }
+        return escalation.excludesWriters() && context.rules().isolation() == SessionState.Isolation.READ_COMMITTED
+                ? RowLockRequest.MAX_WRITE_LOCKS
+                : 0;
     }
 
     /** Runs an attempt whose locks are deferred. Returns null if it must be repeated, because it would have waited or met a changed row. */

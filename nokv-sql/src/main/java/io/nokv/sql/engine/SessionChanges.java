@@ -31,7 +31,6 @@ import io.nokv.sql.temp.TempSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -111,9 +110,8 @@ final class SessionChanges {
 
     private SqlResult changeAlone(Run whole, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
         LockEscalation escalation = new LockEscalation();
-        AtomicBoolean isFirst = new AtomicBoolean(true);
         return retrying(whole, run -> {
-            escalation.escalate();
+            escalation.beginTransaction();
             SqlResult result = null;
             try (NamespaceTxn alone = context.namespace.begin(StatementScope.claimVersion())) {
                 if (run.plan().locks()) {
@@ -121,7 +119,7 @@ final class SessionChanges {
                     alone.readUnsynced();
                 }
                 result = attempts.run(run, alone, alone.mark(), escalation,
-                        isFirst.getAndSet(false) ? Timing.WITH_COMMIT : Timing.AT_ONCE,
+                        escalation.isFirstTransaction() ? Timing.WITH_COMMIT : Timing.AT_ONCE,
                         each -> statement.apply(each, alone));
                 context.advisoryLocks.requireNotLost();
                 alone.commit();
@@ -129,6 +127,11 @@ final class SessionChanges {
             } catch (RuntimeException e) {
                 if (result != null) {
                     result.close();
+                }
+                if (escalation.excludesWriters() && SqlErrors.of(e).sqlState().equals(SqlState.DEADLOCK.code())) {
+                    // The statement has not requested the exclusive locks, and has released them.
+                    throw SqlState.CONFLICT
+                            .failure("could not serialize access due to concurrent update; run the statement again", e);
                 }
                 throw e;
             }

@@ -5,13 +5,35 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The tables that a statement locks as a whole. A transaction locks only its first {@link RowLockRequest#MAX_WRITE_LOCKS} written rows, so a steady writer of
- * a later row could make every attempt of a large change conflict. The first attempt blocks no such writer. If it must be repeated, the next one starts with
- * an exclusive lock on each table whose rows it could not all lock. Used by one thread.
+ * The stronger locks of a statement's later attempts. The first attempt blocks no other plain change, so a steady writer could make every such attempt
+ * conflict. Used by one thread.
+ *
+ * <p>A transaction locks only its first {@link RowLockRequest#MAX_WRITE_LOCKS} written rows. The next attempt therefore starts with an exclusive lock on each
+ * table whose rows the statement could not all lock. An autocommitted statement that has conflicted repeatedly locks its rows exclusively.
  */
 public final class LockEscalation {
+    /** A single conflict is common in a cluster, where it also reports a busy deferred lock. */
+    private static final int MAX_OPTIMISTIC_ATTEMPTS = 2;
+
     private final Set<Long> overflowed = new HashSet<>();
     private final Set<Long> escalated = new HashSet<>();
+    private int transactions;
+
+    /** Prepares for the next transaction of an autocommitted statement. */
+    public void beginTransaction() {
+        transactions++;
+        escalate();
+    }
+
+    /** Returns whether no transaction of the statement has conflicted yet. */
+    public boolean isFirstTransaction() {
+        return transactions <= 1;
+    }
+
+    /** Returns whether the statement should wait for the other writers of its rows, and make them wait. */
+    public boolean excludesWriters() {
+        return transactions > MAX_OPTIMISTIC_ATTEMPTS;
+    }
 
     /** Records that the running attempt changes rows of a table without holding their locks. */
     void overflow(StoredTable table) {

@@ -52,13 +52,16 @@ final class LockTable implements LockService {
 
     private record Wait(Owner owner, Lock lock) {}
 
+    /** A wait at a row. It stays there after a release has completed its promise, until its task runs again. */
+    private record Waiter(Wait request, Promise<Void> released) {}
+
     private final Ports ports;
     private final long leaseNanos;
     /** Guards the fields below. */
     private final ReentrantLock mutex = new ReentrantLock();
     private final Map<Long, Owner> owners = new HashMap<>();
     private final Map<Row, List<Holder>> holders = new HashMap<>();
-    private final Map<Row, List<Promise<Void>>> waiters = new HashMap<>();
+    private final Map<Row, List<Waiter>> waiters = new HashMap<>();
     /** The requests that wait, by session. */
     private final Map<Long, Wait> waits = new HashMap<>();
     /** The commit version of the last holder. It spares SKIP LOCKED a read of each row that was finished a moment ago. */
@@ -85,15 +88,13 @@ final class LockTable implements LockService {
     List<Outcome> acquire(Request request, boolean holds) {
         List<Outcome> outcomes = new ArrayList<>();
         long end = ports.clock().monotonicNanos() + WAIT_NANOS;
-        while (true) {
-            Promise<Void> released = ports.scheduler().promise();
-            Owner owner;
-            Lock busy;
+        for (boolean hasWaited = false;; hasWaited = true) {
+            Waiter waiter;
             long left = end - ports.clock().monotonicNanos();
             mutex.lock();
             try {
-                owner = owner(request.owner());
-                busy = grant(owner, request, holds, outcomes);
+                Owner owner = owner(request.owner());
+                Lock busy = grant(owner, request, holds, hasWaited, outcomes);
                 if (busy == null) {
                     return outcomes;
                 }
@@ -102,23 +103,25 @@ final class LockTable implements LockService {
                     outcomes.add(mayWait ? Outcome.DEADLOCK : Outcome.BUSY);
                     return outcomes;
                 }
-                waits.put(owner.session, new Wait(owner, busy));
-                waiters.computeIfAbsent(Row.of(busy), _ -> new ArrayList<>()).add(released);
+                waiter = new Waiter(new Wait(owner, busy), ports.scheduler().promise());
+                waits.put(owner.session, waiter.request);
+                waiters.computeIfAbsent(Row.of(busy), _ -> new ArrayList<>()).add(waiter);
             } finally {
                 forgetIfEmpty(request.owner());
                 mutex.unlock();
             }
-            await(owner, Row.of(busy), released, left);
+            await(waiter, left);
         }
     }
 
     /** Continues a request after its {@code outcomes}. Returns the lock at which it stops, or null if it is complete. */
-    private @Nullable Lock grant(Owner owner, Request request, boolean holds, List<Outcome> outcomes) {
+    private @Nullable Lock grant(Owner owner, Request request, boolean holds, boolean hasWaited,
+            List<Outcome> outcomes) {
         boolean skips = request.policy() == Policy.SKIP;
         int granted = 0;
         while (outcomes.size() < request.inodes().size() && !(skips && granted == request.wanted())) {
             Lock lock = new Lock(request.mount(), request.inodes().get(outcomes.size()), request.mode());
-            if (isBlocked(owner, lock)) {
+            if (isBlocked(owner, lock) || (!hasWaited && isReserved(lock))) {
                 if (!skips) {
                     return lock;
                 }
@@ -140,6 +143,21 @@ final class LockTable implements LockService {
     private boolean isBlocked(Owner owner, Lock lock) {
         for (Holder holder : holders.getOrDefault(Row.of(lock), List.of())) {
             if (blocks(holder, owner, lock)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether a waiter is about to take a conflicting lock. Otherwise a session that releases a lock and requests it again would always be faster.
+     * No holder blocks that waiter, so it is part of no deadlock.
+     */
+    private boolean isReserved(Lock lock) {
+        for (Waiter waiter : waiters.getOrDefault(Row.of(lock), List.of())) {
+            Wait wait = waiter.request;
+            if (waiter.released.isDone() && wait.lock.mode().conflictsWith(lock.mode())
+                    && !isBlocked(wait.owner, wait.lock)) {
                 return true;
             }
         }
@@ -190,7 +208,9 @@ final class LockTable implements LockService {
         return false;
     }
 
-    private void await(Owner owner, Row row, Promise<Void> released, long nanos) {
+    private void await(Waiter waiter, long nanos) {
+        Promise<Void> released = waiter.released;
+        Row row = Row.of(waiter.request.lock);
         Scheduler.Timer timer = ports.scheduler().after(nanos, "row-lock-wait", () -> released.complete(null));
         try {
             released.await();
@@ -198,9 +218,9 @@ final class LockTable implements LockService {
             timer.cancel();
             mutex.lock();
             try {
-                waits.remove(owner.session);
-                List<Promise<Void>> others = waiters.get(row);
-                if (others != null && others.remove(released) && others.isEmpty()) {
+                waits.remove(waiter.request.owner.session);
+                List<Waiter> others = waiters.get(row);
+                if (others != null && others.remove(waiter) && others.isEmpty()) {
                     waiters.remove(row);
                 }
             } finally {
@@ -338,10 +358,7 @@ final class LockTable implements LockService {
             holders.remove(row);
         }
         size--;
-        List<Promise<Void>> woken = waiters.remove(row);
-        if (woken != null) {
-            woken.forEach(waiter -> waiter.complete(null));
-        }
+        waiters.getOrDefault(row, List.of()).forEach(waiter -> waiter.released.complete(null));
     }
 
     @Override

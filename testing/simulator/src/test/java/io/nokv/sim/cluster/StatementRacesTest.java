@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,32 @@ class StatementRacesTest {
         assertFalse(cluster.settles(none, SOON), "a statement without rows waits for the table");
         execute(first, "ROLLBACK");
         assertEquals(0, result(none));
+    }
+
+    @Test
+    void aSingleStatementIsNotStarvedByWritersAtTheLeader() {
+        run(true, () -> {
+            cluster.lead(Bytes.EMPTY, 1);
+            String increment = "UPDATE t SET n = n + 1 WHERE id = 1";
+            AtomicBoolean isDone = new AtomicBoolean();
+            List<Promise<Long>> writers = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                SqlClient client = cluster.connect(1, "ada");
+                writers.add(cluster.start(cluster.process(1), _ -> {
+                    long count = 0;
+                    while (!isDone.get()) {
+                        count += client.number(increment);
+                    }
+                    return count;
+                }));
+            }
+            for (int i = 0; i < 5; i++) {
+                assertEquals(1, result(start(second, increment)));
+            }
+            isDone.set(true);
+            long others = writers.stream().mapToLong(this::result).sum();
+            assertEquals(5 + others, cluster.number(first, "SELECT n FROM t WHERE id = 1"));
+        });
     }
 
     private void aChangeBeforeTheDeferredLockIsSeen() {
