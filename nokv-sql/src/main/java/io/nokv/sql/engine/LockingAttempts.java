@@ -111,8 +111,8 @@ final class LockingAttempts {
             if (inBlock && !context.isReadCommitted()) {
                 transaction.reads.requireCurrentCopies(run.plan(), txn);
             }
-            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS,
-                    maxExclusiveLocks(escalation), escalation);
+            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), advances,
+                    rereads < MAX_REREADS, maxExclusiveLocks(escalation), escalation);
             Run current = run.with(locks, spentMillis);
             boolean defers = mayDefer && txn.deferLocks();
             mayDefer = false;
@@ -120,7 +120,7 @@ final class LockingAttempts {
                 SqlResult result = defers ? deferring(current, txn, timing, attempt) : attempt.apply(current);
                 if (result == null) {
                     txn.rollbackTo(mark);
-                    context.advisoryLocks.restartStatement();
+                    restart(txn, mark, advances, inBlock);
                     continue;
                 }
                 transaction.lockedExclusively(locks.lockedExclusively());
@@ -136,11 +136,18 @@ final class LockingAttempts {
                 txn.noteFailure("the statement starts again", true);
                 txn.rollbackTo(mark);
             }
+            restart(txn, mark, true, inBlock);
+        }
+    }
+
+    /** Prepares for the next attempt. If it {@code advances}, it sees the commits of the holders of the locks that the last one needed. */
+    private void restart(NamespaceTxn txn, int mark, boolean advances, boolean inBlock) {
+        if (advances) {
             txn.restartAt(mark);
-            context.advisoryLocks.restartStatement();
-            if (inBlock) {
-                transaction.restarted();
-            }
+        }
+        context.advisoryLocks.restartStatement();
+        if (advances && inBlock) {
+            context.transaction.restarted();
         }
     }
 

@@ -106,6 +106,35 @@ class StatementRacesTest {
     }
 
     @Test
+    void aStatementSeesTheCommitOfTheTableLockThatItWaitedFor() {
+        run(true, () -> {
+            int id = 100;
+            for (String begin : List.of("SELECT 1", "BEGIN")) {
+                for (String statement : List.of("UPDATE t SET n = 1 WHERE id = ",
+                        "SELECT count(*) FROM (SELECT id FROM t FOR SHARE) locked WHERE id = ")) {
+                    execute(first, "BEGIN", "LOCK TABLE t", "INSERT INTO t VALUES (" + ++id + ", 0)");
+                    execute(second, begin);
+                    Promise<Long> waiting = start(second, statement + id);
+                    assertFalse(cluster.settles(waiting, SOON));
+                    execute(first, "COMMIT");
+                    assertEquals(1, result(waiting), begin + "; " + statement);
+                    execute(second, begin.equals("BEGIN") ? "COMMIT" : begin);
+                }
+            }
+            // The holder commits after the deferred request has failed, so the next attempt does not wait.
+            execute(first, "BEGIN", "LOCK TABLE t", "INSERT INTO t VALUES (200, 0)");
+            execute(second, "BEGIN");
+            Promise<Message> busy = cluster.calls()
+                    .holdNext(message -> message.caller() == second.node() && message.isResponse(NodeCall.ROW_LOCKS));
+            Promise<Long> update = start(second, "UPDATE t SET n = 1 WHERE id = 200");
+            assertTrue(cluster.settles(busy, SOON));
+            execute(first, "COMMIT");
+            busy.await().release();
+            assertEquals(1, result(update));
+        });
+    }
+
+    @Test
     void aSingleStatementIsNotStarvedByWritersAtTheLeader() {
         run(true, () -> {
             cluster.lead(Bytes.EMPTY, 1);
