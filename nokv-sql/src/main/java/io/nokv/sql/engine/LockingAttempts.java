@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -110,8 +111,8 @@ final class LockingAttempts {
             if (inBlock && !context.isReadCommitted()) {
                 transaction.reads.requireCurrentCopies(run.plan(), txn);
             }
-            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS,
-                    context.isReadCommitted() ? transaction.exclusiveLocksLeft() : 0, escalation);
+            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), advances,
+                    rereads < MAX_REREADS, maxExclusiveLocks(escalation), escalation);
             Run current = run.with(locks, spentMillis);
             boolean defers = mayDefer && txn.deferLocks();
             mayDefer = false;
@@ -119,7 +120,7 @@ final class LockingAttempts {
                 SqlResult result = defers ? deferring(current, txn, timing, attempt) : attempt.apply(current);
                 if (result == null) {
                     txn.rollbackTo(mark);
-                    context.advisoryLocks.restartStatement();
+                    restart(txn, mark, advances, inBlock);
                     continue;
                 }
                 transaction.lockedExclusively(locks.lockedExclusively());
@@ -135,12 +136,29 @@ final class LockingAttempts {
                 txn.noteFailure("the statement starts again", true);
                 txn.rollbackTo(mark);
             }
-            txn.restartAt(mark);
-            context.advisoryLocks.restartStatement();
-            if (inBlock) {
-                transaction.restarted();
-            }
+            restart(txn, mark, true, inBlock);
         }
+    }
+
+    /** Prepares for the next attempt. If it {@code advances}, it sees the commits of the holders of the locks that the last one needed. */
+    private void restart(NamespaceTxn txn, int mark, boolean advances, boolean inBlock) {
+        if (advances) {
+            txn.restartAt(mark);
+        }
+        context.advisoryLocks.restartStatement();
+        if (advances && inBlock) {
+            context.transaction.restarted();
+        }
+    }
+
+    /** Returns the number of rows that a plain change locks exclusively. */
+    private int maxExclusiveLocks(LockEscalation escalation) {
+        if (context.isReadCommitted()) {
+            return context.transaction.exclusiveLocksLeft();
+        }
+        return escalation.excludesWriters() && context.rules().isolation() == SessionState.Isolation.READ_COMMITTED
+                ? RowLockRequest.MAX_WRITE_LOCKS
+                : 0;
     }
 
     /** Runs an attempt whose locks are deferred. Returns null if it must be repeated, because it would have waited or met a changed row. */
