@@ -7,6 +7,7 @@ public sealed interface ScanStep {
     /**
      * Finds or creates the source, and returns the others whose entries the scan can meet.
      *
+     * @param address for a file tree, a {@code file:} URL with the name of the scanning host
      * @param top the identity of the source's top directory, with zeros if it has none
      * @param mirrors whether the other sources of the directory are dropped
      * @param isDryRun whether nothing is stored

@@ -13,10 +13,11 @@ import java.util.List;
 /**
  * The row of a recorded source. Its key has the source's number, and one more row has the last number of the mount.
  *
+ * @param host the machine that scanned a file tree last; empty for other sources
  * @param top the identity of the top directory in the source
  * @param takesOver whether the source replaces the entries of the sources above its directory, until its first scan has finished
  */
-public record ImportRecord(Import source, Sources.Identity top, boolean takesOver) {
+public record ImportRecord(Import source, String host, Sources.Identity top, boolean takesOver) {
     private static final List<Import.Kind> KINDS = List.of(Import.Kind.IMPORT, Import.Kind.LOAD, Import.Kind.FOLLOWER);
     private static final List<SourceHealth.AccessTimes> ACCESS_TIMES = List.of(SourceHealth.AccessTimes.UNKNOWN,
             SourceHealth.AccessTimes.MAINTAINED, SourceHealth.AccessTimes.NOT_MAINTAINED);
@@ -43,8 +44,8 @@ public record ImportRecord(Import source, Sources.Identity top, boolean takesOve
                 .varint(coverage.unreadDirectories()).varint(coverage.unreadPaths().size());
         coverage.unreadPaths().forEach(path -> out.bytes(path.getBytes(UTF_8)));
         return out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
-                .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).u64(top.inode()).u64(top.birthNs())
-                .u8(takesOver ? 1 : 0).toBytes();
+                .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).bytes(host.getBytes(UTF_8))
+                .u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0).toBytes();
     }
 
     public static ImportRecord decode(byte[] value) {
@@ -57,7 +58,7 @@ public record ImportRecord(Import source, Sources.Identity top, boolean takesOve
                                 readPaths(in),
                                 in.signedVarint(), in.signedVarint(),
                                 ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
-                new Sources.Identity(in.u64(), in.u64()), in.u8() != 0);
+                new String(in.bytes(), UTF_8), new Sources.Identity(in.u64(), in.u64()), in.u8() != 0);
         ValueHeader.end(in, version);
         return row;
     }

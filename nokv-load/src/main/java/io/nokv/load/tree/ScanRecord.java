@@ -18,6 +18,9 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.load.posix.FileSystems;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,6 +77,15 @@ public final class ScanRecord {
                 + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
     }
 
+    /** Returns the name of this machine. */
+    public static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException _) {
+            return "unknown";
+        }
+    }
+
     /** Starts a scan of the whole source. A follower calls it for each comparison, and so notices a finalized upgrade. */
     public void begin(Sources.Identity identity) {
         coverage.reset();
@@ -81,9 +93,14 @@ public final class ScanRecord {
             return;
         }
         LoadOptions options = settings.options;
-        String address = settings.address.substring(0, Math.min(settings.address.length(), Source.MAX_TEXT_BYTES / 3));
+        // Two machines can have different directories at one path.
+        String address = settings.kind != Import.Kind.LOAD && settings.address.startsWith("file:///")
+                ? "file://" + hostName().replace('/', '-') + settings.address.substring("file://".length())
+                : settings.address;
         ScanStep.Begin begin = new ScanStep.Begin(
-                settings.address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES ? address : settings.address,
+                address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES
+                        ? address.substring(0, Source.MAX_TEXT_BYTES / 3)
+                        : address,
                 settings.kind, identity, options.delete(), options.mirrors(), options.dryRun());
         try {
             owners = send(begin).owners();

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
@@ -20,7 +21,9 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
@@ -30,6 +33,7 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.follow.FollowedFactsTest.Way;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
@@ -94,6 +98,35 @@ class RecordedScansTest {
             tree.follow(way == Way.EVENTS ? Watching.INOTIFY : Watching.NONE);
         }
         change(way, script);
+    }
+
+    /** Starts a scan of a host's directory at the path of the tree, and returns the number of its source. */
+    private long beginOn(String host, long birthNs, boolean deletes) {
+        return tree.namespace.sources().scan(MOUNT, ROOT, new ScanStep.Begin("file://" + host + tree.top + "/",
+                Import.Kind.IMPORT, new Sources.Identity(2, birthNs), deletes, false, false)).owners().own();
+    }
+
+    private List<String> addresses() {
+        return tree.namespace.sources().imports(MOUNT, 0).stream().map(Import::address).toList();
+    }
+
+    @Test
+    void equalPathsOfTwoHostsAreSeparateSources() throws IOException {
+        open(new FollowedTree(directory));
+        tree.runImport(false);
+        // A directory that is created again on the same host is the same source.
+        tree.shell("cd ..; mv source former; mkdir source");
+        tree.runImport(false);
+        assertEquals(List.of("file://" + tree.top + "/"), addresses());
+
+        long other = beginOn("other.example", 1, false);
+        assertEquals(Set.of("file://other.example" + tree.top + "/", "file://" + ScanRecord.hostName() + tree.top + "/"),
+                Set.copyOf(addresses()));
+        assertEquals(other, beginOn("other.example", 3, true));
+        assertEquals(other, beginOn("renamed.example", 3, false));
+        // A job that deletes adds no source, even if each run has a new host name and a new copy.
+        assertEquals(other, beginOn("container.example", 4, true));
+        assertEquals(2, addresses().size());
     }
 
     @ParameterizedTest

@@ -61,7 +61,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
         return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
-                        new LocalMirror.Host(hostName(), Posix::open, HANG_MILLIS)));
+                        new LocalMirror.Host(ScanRecord.hostName(), Posix::open, HANG_MILLIS)));
     }
 
     private static String prefixOf(byte[] directory) {
@@ -131,16 +131,8 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
 
     /** Containers may share their host name and process id, so the name has a random part. */
     private static String name() {
-        return hostName() + ":" + ProcessHandle.current().pid() + ":"
+        return ScanRecord.hostName() + ":" + ProcessHandle.current().pid() + ":"
                 + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-    }
-
-    private static String hostName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException _) {
-            return "unknown";
-        }
     }
 
     private void notice(String text) {

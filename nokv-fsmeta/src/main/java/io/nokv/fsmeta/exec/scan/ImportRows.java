@@ -28,16 +28,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recorded sources, as a scan into the directory {@code top} sees them. A scan continues the source with its address or its top directory.
- * Otherwise a scan that deletes continues the only source of the directory, as after a move or with a dated path. So only a merge adds a second one.
+ * The recorded sources, as a scan into the directory {@code top} sees them. A scan continues the source with its address and host, or with
+ * its top directory. Otherwise a scan that deletes continues the only source of the directory,
+ * as after a move or with a dated path. So only a merge adds a second one.
  */
 record ImportRows(NamespaceReads reads, long top) {
+    private static final String FILE = "file://";
+    private static final Comparator<ImportRecord> LATEST_FIRST = Comparator
+            .comparingLong((ImportRecord row) -> row.source().startedAtMillis())
+            .thenComparingLong(row -> row.source().number()).reversed();
+
+    /** The address of a scan, with the host of a file tree split off. */
+    private record Origin(String address, String host) {
+        static Origin of(ScanStep.Begin begin) {
+            String url = begin.address();
+            int path = begin.kind() != Import.Kind.LOAD && url.startsWith(FILE) ? url.indexOf('/', FILE.length()) : -1;
+            return path < 0
+                    ? new Origin(url, "")
+                    : new Origin(FILE + url.substring(path), url.substring(FILE.length(), path));
+        }
+    }
+
     private static List<ImportRecord> rows(NamespaceReads reads) {
         List<ImportRecord> rows = new ArrayList<>();
         PrefixScan.forEach(reads.view, ImportRecord.prefix(reads.mount),
@@ -53,11 +71,23 @@ record ImportRows(NamespaceReads reads, long top) {
         });
     }
 
-    /** Returns the sources whose directories are in the tree. A follower of an earlier release has a row with the number 0. */
+    private static List<Object> place(ImportRecord row) {
+        return List.of(row.source().directory(), row.source().address());
+    }
+
+    /**
+     * Returns the sources whose directories are in the tree. A follower of an earlier release has a row with the number 0. An address names its host only if
+     * another source of the directory has the same path.
+     */
     static List<Import> list(NamespaceReads reads) {
         Map<Long, SourceRecord> followers = SourceTable.rows(reads);
         List<ImportRecord> rows = rows(reads);
         prefetch(reads, rows);
+        Map<List<Object>, Long> namesakes = rows.stream()
+                .collect(Collectors.groupingBy(ImportRows::place, Collectors.counting()));
+        // Among sources with one address, the follower belongs to the one that it has scanned last.
+        rows.sort(Comparator.comparing((ImportRecord row) -> row.source().kind() != Import.Kind.FOLLOWER)
+                .thenComparing(LATEST_FIRST));
         List<Import> all = new ArrayList<>();
         for (ImportRecord row : rows) {
             Import each = row.source();
@@ -67,7 +97,10 @@ record ImportRows(NamespaceReads reads, long top) {
             Import.Kind kind = isFollowed
                     ? Import.Kind.FOLLOWER
                     : each.kind() == Import.Kind.LOAD ? each.kind() : Import.Kind.IMPORT;
-            all.add(new Import(each.number(), each.directory(), each.address(), kind, each.startedAtMillis(),
+            String address = namesakes.getOrDefault(place(row), 0L) > 1 && !row.host().isEmpty()
+                    ? FILE + row.host() + each.address().substring(FILE.length())
+                    : each.address();
+            all.add(new Import(each.number(), each.directory(), address, kind, each.startedAtMillis(),
                     each.coverage()));
         }
         followers.forEach((directory, follower) -> {
@@ -121,25 +154,31 @@ record ImportRows(NamespaceReads reads, long top) {
     /** Returns the source that a scan continues, among those of its directory. */
     private static @Nullable ImportRecord continued(List<ImportRecord> rows, ScanStep.Begin begin) {
         boolean isLoad = begin.kind() == Import.Kind.LOAD;
-        List<Predicate<ImportRecord>> evidence = List.of(row -> row.source().address().equals(begin.address()),
-                row -> begin.top().birthNs() != 0 && row.top().equals(begin.top()),
+        Origin origin = Origin.of(begin);
+        Predicate<ImportRecord> hasAddress = row -> row.source().address().equals(origin.address);
+        // Hosts that share a file system report the same top directory. A container can have a new host name for each run.
+        List<Predicate<ImportRecord>> evidence = List.of(hasAddress.and(row -> row.host().equals(origin.host)),
+                row -> row.top().equals(begin.top()) && (begin.top().birthNs() != 0 || hasAddress.test(row)),
+                hasAddress.and(_ -> begin.deletes()),
                 row -> isLoad && row.source().kind() == Import.Kind.LOAD,
                 row -> rows.size() == 1 && (begin.deletes() || isLoad || row.source().kind() == Import.Kind.LOAD));
-        return evidence.stream().flatMap(test -> rows.stream().filter(test)).findFirst().orElse(null);
+        return evidence.stream().flatMap(test -> rows.stream().filter(test).sorted(LATEST_FIRST)).findFirst()
+                .orElse(null);
     }
 
     private ImportRecord updated(@Nullable ImportRecord old, ScanStep.Begin begin, long newNumber, long nowMillis) {
+        Origin origin = Origin.of(begin);
         if (old == null) {
             return new ImportRecord(
-                    new Import(newNumber, top, begin.address(), begin.kind(), nowMillis, Import.Coverage.NONE),
-                    begin.top(), begin.deletes());
+                    new Import(newNumber, top, origin.address, begin.kind(), nowMillis, Import.Coverage.NONE),
+                    origin.host, begin.top(), begin.deletes());
         }
         // A list that only adds to an imported tree, such as a list of labels, says nothing about its source.
         if (begin.kind() == Import.Kind.LOAD && old.source().kind() != Import.Kind.LOAD && !begin.deletes()) {
             return old;
         }
-        return new ImportRecord(new Import(old.source().number(), top, begin.address(), begin.kind(), nowMillis,
-                old.source().coverage()), begin.top(), old.takesOver());
+        return new ImportRecord(new Import(old.source().number(), top, origin.address, begin.kind(), nowMillis,
+                old.source().coverage()), origin.host, begin.top(), old.takesOver());
     }
 
     /** Adds a source to one of the sets, unless the scan takes over its entries. */
@@ -174,7 +213,7 @@ record ImportRows(NamespaceReads reads, long top) {
         ImportRecord row = stored == null ? null : NamespaceReads.decoded(key, stored, ImportRecord::decode);
         if (row != null && row.source().directory() == top) {
             txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())),
-                    row.top(), false).encode());
+                    row.host(), row.top(), false).encode());
         }
     }
 
