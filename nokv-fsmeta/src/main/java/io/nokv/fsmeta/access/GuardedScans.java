@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.ScanStep;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.Permissions;
@@ -25,7 +26,7 @@ import java.util.TreeSet;
 
 /** The recorded scans of one mount as one user has them. A step needs the right to change its directory, and each entry that it names. */
 record GuardedScans(LocalNamespace all, Rights rights, String mount) {
-    /** Returns the sources whose directories the user sees, and one row for each granted directory below another source. */
+    /** Returns the sources whose directories the user sees, and one row for each granted directory of another source. */
     List<Import> imports(long version) {
         Set<Long> directories = rights.requireRead(mount);
         if (directories == null) {
@@ -50,13 +51,23 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
                                 ? hidden.get(GuardedSources.ancestors(view, mount).nearestOrRoot(granted,
                                         hidden::containsKey))
                                 : null;
-                if (above != null) {
+                if (above != null && mayCover(above, view.getAttr(mount, granted).facts())) {
                     shown.add(part(above, granted, GuardedSources.HIDDEN, view, part));
                 }
             }
             shown.sort(Comparator.comparingLong(Import::directory).thenComparing(Import::address));
             return shown;
         }
+    }
+
+    /**
+     * Returns whether a directory can belong to one of the sources above it. A finished scan of a file tree has stored facts in each of its directories. A
+     * bucket or a list can imply a directory without writing to it.
+     */
+    private static boolean mayCover(List<Import> sources, SourceFacts directory) {
+        return directory.source() != 0 || directory.inode() != 0
+                || sources.stream().anyMatch(source -> source.kind() == Import.Kind.LOAD
+                        || !source.address().startsWith("file://") || source.coverage().startedAtMillis() == 0);
     }
 
     /** Returns what the sources of one directory say about the visible part of {@code directory}. The oldest scan stands for all of them. */

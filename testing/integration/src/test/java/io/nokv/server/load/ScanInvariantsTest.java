@@ -162,6 +162,17 @@ class ScanInvariantsTest {
     }
 
     @Test
+    void aGrantedDirectoryThatTheSourceLacksIsNotListedAsImported() throws Exception {
+        shell("mkdir -p a/team");
+        importTree("a");
+        push("/numbers");
+        createUsers();
+        sql("GRANT SELECT ON DIRECTORY '/team' TO ada");
+        sql("GRANT SELECT ON DIRECTORY '/numbers' TO ada");
+        assertEquals("/team", sql("ada", "SELECT path FROM nokv.imports"));
+    }
+
+    @Test
     void datedPathsLoadsAndSubtreesGoOnMirroringOneTarget() throws Exception {
         shell("mkdir -p monday/sub tuesday/sub; touch monday/{m,sub/m} tuesday/{t,sub/t,sub/u}; printf 'path\\nl1\\n' > 1.csv; printf 'path\\nl2\\n' > 2.csv");
         nokv("load", "1.csv").expect(0);
