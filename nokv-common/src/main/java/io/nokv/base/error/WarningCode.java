@@ -48,7 +48,7 @@ public enum WarningCode {
     UNREAD_SOURCE,
     /** A time, a group, an ACL or a source fact could not be stored as the source has it. */
     ALTERED_ATTRIBUTES,
-    /** A scan has suspended or resumed the grants of a directory. */
+    /** A scan has suspended or resumed grants, or has replaced a directory that has grants, a quota or snapshots. */
     GRANT_STATE,
     /** The times of a file may not show whether it is in use. */
     UNRELIABLE_TIMES,

@@ -50,7 +50,6 @@ final class AttachedDirectories {
         }
     }
 
-    private static final System.Logger LOG = System.getLogger(AttachedDirectories.class.getName());
     /** The deferred paths that are looked up again for each step, on average. All of them would make a restore with many quotas quadratic. */
     private static final int LOOKUPS_PER_STEP = 64;
 
@@ -236,7 +235,7 @@ final class AttachedDirectories {
                                 + " revoke them, or remove the entry in NoKV. Grants on its parent cover every successor");
                 return;
             }
-            LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(path)
+            edits.scan().warn("the directory " + BytePaths.shown(path)
                     + " was replaced; its " + ((isRestored || !edits.scan().isRecorded()) ? "grants, " : "")
                     + "quotas and snapshots now apply to the new directory, so check them");
         }
@@ -256,7 +255,7 @@ final class AttachedDirectories {
             return other.attributes().createdNs() <= entry.attributes().createdNs();
         }
         if (!isDirectory(path)) {
-            LOG.log(System.Logger.Level.WARNING, "the directory " + BytePaths.shown(found.path())
+            edits.scan().warn("the directory " + BytePaths.shown(found.path())
                     + " has a second entry at " + BytePaths.shown(path) + "; the grants, quotas and snapshots of "
                     + BytePaths.shown(path) + " are dropped by --delete or --follow, so check the remaining ones");
         }

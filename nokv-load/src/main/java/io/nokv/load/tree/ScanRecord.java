@@ -44,7 +44,7 @@ public final class ScanRecord {
      * The description of a scan.
      *
      * @param keepsAttributes false if the source owns all extended attributes
-     * @param notices receives a message for each suspended or resumed grant
+     * @param notices receives the warnings about grants, quotas and snapshots
      */
     public record Settings(String address, Import.Kind kind, LoadOptions options, boolean keepsAttributes,
             Consumer<String> notices) {}
@@ -228,6 +228,11 @@ public final class ScanRecord {
             hasChanges.set(true);
             kept.flush();
         }
+    }
+
+    /** Warns that the grants, quotas or snapshots of a directory are affected. */
+    public void warn(String message) {
+        settings.notices.accept(message);
     }
 
     /** Suspends the grants of an entry before it stands for another directory. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
@@ -143,9 +144,11 @@ final class FollowedTree implements AutoCloseable {
     /** Imports any tree into the root of the mount. */
     ImportReport runImport(Path source, boolean deletes) {
         database.clock.passMillis(10);
-        return new TreeImport(interruptible(), options(source).withDelete(deletes), LocalFile.temporarySpace(),
-                this::openPosix)
-                .run();
+        ImportReport report = new TreeImport(interruptible(), options(source).withDelete(deletes),
+                LocalFile.temporarySpace(), this::openPosix).run();
+        report.warnings().stream().filter(warning -> warning.code() == WarningCode.GRANT_STATE)
+                .forEach(warning -> notices.add(warning.text()));
+        return report;
     }
 
     /** Runs {@code action} once, just before an import or the follower reads the status of an entry with this name. */

@@ -108,10 +108,8 @@ class SharedRulesTest {
         index(way, "mkdir a b c rebuilt deleted; touch -d 2020-01-01 rebuilt");
         List<Long> granted = Stream.of("a", "b", "c", "rebuilt").map(tree::grant).toList();
         tree.grant("deleted");
-        try (CapturedLog log = new CapturedLog("io.nokv.load.directory.AttachedDirectories")) {
-            change(way, "mv c t; mv b c; mv a b; mv t a; cp -a rebuilt new; mv -T new rebuilt; rmdir deleted");
-            assertTrue(log.messages().toString().contains("rebuilt was replaced"));
-        }
+        change(way, "mv c t; mv b c; mv a b; mv t a; cp -a rebuilt new; mv -T new rebuilt; rmdir deleted");
+        assertTrue(tree.notices.toString().contains("rebuilt was replaced"));
         assertEquals(granted, Stream.of("b", "c", "a", "rebuilt").map(path -> tree.stat(path).inode()).toList());
     }
 
@@ -188,10 +186,8 @@ class SharedRulesTest {
         tree.shell("mv old new");
         tree.runImport(false);
         long granted = tree.grant("new");
-        try (CapturedLog log = new CapturedLog("io.nokv.load.directory.AttachedDirectories")) {
-            index(way, "true");
-            assertTrue(log.messages().toString().contains("snapshots of old are dropped"));
-        }
+        index(way, "true");
+        assertTrue(tree.notices.toString().contains("snapshots of old are dropped"));
         assertEquals(Set.of("new"), tree.items().keySet());
         assertEquals(granted, tree.stat("new").inode());
     }
@@ -461,10 +457,8 @@ class SharedRulesTest {
     void aSecondCopyOfATemplateKeepsTheGrantWithAWarning() {
         index(Way.IMPORT, "mkdir -p ../template/out; touch -d 2020-01-01 ../template; cp -a ../template current");
         long granted = tree.grant("current");
-        try (CapturedLog log = new CapturedLog("io.nokv.load.directory.AttachedDirectories")) {
-            change(Way.IMPORT, "mv current ..; cp -a ../template current; touch current/out/next");
-            assertTrue(log.messages().toString().contains("current was replaced; its grants"));
-        }
+        change(Way.IMPORT, "mv current ..; cp -a ../template current; touch current/out/next");
+        assertTrue(tree.notices.toString().contains("current was replaced; its grants"));
         assertEquals(granted, tree.stat("current").inode());
     }
 }
