@@ -38,17 +38,30 @@ export async function drawImage(file, pixels, signal) {
   return { canvas, width, height };
 }
 
-/** Returns the `text` at the start of a file, which is null unless it is UTF-8, and `isCut` if the file has more. */
+/** Returns the `data` at the start of a file, its `text`, which is null unless it is UTF-8, and `isCut` if the file has more. */
 export async function readText(file, limit, signal) {
   const { blob, isCut } = await readFile(file, limit, signal);
-  const data = await blob.arrayBuffer();
+  const data = new Uint8Array(await blob.arrayBuffer());
+  return { text: decode(data, 'utf-8', isCut), isCut, data };
+}
+
+/** Returns the text of some bytes, or null if they are not a text in that encoding. */
+function decode(data, encoding, isCut) {
   try {
     // A stream tolerates a character that the limit has cut.
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(data, { stream: isCut });
-    return { text: text.includes('\0') ? null : text, isCut };
+    const text = new TextDecoder(encoding, { fatal: true }).decode(data, { stream: isCut });
+    return text.includes('\0') ? null : text;
   } catch {
-    return { text: null, isCut };
+    return null;
   }
+}
+
+/** Returns the `text` and the `encoding` of bytes that are not UTF-8, as spreadsheets export them. The text is null for binary data. */
+function decodeOther(data, isCut) {
+  const encoding = { '255,254': 'UTF-16LE', '254,255': 'UTF-16BE' }[data.subarray(0, 2).join()] ?? 'Windows-1252';
+  const text = decode(data, encoding, isCut);
+  // Any bytes are valid Windows-1252, so control characters identify binary data.
+  return { text: text === null || /[^\P{Cc}\t\n\f\r]/u.test(text) ? null : text, encoding };
 }
 
 function quiet(text) {
@@ -69,14 +82,16 @@ async function content(file, signal) {
     const { canvas, width, height } = await drawImage(file, MAX_PIXELS, signal);
     return [canvas, quiet(`${count(width)} × ${count(height)} pixels`)];
   }
-  const { text, isCut } = await readText(file, MAX_TEXT_BYTES, signal);
+  const { text: utf8, isCut, data } = await readText(file, MAX_TEXT_BYTES, signal);
+  const { text, encoding } = utf8 === null ? decodeOther(data, isCut) : { text: utf8, encoding: null };
   if (text === null || text === '') {
     return [quiet(text === null ? 'There is no preview, because the file is neither an image nor UTF-8 text.' : 'The file is empty.')];
   }
+  const note = encoding === null ? [] : [quiet(`The file is not UTF-8, and is shown as ${encoding}.`)];
   if (/\.[ct]sv$/i.test(file.path) && text.includes('\n')) {
-    return table(text, /\.tsv$/i.test(file.path), isCut);
+    return [...table(text, /\.tsv$/i.test(file.path), isCut), ...note];
   }
-  return [el('pre', { class: 'scroll', tabindex: 0 }, shownLines(text)), ...(isCut ? [quiet(`The first ${bytes(MAX_TEXT_BYTES)}`)] : [])];
+  return [el('pre', { class: 'scroll', tabindex: 0 }, shownLines(text)), ...(isCut ? [quiet(`The first ${bytes(MAX_TEXT_BYTES)}`)] : []), ...note];
 }
 
 /** Returns an element that fills itself with the preview of a file. */

@@ -56,9 +56,14 @@ function isPattern(search) {
   return /[*?]/.test(search);
 }
 
+/** Returns the column that a text without wildcards is searched in. No name has a slash. */
+function searchedPart(search) {
+  return search.includes('/') ? 'path' : 'name';
+}
+
 function nameCondition(search) {
   if (!isPattern(search)) {
-    return `strpos(lower(name), lower(${visibleLiteral(search)})) > 0`;
+    return `strpos(lower(${searchedPart(search)}), lower(${visibleLiteral(search)})) > 0`;
   }
   return search.includes('/') ? `path_matches(lower(path), lower(${visibleLiteral(search.startsWith('/') ? search : `**/${search}`)}))`
     : `path_matches('/' || lower(name), lower(${visibleLiteral(`/${search}`)}))`;
@@ -129,7 +134,7 @@ export async function searchPage(where, listing, coverage, after, signal) {
 export function describeSearch(where) {
   const { search, find, larger, smaller, older, newer, untimed, owner, group, extension } = where;
   const verb = where.time === 'atime' ? 'accessed' : 'modified';
-  const parts = [search === null ? null : [isPattern(search) ? 'matching “' : 'with “', name(search), isPattern(search) ? '”' : '” in the name'],
+  const parts = [search === null ? null : [isPattern(search) ? 'matching “' : 'with “', name(search), isPattern(search) ? '”' : `” in the ${searchedPart(search)}`],
     extension === null ? null : extension === '' ? ['without an extension'] : ['with the extension ', name(`.${extension}`)],
     larger === null ? null : [`of at least ${bytes(parseSize(larger))}`], smaller === null ? null : [`of at most ${bytes(parseSize(smaller))}`],
     older === null ? null : [`last ${verb} over ${count(Number(older), 'day', 'days')} ago`], newer === null ? null : [`${verb} within ${count(Number(newer), 'day', 'days')}`],

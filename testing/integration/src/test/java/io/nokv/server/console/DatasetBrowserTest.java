@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -75,6 +76,8 @@ class DatasetBrowserTest {
         Files.writeString(work.file("samples/page.html"), SCRIPT);
         Files.writeString(work.file("samples/labels.csv"),
                 "file,Actions\r\n\"a,1\",\"<b>\"\"x\"\"\ny\"\r\n" + "b,day\r\n".repeat(50_000));
+        Files.writeString(images.resolve("latin.csv"), "name;price\nJosé;£3\n", StandardCharsets.ISO_8859_1);
+        Files.writeString(images.resolve("utf16.tsv"), "\ufeffname\tprice\nJosé\t£3\n", StandardCharsets.UTF_16LE);
         for (int i = 0; i < 12; i++) {
             Files.write(images.resolve("%02d.png".formatted(i)), Pictures.plain(40, 30, i));
         }
@@ -164,6 +167,15 @@ class DatasetBrowserTest {
         open("ada", "files?path=" + DATASET + "/images/disguised.png");
         browser.await(".preview", "cannot decode");
         assertEquals("Files – NoKV", browser.value("document.title").asText());
+    }
+
+    @Test
+    void previewsTheEncodingsOfSpreadsheets() throws Exception {
+        for (List<String> file : List.of(List.of("latin.csv", "Windows-1252"), List.of("utf16.tsv", "UTF-16LE"))) {
+            open("ada", "files?path=" + DATASET + "/images/" + file.getFirst());
+            browser.await(".preview", "is shown as " + file.getLast());
+            assertEquals(List.of("name", "price", "José", "£3"), browser.texts(".preview :is(th, td)"));
+        }
     }
 
     @Test

@@ -206,6 +206,9 @@ class StorageBrowserTest {
         browser.fill("#search", "runs/o*.{ckpt,pt}");
         browser.press("Enter");
         assertFound("runs/o*", "runs/old.ckpt");
+        browser.fill("#search", "runs/model");
+        browser.press("Enter");
+        assertFound("“runs/model” in the path", "runs/Model.CKPT");
         open("uma", "files?search=*.ckpt");
         assertFound("3.0 MiB in 2 files", "nfs/team/runs/Model.CKPT", "nfs/team/runs/old.ckpt");
     }
