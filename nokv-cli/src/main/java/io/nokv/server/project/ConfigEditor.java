@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.server.config.ConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,11 @@ public final class ConfigEditor {
         Path named = project.directory().resolve(ConfigFile.DEFAULT_NAME);
         file = Files.exists(named) ? named.toRealPath() : named;
         text = Files.exists(file) ? Files.readString(file).replaceFirst("^\\uFEFF", "") : "";
+    }
+
+    /** Returns whether the file sets a field. */
+    public boolean has(String field) throws IOException {
+        return new ObjectMapper(JSON.copy()).readTree(text).has(field);
     }
 
     /** Replaces the value of a field, or adds the field at the top. */

@@ -178,7 +178,8 @@ final class VersionPush {
      */
     private Set<String> changedAttributes(StoredTree live, StoredTree label) throws IOException {
         Set<String> changed = ConcurrentHashMap.newKeySet();
-        transfers.forEach(live.paths((path, item) -> label.items.containsKey(path) && isOfOtherBranch(path, item)), path -> {
+        transfers.forEach(live.paths((path, item) -> label.items.containsKey(path) && isOfOtherBranch(path, item)),
+                path -> {
                     Stat now = live.stat(path, Stat.Part.XATTRS);
                     if (now.entry().attributes().version() > label.version
                             && !hasSameAttributes(now, label.stat(path, Stat.Part.XATTRS))) {
@@ -209,7 +210,8 @@ final class VersionPush {
         }
         if (!attached.isEmpty()) {
             throw NokvException.invalid("the push would remove directories of another branch from " + dataset.path()
-                    + ", with their grants, quotas or other attached objects: " + Report.sample(attached.stream().sorted().toList())
+                    + ", with their grants, quotas or other attached objects: "
+                    + Report.sample(attached.stream().sorted().toList())
                     + "; attach those to the dataset itself, merge that branch, or pass --force to drop them");
         }
     }

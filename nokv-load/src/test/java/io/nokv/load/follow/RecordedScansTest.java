@@ -120,7 +120,8 @@ class RecordedScansTest {
         assertEquals(List.of("file://" + tree.top + "/"), addresses());
 
         long other = beginOn("other.example", 1, false);
-        assertEquals(Set.of("file://other.example" + tree.top + "/", "file://" + ScanRecord.hostName() + tree.top + "/"),
+        assertEquals(
+                Set.of("file://other.example" + tree.top + "/", "file://" + ScanRecord.hostName() + tree.top + "/"),
                 Set.copyOf(addresses()));
         assertEquals(other, beginOn("other.example", 3, true));
         assertEquals(other, beginOn("renamed.example", 3, false));

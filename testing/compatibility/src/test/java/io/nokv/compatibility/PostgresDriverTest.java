@@ -72,7 +72,8 @@ class PostgresDriverTest {
 
     @Test
     void theDriverPreparesACachedStatementAgainAfterItsColumnsHaveChanged() throws SQLException {
-        try (Connection c = connect("&prepareThreshold=1"); Connection other = connect("");
+        try (Connection c = connect("&prepareThreshold=1");
+                Connection other = connect("");
                 Statement migration = other.createStatement()) {
             migration.execute("CREATE TABLE migrated AS SELECT 1 AS a");
             try {

@@ -169,11 +169,22 @@ public final class SecureCommand implements Callable<Integer> {
             if (hosts.stream().anyMatch(host -> !host.matches("localhost|127[.\\d]+|::1"))) {
                 editor.set("listen", TextNode.valueOf("0.0.0.0"));
                 terminal.out().println("The server will listen on all network interfaces.");
+                openConsole(editor, config);
             } else {
                 terminal.out()
                         .println("The server accepts only this machine; to change that, set \"listen\" in nokv.json.");
             }
         }
         editor.save();
+    }
+
+    /** Lets the colleagues who can now use SQL use the console too. An existing section is the user's own choice. */
+    private void openConsole(ConfigEditor editor, NokvConfig config) throws IOException {
+        if (!editor.has("http")) {
+            editor.set("http", JsonNodeFactory.instance.objectNode().put("dataPages", "all"));
+        } else if (config.http().dataPages().equals("local")) {
+            terminal.out().println(
+                    "The console shows files only on this machine; to change that, set \"http.dataPages\" to \"all\".");
+        }
     }
 }

@@ -142,6 +142,7 @@ final class SecuredProjectTest {
         assertFalse(Files.exists(owner.file("nokv-secrets")));
         owner.ok("secure --host db.example,2001:db8::1");
         assertContains("\"0.0.0.0\" /* here */, \"insecure\": false,", Files.readString(owner.file("nokv.json")));
+        assertContains("\"dataPages\" : \"all\"", Files.readString(owner.file("nokv.json")));
         for (String name : directories) {
             assertTrue(PrivateFiles.isPrivate(owner.file(name)), name);
         }
