@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An entry of a {@link DirectoryCopy}, or its directory itself. Immutable. Its identity shows whether it has been replaced. */
 final class CachedEntry {
-    private static final int ENTRY_BYTES = 400;
+    static final int ENTRY_BYTES = 400;
     private static final int XATTR_BYTES = 96;
 
     enum State {

@@ -40,6 +40,11 @@ final class Copies {
         return bytes;
     }
 
+    /** Returns an upper bound of the number of entries that fit. */
+    long maxEntries() {
+        return maxBytes / CachedEntry.ENTRY_BYTES;
+    }
+
     /** Returns the copy of a directory, or null unless its lease has been granted. */
     @Nullable
     DirectoryCopy granted(long directory) {

@@ -80,7 +80,10 @@ public final class LeasedDirectories implements AutoCloseable {
         if ((parent == Namespace.ROOT_INODE && name.equals(TRASH)) || !renewals.ensureValid()) {
             return null;
         }
-        Lookup cached = ifValid(() -> cached(parent, name, wantsLoan));
+        Lookup cached = ifValid(() -> {
+            loads.countLookup();
+            return cached(parent, name, wantsLoan);
+        });
         if (cached != null) {
             return cached;
         }

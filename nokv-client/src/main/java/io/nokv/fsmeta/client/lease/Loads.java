@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Loads {
     /** The entries that a lookup reads first. Each further one doubles the copy, so a single lookup in a large directory stays cheap. */
     private static final int FIRST_ENTRIES = 128;
+    /** The entries that each lookup adds to the {@link #prefetchBudget}. */
+    private static final int ENTRIES_PER_LOOKUP = 4;
     private static final int MAX_DENIALS = 4_096;
     /** The pause after a response that overlapped with a change of this client. */
     private static final int DISTURBED_MILLIS = 20;
@@ -28,6 +30,11 @@ final class Loads {
     private final LeaseRenewals renewals;
     /** The times before which directories are not requested again, the oldest first. */
     private final Map<Long, Long> denied = new LinkedHashMap<>();
+    /**
+     * The number of entries that may still be read without a listing; negative after concurrent loads. Without it, shuffled lookups in more files than
+     * fit would each read a page that is evicted before its use.
+     */
+    private long prefetchBudget;
 
     Loads(Namespace namespace, String mount, LeaseHost host, Copies copies, Flights flights, LeaseRenewals renewals) {
         this.namespace = namespace;
@@ -36,6 +43,12 @@ final class Loads {
         this.copies = copies;
         this.flights = flights;
         this.renewals = renewals;
+        this.prefetchBudget = copies.maxEntries();
+    }
+
+    /** Refills the budget for one lookup. The caller has the lock. */
+    void countLookup() {
+        prefetchBudget = Math.min(copies.maxEntries(), prefetchBudget + ENTRIES_PER_LOOKUP);
     }
 
     /**
@@ -59,7 +72,7 @@ final class Loads {
             }
             copy = existing != null ? existing : copies.create(renewals.holder(), directory);
             copy.isLoading = true;
-            int wanted = isListing ? DirectoryLease.MAX_ENTRIES : Math.max(FIRST_ENTRIES, copy.entries.size());
+            int wanted = isListing ? DirectoryLease.MAX_ENTRIES : entriesToPrefetch(copy);
             request = new DirectoryLease.Request(copy.holder, copy.lease, name, copy.listedThrough,
                     copy.isComplete || !copies.hasRoom(copy) ? 0 : Math.min(wanted, DirectoryLease.MAX_ENTRIES));
             flight = flights.begin(Set.of());
@@ -74,11 +87,16 @@ final class Loads {
         } finally {
             synchronized (copies) {
                 flights.end(flight, List.of());
+                prefetchBudget -= page == null || isListing ? 0 : page.entries().size();
                 finish(copy, flight, page);
             }
             renewals.drainLater();
         }
         return page;
+    }
+
+    private int entriesToPrefetch(DirectoryCopy copy) {
+        return (int) Math.min(Math.max(FIRST_ENTRIES, copy.entries.size()), Math.max(0, prefetchBudget));
     }
 
     private void finish(DirectoryCopy copy, Flights.Flight flight, DirectoryLease.@Nullable Page page) {

@@ -22,11 +22,13 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sim.world.Knobs;
+import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimNode;
 import io.nokv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The rules of directory leases, one at a time, in virtual time. */
@@ -252,6 +254,35 @@ class LeaseRulesTest {
             server.node.freeze();
             assertEquals(600, mount.leases.list(first, null, 1_000).items().size());
             assertNull(mount.leases.lookup(first, NAME, false).entry());
+        });
+    }
+
+    @Test
+    void shuffledLookupsInMoreFilesThanFitReadAFewEntriesEach() {
+        run(() -> {
+            List<Long> directories = new ArrayList<>();
+            server.run(() -> {
+                for (int i = 0; i < 8; i++) {
+                    long directory = mkdir(first);
+                    directories.add(directory);
+                    server.executor.transact(IntStream.range(0, 100).mapToObj(file -> new Mutation.Create(MOUNT,
+                            directory, FileName.of("f" + file), NewInode.file(0644))).toList(), null);
+                }
+            });
+            LeaseClient mount = mount("admin", 100_000);
+            SimEntropy random = world.entropy("shuffle");
+            for (int i = 0; i < 200; i++) {
+                long directory = directories.get(random.nextInt(directories.size()));
+                assertNotNull(mount.leases.lookup(directory, FileName.of("f" + random.nextInt(100)), false).entry());
+            }
+            assertTrue(server.listedEntries <= 250 + 4 * 200, server.listedEntries + " entries");
+
+            // Lookups that stay in one directory earn its copy again.
+            for (int i = 0; i < 40; i++) {
+                mount.leases.lookup(directories.getFirst(), NAME, false);
+            }
+            server.node.freeze();
+            assertNotNull(mount.leases.lookup(directories.getFirst(), FileName.of("f99"), false).entry());
         });
     }
 

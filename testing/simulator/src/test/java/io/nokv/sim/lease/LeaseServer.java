@@ -4,6 +4,7 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -38,6 +39,8 @@ final class LeaseServer {
     NamespaceExecutor executor;
     /** The share of the messages that are lost, and of those that are late. */
     double faultRate;
+    /** The number of entries in all responses to requests for leases. */
+    int listedEntries;
     private final SimEntropy random;
     private final long maxLeaseBytes;
     private AccessControl access;
@@ -108,6 +111,7 @@ final class LeaseServer {
                 Runnable respond;
                 try {
                     Object result = context.call(() -> call.apply(access.as(user)));
+                    listedEntries += result instanceof DirectoryLease.Page page ? page.entries().size() : 0;
                     respond = () -> response.complete(result);
                 } catch (NamespaceException e) {
                     respond = () -> response.fail(e);
