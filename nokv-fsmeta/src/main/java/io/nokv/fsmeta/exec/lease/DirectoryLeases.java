@@ -184,7 +184,7 @@ public final class DirectoryLeases implements CommitGate {
         long number = mounts.number(runner.latest(), mount);
         Caller caller = caller(renewal.holder() != 0 ? renewal.holder() : (ports.entropy().nextLong() >>> 1) | 1);
         if (renewal.holder() == 0) {
-            file.write();
+            writeMarker(file);
             table.register(number, caller);
         }
         Promise<Void> recall = table.beginRenewal(caller, renewal);
@@ -192,6 +192,18 @@ public final class DirectoryLeases implements CommitGate {
             awaitAtMost(recall, TimeUnit.MILLISECONDS.toNanos(renewal.waitMillis()));
         }
         return table.endRenewal(caller, renewal.action() == DirectoryLease.Action.EXTEND, arrivalNanos);
+    }
+
+    /** Fails with UNSUPPORTED if the marker cannot be written. A temporary error would make a mount fail reads that need no lease. */
+    private static void writeMarker(LeaseMarker file) {
+        try {
+            file.write();
+        } catch (NokvException e) {
+            String message = "this server grants no directory leases, because it cannot write to its data directory: "
+                    + e.getMessage() + "; check the disk";
+            LOG.log(System.Logger.Level.WARNING, message);
+            throw new NamespaceException(Reason.UNSUPPORTED, message, e);
+        }
     }
 
     private static void requireWithin(String what, long value, long max) {

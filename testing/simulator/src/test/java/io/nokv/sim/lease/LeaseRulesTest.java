@@ -21,6 +21,8 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.sim.disk.FaultPlan;
+import io.nokv.sim.disk.FaultyVfs;
 import io.nokv.sim.world.Knobs;
 import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimNode;
@@ -283,6 +285,19 @@ class LeaseRulesTest {
             }
             server.node.freeze();
             assertNotNull(mount.leases.lookup(directories.getFirst(), FileName.of("f99"), false).entry());
+        });
+    }
+
+    @Test
+    void aServerThatCannotRecordLeasesGrantsNoneAndStillServesReads() {
+        run(() -> {
+            server.disk.plan(FaultPlan.none().nth(1, true, call -> call.path().contains("nokv.leases"),
+                    FaultyVfs.ioError()));
+            LeaseClient mount = mount("admin", 1 << 20);
+            assertNull(mount.leases.lookup(first, NAME, false));
+            server.disk.plan(FaultPlan.none());
+            pause(61 * TERM);
+            assertNotNull(mount.leases.lookup(first, NAME, false));
         });
     }
 
