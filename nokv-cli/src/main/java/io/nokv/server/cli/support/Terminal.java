@@ -38,6 +38,8 @@ public final class Terminal {
     private final Environment environment;
     /** The kinds of warnings that the command has reported. */
     private final Set<WarningCode> warnings;
+    /** Whether the current line of the error stream shows progress. */
+    private volatile boolean hasStatus;
 
     /** Creates streams whose output and error stream are either both a terminal or both not. */
     public Terminal(InputStream in, PrintStream out, PrintStream err, boolean interactiveInput,
@@ -103,7 +105,7 @@ public final class Terminal {
     /** Prints a warning on a line of its own. Several threads may call it. */
     public void warn(WarningCode code, String text) {
         recordWarning(code);
-        if (interactiveOutput) {
+        if (hasStatus) {
             showStatus("");
         }
         err.println("warning: " + ControlCharacters.escape(text) + " [" + code.label() + "]");
@@ -146,6 +148,7 @@ public final class Terminal {
 
     /** Replaces the current line of the error stream with {@code status}. */
     public void showStatus(String status) {
+        hasStatus = !status.isEmpty();
         rawErr.print(ERASE_LINE + ControlCharacters.escape(status));
         rawErr.flush();
     }
