@@ -19,9 +19,8 @@ BY_PATH = {
     "Close": nokv.Session.open, "Lookup": nokv.Client.stat, "LookupPath": nokv.Client.stat, "GetAttr": nokv.Client.stat,
     "ListXattrs": nokv.Client.stat, "ReadDir": nokv.Client.listdir, "ReadDirPlus": nokv.Client.listdir,
     "ListSubtree": nokv.Client.walk, "Du": nokv.Client.du}
-# Two streams only multiplex other calls, and the other calls serve only nokv backup, nokv restore, imports and the warnings of commands.
-TRANSPORTS = {"Pipeline", "Watch", "CopyDatabase", "CopyCluster", "RestoreTables", "RestoreMount", "ListOwnedObjects",
-              "GetAttachments"}
+# Two streams only multiplex other calls, and the other calls serve only nokv backup, nokv restore and the warnings of commands.
+TRANSPORTS = {"Pipeline", "Watch", "CopyDatabase", "CopyCluster", "RestoreTables", "RestoreMount", "ListOwnedObjects"}
 
 
 class CoverageTest(Case):
@@ -127,7 +126,9 @@ class MountTest(MountCase):
     def test_quotas_indexes_authorities_and_the_life_of_a_mount(self):
         client = self.client
         directory = client.mkdir("/d")
+        self.assertFalse(client.has_attachments("/d"))
         client.set_quota("/d", limit_inodes=1)
+        self.assertTrue(client.has_attachments("/d"))
         client.set_quota(uid=7, limit_bytes=70)
         client.set_quota(gid=7, limit_bytes=77)
         file = client.create("/d/f")

@@ -258,6 +258,11 @@ class AdminCalls(Calls):
         response = self._call("GetWriteLimits", request, pb.GetWriteLimitsResponse)
         return max(response.replaced_bytes, min(limit.bytes for limit in response.limits)) if response.limits else None
 
+    def has_attachments(self, path: PathLike) -> bool:
+        """Returns whether a directory has a grant, a quota, a snapshot, a schedule, a draft, a consumer, a source, an authority or a session."""
+        request = pb.GetAttachmentsRequest(mount=self.mount, directories=[self._inode(path)])
+        return bool(self._call("GetAttachments", request, pb.GetAttachmentsResponse).attached)
+
     def set_quota(self, path: PathLike | None = None, *, uid: int | None = None, gid: int | None = None, limit_bytes: int = 0,
                   limit_inodes: int = 0) -> Quota:
         """Replaces both limits of a quota. Without limits, it removes the quota."""
