@@ -22,6 +22,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ class PythonClientTest {
     @Tag(Tier.SLOW)
     void fsspecsOwnSuitePassesWhole() throws Exception {
         requireModules("pip setuptools wheel");
-        String output = runModule(condaPython("fsspec"), PACKAGE, schema(), 3, "pytest", "--quiet", "--tb=short", "-p",
+        String output = runPython(condaPython("fsspec"), PACKAGE, schema(), 3, "-m", "pytest", "--quiet", "--tb=short", "-p",
                 "no:cacheprovider", PACKAGE.resolve("tests/fsspec_suite.py").toString());
         assertTrue(output.matches("(?s).*\\n\\d{3} passed(, \\d+ warnings?)? in [^\\n]*\\n"), output);
     }
@@ -100,7 +101,7 @@ class PythonClientTest {
     @Tag(Tier.SLOW)
     void zarrXarrayDatasetsAndPyTorchUseTheUrls() throws Exception {
         requireModules("pip setuptools wheel");
-        runModule(condaPython("training"), PACKAGE, schema(), 3, "unittest", "discover", "--verbose",
+        runPython(condaPython("training"), PACKAGE, schema(), 3, "-m", "unittest", "discover", "--verbose",
                 "--start-directory",
                 PACKAGE.resolve("tests").toString(), "--pattern", "libraries.py");
     }
@@ -140,25 +141,40 @@ class PythonClientTest {
             Tier.requireAll();
         }
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
-        runModule(PYTHON, PACKAGE, schema(), 2, "unittest", "discover", "--verbose", "--start-directory",
-                release.pythonTests(directory.resolve("release")).toString());
+        runTests(PYTHON, PACKAGE, schema(), release.pythonTests(directory.resolve("release")));
     }
 
     private static byte[] schema() {
         return FsmetaProto.getDescriptor().toProto().toByteArray();
     }
 
-    /** Runs the package's tests, one of which stops a node. */
     private void runTests(String python, Path project, byte[] schema) throws Exception {
-        runModule(python, project, schema, 2, "unittest", "discover", "--verbose", "--start-directory",
-                project.resolve("tests").toString());
+        runTests(python, project, schema, project.resolve("tests"));
     }
 
-    /** Runs a Python module against a new cluster, and returns its output. */
-    private String runModule(String python, Path project, byte[] schema, int nodesLeft, String... module)
+    /**
+     * Runs all test modules of a directory. One of them stops a node, so the tests of storage come first: if no running node has a blob store, the
+     * client waits for the stopped one until its timeout.
+     */
+    private void runTests(String python, Path project, byte[] schema, Path tests) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of("-c",
+                "import sys, unittest; sys.path.insert(0, sys.argv.pop(1)); unittest.main(None, verbosity=2)",
+                tests.toString()));
+        try (Stream<Path> files = Files.list(tests)) {
+            files.map(file -> file.getFileName().toString()).filter(name -> name.matches("test.*\\.py"))
+                    .map(name -> name.replaceFirst("\\.py$", ""))
+                    .sorted(Comparator.comparing((String name) -> !name.equals("test_storage"))
+                            .thenComparing(Comparator.naturalOrder()))
+                    .forEach(arguments::add);
+        }
+        runPython(python, project, schema, 2, arguments.toArray(String[]::new));
+    }
+
+    /** Runs Python with these options against a new cluster, and returns its output. */
+    private String runPython(String python, Path project, byte[] schema, int nodesLeft, String... options)
             throws Exception {
-        List<String> arguments = new ArrayList<>(List.of(python, "-B", "-m"));
-        arguments.addAll(List.of(module));
+        List<String> arguments = new ArrayList<>(List.of(python, "-B"));
+        arguments.addAll(List.of(options));
         Path password = Files.writeString(directory.resolve("password"), "secret");
         Path descriptor = Files.write(directory.resolve("descriptor"), schema);
         FutureTask<Path> installation = new FutureTask<>(() -> install(project));
