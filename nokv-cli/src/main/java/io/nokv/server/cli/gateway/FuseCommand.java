@@ -16,12 +16,18 @@ import io.nokv.sql.api.Backend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code nokv fuse}. */
 @Command(name = "fuse", sortOptions = false, description = {"Makes a mount available as a Linux file system.",
@@ -53,6 +59,9 @@ public final class FuseCommand extends GatewayCommand {
 
     @Mixin
     private CacheOptions cacheOptions = new CacheOptions();
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     public FuseCommand(Terminal terminal) {
         super(terminal);
@@ -114,8 +123,24 @@ public final class FuseCommand extends GatewayCommand {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
-            throw new CommandFailure(ExitCode.FAILED, "the user sees no directory " + path + " in mount "
-                    + backend.mount() + "; name one on which the user has a privilege with --path");
+            throw new CommandFailure(ExitCode.FAILED,
+                    "the user sees no directory " + path + " in mount " + backend.mount() + remedy(backend.mount()));
         }
+    }
+
+    /** Returns the end of the error for a missing or hidden directory. Only SQL lists a user's grants. */
+    private String remedy(String mount) {
+        String general = "; name one on which the user has a privilege with --path";
+        List<String> paths;
+        try (Connection connection = connectForSql(mount)) {
+            paths = GrantedPaths.of(connection, mount);
+        } catch (SQLException | CommandFailure e) {
+            return general + " (cannot list those directories: " + e.getMessage() + ")";
+        }
+        return paths.isEmpty()
+                ? general
+                : "; mount a directory on which the user has a privilege:" + GrantedPaths
+                        .commands(Objects.requireNonNull(spec).root().commandLine().getParseResult().originalArgs(),
+                                paths);
     }
 }

@@ -1,6 +1,5 @@
 package io.nokv.server.cli.gateway;
 
-import io.nokv.gateway.GatewayMetric;
 import io.nokv.base.net.Watchdog;
 import io.nokv.content.BlobTraffic;
 import io.nokv.content.ContentOptions;
@@ -14,6 +13,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.ServedSnapshot;
 import io.nokv.server.cli.support.ByteSize;
@@ -29,6 +29,9 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.supervisor.ServerSupervisor;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -95,6 +98,11 @@ public abstract class GatewayCommand implements Callable<Integer> {
 
     NamespaceClient connect(NamespaceClientOptions options) {
         return NamespaceClient.connect(options);
+    }
+
+    /** Opens an SQL connection as the gateway's user. */
+    final Connection connectForSql(String mount) throws SQLException {
+        return DriverManager.getConnection(client.jdbcUrl(mount));
     }
 
     /** Serves until the gateway ends. */

@@ -96,6 +96,11 @@ public final class ClientArguments {
         return servers(choice()).connect(deadline, KEEP_ALIVE_MILLIS, false);
     }
 
+    /** Returns the JDBC URL of a mount. It can contain the password, so it must not be shown. */
+    public String jdbcUrl(String mount) {
+        return servers(choice()).jdbcUrl(mount);
+    }
+
     private Servers servers(DatabaseChoice choice) {
         Environment environment = Terminal.of(command).environment();
         NokvConfig config = configOf(choice);
