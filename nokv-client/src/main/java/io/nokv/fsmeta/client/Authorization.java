@@ -4,13 +4,17 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.nokv.base.token.TokenFile;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.wire.WireErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -36,10 +40,61 @@ final class Authorization {
         if (login.tokenFile() != null) {
             return bearer(login.tokenFile());
         }
+        if (login.passwordSource() != null) {
+            return new ChangingPassword(login);
+        }
         Metadata headers = new Metadata();
-        headers.put(KEY, "Basic " + Base64.getEncoder()
-                .encodeToString((login.user() + ":" + login.password()).getBytes(StandardCharsets.UTF_8)));
+        headers.put(KEY, basic(login.user(), login.password()));
         return MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
+
+    private static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A login that reads its password again after a rejection. A password that the server accepts stays in use. Thread-safe. */
+    private static final class ChangingPassword implements ClientInterceptor {
+        private static final String CHANGED = "the user's password has changed; repeat the call";
+
+        private final NamespaceClientOptions.Login login;
+        private volatile String header;
+
+        ChangingPassword(NamespaceClientOptions.Login login) {
+            this.login = login;
+            this.header = basic(login.user(), login.password());
+        }
+
+        /** Reads the source, and returns whether the next call has another password. */
+        private synchronized boolean replace(String rejected) {
+            String latest = header.equals(rejected) ? login.passwordSource().get() : null;
+            if (latest != null) {
+                header = basic(login.user(), latest);
+            }
+            return !header.equals(rejected);
+        }
+
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<Q, R>(next.newCall(method, options)) {
+                @Override
+                public void start(Listener<R> listener, Metadata headers) {
+                    String sent = header;
+                    headers.put(KEY, sent);
+                    super.start(new SimpleForwardingClientCallListener<R>(listener) {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            if (status.getCode() == Status.Code.UNAUTHENTICATED && replace(sent)) {
+                                // Callers repeat a call that a closing server has not started, and that is true of this one too.
+                                super.onClose(WireErrors.status(Reason.CLOSED, CHANGED),
+                                        WireErrors.trailers(Reason.CLOSED, CHANGED));
+                            } else {
+                                super.onClose(status, trailers);
+                            }
+                        }
+                    }, headers);
+                }
+            };
+        }
     }
 
     private static ClientInterceptor bearer(Path file) {

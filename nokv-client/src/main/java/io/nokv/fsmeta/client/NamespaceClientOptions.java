@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * How a client connects. Change single values with the {@code with} methods.
@@ -32,14 +33,34 @@ import java.util.concurrent.Executor;
 public record NamespaceClientOptions(String host, int port, boolean pipelined, Duration deadline, int maxAttempts,
         int maxRequestBytes, int maxResponseBytes, long keepAliveMillis, Executor callbackExecutor,
         ChannelCredentials credentials, Login login, boolean leaderRouting) {
-    /** A user and a password. If {@code tokenFile} is not null, its token is sent instead. */
-    public record Login(String user, String password, Path tokenFile) {
+    /**
+     * A user and a password. If {@code tokenFile} is not null, its token is sent instead.
+     *
+     * @param passwordSource is queried after the server has rejected the password, and returns the user's latest one or null. It may be null, and
+     *     {@link #equals} ignores it
+     */
+    public record Login(String user, String password, Path tokenFile, Supplier<String> passwordSource) {
+        public Login(String user, String password, Path tokenFile) {
+            this(user, password, tokenFile, null);
+        }
+
         public Login(String user, String password) {
             this(user, password, null);
         }
 
         public static Login ofTokenFile(Path file) {
             return new Login("", "", Objects.requireNonNull(file, "file"));
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Login that && Objects.equals(user, that.user)
+                    && Objects.equals(password, that.password) && Objects.equals(tokenFile, that.tokenFile);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(user, password, tokenFile);
         }
 
         /** Without the password. */

@@ -196,7 +196,7 @@ public final class UserCommand implements Runnable {
             try {
                 if (servers != null && servers.storeNewPassword(name, password, terminal.environment())) {
                     terminal.err()
-                            .println("nokv: updated your stored login; restart the mounts and programs that use it");
+                            .println("nokv: updated your stored login; mounts and gateways follow it, but restart other programs");
                 }
             } catch (IOException e) {
                 throw new CommandFailure(ExitCode.FAILED,

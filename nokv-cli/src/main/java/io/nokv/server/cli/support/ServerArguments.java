@@ -1,7 +1,9 @@
 package io.nokv.server.cli.support;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.client.NamespaceClientOptions.Login;
 import io.nokv.server.access.FirstUser;
+import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.database.ServerFile;
@@ -16,6 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -73,16 +77,35 @@ public final class ServerArguments {
     /** Completes the given settings with those of a stored login. A URL can come from other people, so it cannot weaken that login's TLS. */
     private Servers named(List<HostPort> addresses, Servers.Tls given, Map<String, String> parameters,
             Environment environment, String defaultUser) {
+        Supplier<StoredLogins.Entry> find = () -> new StoredLogins(environment)
+                .find(addresses.stream().map(HostPort::toString).toList());
         StoredLogins.Entry stored = given.mode() == ClientTls.Mode.DISABLE || given.identity().isOn()
                 ? null
-                : new StoredLogins(environment).find(addresses.stream().map(HostPort::toString).toList());
+                : find.get();
         boolean usesStored = stored != null && allows(stored.login(), environment, defaultUser);
         Servers.Tls tls = usesStored || (stored != null && given.root() == null && mode == null)
                 ? new Servers.Tls(ClientTls.Mode.VERIFY_FULL, root != null ? root : stored.authority(),
                         given.identity())
                 : given;
-        return new Servers(addresses, tls, usesStored ? stored.login() : login(environment, defaultUser), parameters,
-                "");
+        Login login = !usesStored ? login(environment, defaultUser) : rereading(stored.login(), () -> {
+            StoredLogins.Entry latest = find.get();
+            // A login with another authority is for another server.
+            return latest != null && Objects.equals(latest.authority(), stored.authority()) ? latest.login() : null;
+        });
+        return new Servers(addresses, tls, login, parameters, "");
+    }
+
+    /** Returns a login that takes a new password of the same user from {@code source}, which returns null if it has no login. */
+    private static Login rereading(Login first, Supplier<Login> source) {
+        return first.tokenFile() != null ? first : new Login(first.user(), first.password(), null, () -> {
+            try {
+                Login latest = source.get();
+                return latest != null && latest.user().equals(first.user()) ? latest.password() : null;
+            } catch (CommandFailure | ConfigException | NokvException _) {
+                // The call fails with the server's rejection, and the next one reads the source again.
+                return null;
+            }
+        });
     }
 
     /** Returns whether the options and variables name no other user, and no password or token. */
@@ -112,7 +135,9 @@ public final class ServerArguments {
                         trusted != null && CertificateFiles.rejectsOwnCertificate(identity)
                                 ? NokvConfig.defaults().tls()
                                 : identity),
-                stored != null && allows(stored, environment, defaultUser) ? stored : login(environment, defaultUser),
+                stored != null && allows(stored, environment, defaultUser)
+                        ? rereading(stored, () -> localLogin(running.port(), trusted, environment))
+                        : login(environment, defaultUser),
                 Map.of(), running.id());
     }
 
@@ -134,7 +159,11 @@ public final class ServerArguments {
             throw new CommandFailure(ExitCode.USAGE, "--token-file cannot be combined with --user or --password-file");
         }
         if (user != null || (defaultUser != null && tokenFile == null)) {
-            return new Login(user != null ? user : defaultUser, password(environment));
+            Login first = new Login(user != null ? user : defaultUser, password(environment));
+            // A pipe can be read only once.
+            return passwordFile != null && Files.isRegularFile(passwordFile)
+                    ? rereading(first, () -> new Login(first.user(), Passwords.read(passwordFile)))
+                    : first;
         }
         String file = tokenFile != null ? tokenFile.toString() : environment.get("NOKV_TOKEN_FILE");
         return file == null ? null : Login.ofTokenFile(Path.of(file));

@@ -1,19 +1,37 @@
 package io.nokv.gateway.fuse;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
+import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.fsmeta.client.NamespaceClientOptions.Login;
+import io.nokv.fsmeta.client.RetryPolicy;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.SecuredServer;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.cli.support.HostPort;
+import io.nokv.server.cli.support.ServerArguments;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.project.Environment;
+import io.nokv.server.project.ServerUrl;
+import io.nokv.server.project.StoredLogins;
+import io.nokv.server.tls.CertificateFiles;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,10 +40,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** A mount of a user who has a grant on one directory only. */
 @Tag(Tier.SYSTEM)
@@ -78,6 +101,68 @@ class DirectoryGrantTest {
                         .expect(1).err();
                 assertEquals(List.of(prefix + "'/shared data'", prefix + "/teams/vision"),
                         error.lines().skip(1).toList(), error);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMountTakesANewPasswordFromWhereItReadTheOldOne(boolean isStored, @TempDir Path scratch) throws IOException {
+        TestMount.assumeMountable();
+        Path mounted = Files.createDirectory(scratch.resolve("mounted"));
+        Path file = scratch.resolve("ada.txt");
+        Path authority = SecuredServer.TLS.resolve("ca.crt");
+        Environment environment = new Environment(scratch, Map.of("HOME", scratch.toString()));
+        try (SecuredServer server = new SecuredServer(scratch,
+                MountStorage.NONE.withBlobStore(scratch.resolve("blobs").toString()))) {
+            server.createUser("ada", "/home", Privilege.WRITE);
+            server.namespace().contents().setOption(SecuredServer.MOUNT, MountOption.SERVE_BLOBS, true);
+            new DirectoryStore(scratch.resolve("blobs")).create();
+            try (MountContents owner = MountContents.open(server.namespace(), SecuredServer.MOUNT,
+                    ContentOptions.DEFAULT)) {
+                owner.claimStore(false);
+            }
+            long home = server.namespace().stat(SecuredServer.MOUNT, EntryPath.of("/home"), 0).entry().inode();
+            StoredLogins logins = new StoredLogins(environment);
+            Consumer<String> store = password -> {
+                assertDoesNotThrow(() -> Files.writeString(file, password));
+                logins.add(ServerUrl.parse("nokv://" + server.address(), "the test", scratch), new StoredLogins.Entry(
+                        new Login("ada", password), logins.addAuthority(CertificateFiles.read(authority))));
+            };
+            Consumer<String> set = password -> server.namespace().users().alter("ada",
+                    ScramVerifier.of(password, new byte[ScramVerifier.SALT_BYTES]), null, null);
+            store.accept(SecuredServer.PASSWORD);
+            NamespaceClientOptions options = CommandLine.populateCommand(new ServerArguments(), isStored
+                    ? new String[0]
+                    : new String[]{"--sslrootcert=" + authority, "--user=ada", "--password-file=" + file})
+                    .at(List.of(HostPort.parse(server.address())), NokvConfig.defaults().tls(), environment)
+                    .connect(Duration.ofMinutes(1), 10_000, false);
+            try (NamespaceClient connection = NamespaceClient.connectForSerialCalls(options);
+                    NamespaceClient unconnected = NamespaceClient.connect(options)) {
+                RetryPolicy retries = RetryPolicy.persistent(options.deadline());
+                NamespaceClient client = connection.withRetries(retries);
+                MountContents contents = MountContents.open(client, SecuredServer.MOUNT,
+                        ContentOptions.DEFAULT.withAccess(ContentOptions.Access.SERVER));
+                try (TestMount _ = TestMount.of(contents,
+                        () -> FuseMount.mount(client, retries::stop, SecuredServer.MOUNT, home, contents, mounted,
+                                new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE)))) {
+                    // The old password stays in use while the server accepts it.
+                    store.accept("second");
+                    Files.writeString(mounted.resolve("before"), "before");
+                    set.accept("second");
+                    Files.writeString(mounted.resolve("after"), "after");
+
+                    set.accept("third");
+                    assertThrows(IOException.class, () -> Files.writeString(mounted.resolve("denied"), "denied"));
+                    store.accept("third");
+                    Files.writeString(mounted.resolve("last"), "last");
+                    for (String name : List.of("before", "after", "last")) {
+                        assertEquals(name, Files.readString(mounted.resolve(name)));
+                    }
+                }
+                // A change that opens a new pipeline is repeated too.
+                unconnected.apply(Change.create(SecuredServer.MOUNT, EntryPath.of("/home/new"), NewInode.file(0644)),
+                        null);
             }
         }
     }
