@@ -7,8 +7,10 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.inode.DentryRecord;
 import io.nokv.fsmeta.record.inode.InodeRecord;
+import io.nokv.fsmeta.record.settings.UserRecord;
 import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.View;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -48,7 +50,7 @@ final class Footprint implements CommitGate.Rows {
         if (head == null) {
             return;
         } else if (head.mount() == Keys.SYSTEM_MOUNT) {
-            concernsAll = head.kind() == RowKind.USER;
+            concernsAll = head.kind() == RowKind.USER && changesRights(before.get(key), value);
             return;
         }
         Directory directory = new Directory(head.mount(), Inodes.directory(head.group()));
@@ -68,6 +70,17 @@ final class Footprint implements CommitGate.Rows {
             }
         }
         concernsAll = directories.size() > MAX_DIRECTORIES;
+    }
+
+    private static boolean changesRights(byte @Nullable [] oldUser, byte @Nullable [] newUser) {
+        return oldUser == null || newUser == null || !Arrays.equals(rightsIn(oldUser), rightsIn(newUser));
+    }
+
+    /** Returns a user's row without the password and the settings. Every user may change those, and they affect no open connection. */
+    private static byte[] rightsIn(byte[] userRow) {
+        UserRecord user = UserRecord.decode(userRow);
+        return new UserRecord(user.login(), user.administrator(), "", user.createdAtMillis(), user.grants(),
+                user.memberOf(), user.identity(), Map.of(), user.accessKeys()).encode();
     }
 
     private static long parentIn(byte[] inodeRow) {

@@ -11,9 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.DirectoryLease;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -21,6 +25,10 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.ScramVerifier;
+import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sim.disk.FaultPlan;
 import io.nokv.sim.disk.FaultyVfs;
 import io.nokv.sim.world.Knobs;
@@ -30,8 +38,11 @@ import io.nokv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of directory leases, one at a time, in virtual time. */
 class LeaseRulesTest {
@@ -323,6 +334,70 @@ class LeaseRulesTest {
                     new DirectoryLease.Request(holder, new DirectoryLease(second, 1), null, null, 0)));
             server.executor.users().setIdentity("member", new Identity(7, 7, Set.of(), 0));
             assertRejected(Reason.UNSUPPORTED, () -> member.renewDirectoryLeases(MOUNT, renewal(0, 0)));
+        }));
+    }
+
+    /** Leases a directory as the administrator, and returns a query for the recalled leases. */
+    private Supplier<List<DirectoryLease>> recallsOf(long directory) {
+        server.node.scheduler().pause(2 * TERM);
+        Namespace admin = server.as("admin");
+        long holder = admin.renewDirectoryLeases(MOUNT, renewal(0, 0)).holder();
+        assertTrue(admin.leaseDirectory(MOUNT,
+                new DirectoryLease.Request(holder, new DirectoryLease(directory, 1), null, null, 0)).isGranted());
+        return () -> admin.renewDirectoryLeases(MOUNT, renewal(holder, 0)).recalled();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hidden", "read-only", "forbidden by its mode"})
+    void aDeniedChangeRecallsNothing(String directory) {
+        run(() -> server.run(() -> {
+            long file = server.executor.apply(new Mutation.Create(MOUNT, second, NAME, NewInode.file(0644)), null)
+                    .entry().inode();
+            mkdir(second);
+            if (directory.equals("read-only")) {
+                server.executor.users().grant("member", MOUNT, second, Privilege.READ);
+            } else if (!directory.equals("hidden")) {
+                server.executor.users().grant("member", MOUNT, ROOT_INODE, Privilege.WRITE);
+                server.executor.users().setIdentity("member", new Identity(7, 7, Set.of(), 0));
+            }
+            Supplier<List<DirectoryLease>> recalls = recallsOf(second);
+            LocalNamespace member = server.as("member");
+            for (Mutation change : List.of(directoryIn(second), new Mutation.Unlink(MOUNT, second, NAME),
+                    new Mutation.Create(MOUNT, second, FileName.of("new"), NewInode.file(0644)),
+                    new Mutation.RemoveDir(MOUNT, second, FileName.of("d2")),
+                    new Mutation.RemoveSubtree(MOUNT, second, FileName.of("d2")),
+                    new Mutation.SetXattr(MOUNT, file, XattrName.of("user.a"), new byte[1], Mutation.XattrMode.ANY),
+                    new Mutation.Rename(MOUNT, second, NAME, MOUNT, first, NAME, Mutation.RenameMode.REPLACE))) {
+                assertThrows(NamespaceException.class, () -> member.apply(change, null));
+                // This commits the rejection under the request's id.
+                assertNotNull(member.transact(List.of(new MayFail(change)), new RequestId(1, ++names)).getFirst()
+                        .refusal());
+                try (NamespaceTxn txn = member.begin()) {
+                    assertThrows(NamespaceException.class, () -> txn.apply(change));
+                    txn.commit();
+                }
+                assertEquals(List.of(), recalls.get(), change.toString());
+            }
+            Change byPath = Change.create(MOUNT, EntryPath.of("/d1/a/b"), NewInode.file(0644))
+                    .creatingParents(NewInode.directory(0755)).allowingFailure();
+            assertNotNull(member.transact(List.of(byPath), new RequestId(1, ++names)).getFirst().refusal());
+            assertRejected(Reason.NOT_PERMITTED,
+                    () -> server.as("member").users().grant("member", MOUNT, second, Privilege.WRITE));
+            assertEquals(List.of(), recalls.get());
+        }));
+    }
+
+    @Test
+    void aUserWithoutPrivilegesRecallsNothingByChangingThePasswordOrASetting() {
+        run(() -> server.run(() -> {
+            server.executor.users().create("guest", null, false);
+            Supplier<List<DirectoryLease>> recalls = recallsOf(second);
+            Users own = server.as("guest").users();
+            own.setSetting("guest", "application_name", "any");
+            own.alter("guest", ScramVerifier.of("new", new byte[ScramVerifier.SALT_BYTES]), null, null);
+            assertEquals(List.of(), recalls.get());
+            server.executor.users().alter("guest", null, null, false);
+            assertEquals(1, recalls.get().size());
         }));
     }
 

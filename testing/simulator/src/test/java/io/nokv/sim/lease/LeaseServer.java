@@ -5,6 +5,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirectoryLease;
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -91,7 +92,7 @@ final class LeaseServer {
         return lastVisible;
     }
 
-    Namespace as(String user) {
+    LocalNamespace as(String user) {
         return access.as(user);
     }
 
