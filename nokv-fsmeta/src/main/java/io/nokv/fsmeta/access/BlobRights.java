@@ -14,6 +14,7 @@ import io.nokv.fsmeta.exec.content.BlobReferences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The rights of one user to the blobs of mounts with {@link MountOption#SERVE_BLOBS}. A blob id alone grants nothing there: the user receives a byte only
@@ -145,7 +146,9 @@ public final class BlobRights {
         if (!wanted.blobs().isEmpty()) {
             try (NamespaceView latest = CallGuard.latest(all)) {
                 if (gateway.apply() && target > 0 && !view.parentsOf(mount, target).isEmpty()) {
-                    gateway.removeParts(latest, mount, search.recordedFiles(), view.pathOf(mount, target), wanted);
+                    gateway.removeParts(latest, mount, search.recordedFiles(),
+                            blob -> Objects.requireNonNull(uses.get(blob)).origin() != null,
+                            view.pathOf(mount, target), wanted);
                 }
                 search.inAllVersions(latest, target);
             }

@@ -12,6 +12,8 @@ import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.AccessKey;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.MountOption;
@@ -158,6 +160,38 @@ class S3UsersTest {
                     user.readDirPlus(MOUNT, EntryPath.of("/" + name + "/" + prefix), null, 10, 0).entries().size());
             fails("AccessDenied", () -> begin(s3, "private", "a/b"));
         }
+    }
+
+    @Test
+    void anUploadThatBeganBeforeTheMountServedItsBlobsIsCompleted() throws IOException {
+        S3Client s3 = newUser("early", "/early", Privilege.WRITE);
+        String id = begin(s3, "early", "large");
+        String etag;
+        server.namespace().contents().setOption(MOUNT, MountOption.SERVE_BLOBS, false);
+        // The shared gateway has prefetched blob ids under the option.
+        try (MountContents bytes = MountContents.open(own, MOUNT, ContentOptions.DEFAULT);
+                S3Server before = S3Server.start(own, MOUNT, bytes, S3ServerOptions.onLoopback(0, keys));
+                S3Client old = SecuredServer.s3("http://127.0.0.1:" + before.port(), server.createKey("early"))) {
+            etag = old.uploadPart(part -> part.bucket("early").key("large").uploadId(id).partNumber(1),
+                    RequestBody.fromString("the only part")).eTag();
+        } finally {
+            server.namespace().contents().setOption(MOUNT, MountOption.SERVE_BLOBS, true);
+        }
+
+        // The part is not available to a file with another path.
+        long part = server.namespace()
+                .stat(MOUNT, EntryPath.of("/" + Uploads.DIRECTORY + "/" + id + "/00001"), 0).entry().inode();
+        Content content = own.contents().read(MOUNT, part, 0, 0, 10, 0).content();
+        try (NamespaceClient user = NamespaceClient.connect(server.options("early", SecuredServer.PASSWORD))) {
+            assertEquals(Reason.NOT_PERMITTED, assertThrows(NamespaceException.class, () -> user.transact(
+                    List.of(Change.create(MOUNT, EntryPath.of("/early/other"), NewInode.file(0644)),
+                            new Mutation.WriteContent(MOUNT, Mutation.resultOf(0), new ContentChange.Replace(content))),
+                    null)).reason());
+        }
+
+        s3.completeMultipartUpload(complete -> complete.bucket("early").key("large").uploadId(id)
+                .multipartUpload(parts -> parts.parts(CompletedPart.builder().partNumber(1).eTag(etag).build())));
+        assertEquals("the only part", get(s3, "early", "large"));
     }
 
     @Test
