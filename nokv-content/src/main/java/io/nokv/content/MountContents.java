@@ -146,6 +146,11 @@ public final class MountContents implements AutoCloseable {
         return shared.stores.storage().inlineBytes();
     }
 
+    /** Reads the mount's cached settings again, so that the next upload uses the latest blob store. */
+    public void refreshSettings() {
+        shared.stores.refresh();
+    }
+
     /** Begins the content of a whole file. {@code near} is the file or directory that will use it, or 0. */
     public StagedContent stage(long near) {
         return new StagedContent(new BlobWriter(this, near));

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class FileCommits {
     /** Each further attempt follows a concurrent change by another client, or the end of a lease or a session. */
     private static final int MAX_ATTEMPTS = 20;
+    /** A move of the blobs can reject two uploads: one whose lease it has aborted, and one that was written to the former store. */
+    private static final int MAX_REPEATED_UPLOADS = 2;
 
     private final String mount;
     private final MountContents contents;
@@ -49,6 +51,7 @@ final class FileCommits {
      */
     Attributes commit(Node node, WriteBatch batch, Mutation.@Nullable SetAttr attributes) throws IOException {
         boolean hasRenewed = false;
+        int repeatedUploads = 0;
         for (int attempt = 1;; attempt++) {
             try {
                 return send(node, batch, attributes);
@@ -60,14 +63,17 @@ final class FileCommits {
                     throw e;
                 }
                 batch.commit = null;
-                if ((e.reason() == Reason.BLOB_NOT_FOUND || e.reason() == Reason.SESSION_NOT_FOUND) && !hasRenewed) {
-                    if (e.reason() == Reason.BLOB_NOT_FOUND) {
-                        batch.writes.unseal(); // The lease has expired during an outage, or a restore has undone it.
-                    }
+                if (e.reason() == Reason.BLOB_NOT_FOUND && repeatedUploads++ < MAX_REPEATED_UPLOADS) {
+                    // The lease has expired during an outage, a restore has undone it, or the blobs have moved.
+                    batch.writes.unseal();
+                    session.renew();
+                    contents.refreshSettings();
+                    continue;
+                } else if (e.reason() == Reason.SESSION_NOT_FOUND && !hasRenewed) {
                     hasRenewed = true;
                     session.renew();
                     continue;
-                } else if (batch.isLate || attempt == MAX_ATTEMPTS) {
+                } else if (batch.isLate || attempt >= MAX_ATTEMPTS) {
                     throw e;
                 }
                 batch.firstAttempt = null; // The rejection proves that no attempt has been applied.

@@ -2,37 +2,56 @@ package io.nokv.gateway.fuse;
 
 import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.store.DirectoryStore;
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.GatewayMetrics;
+import io.nokv.server.blobs.BlobMover;
 import io.nokv.server.blobs.MountBlobs;
 import io.nokv.testing.Delays;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes to a mount while a move of its blobs fences it. */
 @Tag(Tier.SYSTEM)
 class FencedMountTest {
+    private static final BlobMover.Listener LISTENER = new BlobMover.Listener() {
+        @Override
+        public void copied(long size) {}
+
+        @Override
+        public void reached(BlobMove.Phase phase) {}
+
+        @Override
+        public void lost(String mount, List<BlobId> lost) {
+            throw new AssertionError(lost);
+        }
+    };
+
     @ParameterizedTest
-    @EnumSource(names = {"AUTO", "SERVER"})
-    void aCloseWaitsForTheFenceAndLosesNoByte(ContentOptions.Access access, @TempDir Path scratch) throws Exception {
+    @CsvSource({"AUTO,false", "SERVER,false", "AUTO,true", "SERVER,true"})
+    void aCloseWaitsForTheFenceAndLosesNoByte(ContentOptions.Access access, boolean switches, @TempDir Path scratch)
+            throws Exception {
         TestMount.assumeMountable();
         byte[] bytes = new byte[100_000];
         new Random(1).nextBytes(bytes);
@@ -65,11 +84,27 @@ class FencedMountTest {
                 Thread.ofPlatform().start(write);
                 Delays.hold(Duration.ofMillis(300));
                 boolean hasEnded = write.isDone();
-                blobs.moveBlobs(MOUNT, BlobMove.Phase.COPYING, move.sequence(), target);
+                if (switches) {
+                    // The mount's cached address outlasts this fence, as it does if its machine is suspended during a move.
+                    new BlobMover(client, MOUNT, ContentOptions.DEFAULT.s3(), LISTENER).moveTo(target);
+                } else {
+                    blobs.moveBlobs(MOUNT, BlobMove.Phase.COPYING, move.sequence(), target);
+                }
                 write.get();
                 assertFalse(hasEnded);
-                assertArrayEquals(bytes, contents
-                        .readAll(((Number) Files.getAttribute(mounted.resolve("fenced"), "unix:ino")).longValue(), 0));
+                Files.write(mounted.resolve("later"), bytes);
+
+                assertEquals(scratch.resolve(switches ? "new" : "old").toString(),
+                        client.mount(MOUNT).storage().blobStore());
+                if (switches) {
+                    Files.move(scratch.resolve("old"), scratch.resolve("unused"));
+                }
+                try (MountContents reader = MountContents.open(client, MOUNT, ContentOptions.DEFAULT)) {
+                    for (String name : List.of("first", "second", "fenced", "later")) {
+                        long inode = client.stat(MOUNT, EntryPath.of("/" + name), 0).entry().inode();
+                        assertArrayEquals(bytes, reader.readAll(inode, 0), name);
+                    }
+                }
             }
         }
     }
