@@ -1,5 +1,6 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.sqlline.ControlCharacters;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -51,7 +52,7 @@ final class GrantedPaths {
         }
         StringBuilder lines = new StringBuilder();
         paths.stream().limit(MAX_COMMANDS)
-                .forEach(path -> lines.append("\n  " + String.join(" ", words) + " " + OPTION + " " + quoted(path)));
+                .forEach(path -> lines.append("\n  " + String.join(" ", words) + " " + OPTION + " " + quoted(ControlCharacters.escape(path))));
         if (paths.size() > MAX_COMMANDS) {
             lines.append("\nnokv user list shows all " + paths.size() + " directories");
         }
