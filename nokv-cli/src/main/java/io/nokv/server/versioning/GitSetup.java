@@ -17,14 +17,17 @@ import java.util.stream.Stream;
 public final class GitSetup {
     private static final String ATTRIBUTES = ".gitattributes";
     private static final String ATTRIBUTE = "*" + Pointer.SUFFIX + " merge=nokv";
+    /** Two branches that track different paths append their rules at the same line. This makes Git keep both. */
+    private static final String IGNORE_ATTRIBUTE = ".gitignore merge=union";
 
     private GitSetup() {}
 
-    /** Writes the ignore rule and the attribute, and warns of whatever still keeps Git from recording only the pointer. */
+    /** Writes the ignore rule and the attributes, and warns of whatever still keeps Git from recording only the pointer. */
     public static void track(TrackedPath path, Environment environment, Transfers.Listener listener)
             throws IOException {
         addLine(path.directory().resolve(".gitignore"), ignoreRule(path.name()));
         addLine(path.root().resolve(ATTRIBUTES), ATTRIBUTE);
+        addLine(path.root().resolve(ATTRIBUTES), IGNORE_ATTRIBUTE);
         exclude(path, listener);
         if (GitRepository.around(path.directory()) == null) {
             return;

@@ -111,6 +111,22 @@ class TrackedPathsTest {
     }
 
     @Test
+    void branchesThatTrackDifferentPathsMergeWithoutAConflict() throws IOException {
+        git("add -A; commit -q -m code; branch other");
+        for (String branch : List.of("main", "other")) {
+            git("checkout -q " + branch);
+            for (String path : List.of(branch + ".pt", "sets/" + branch)) {
+                write(repo.directory(), path, branch);
+                repo.ok("track " + path);
+            }
+            git("add -A; commit -q -m " + branch);
+        }
+        git("merge -q --no-edit main");
+        assertEquals(List.of("/other", "/main"), Files.readAllLines(repo.file("sets/.gitignore")));
+        assertContains("/other.pt\n/main.pt\n", Files.readString(repo.file(".gitignore")));
+    }
+
+    @Test
     void anExistingDatasetIsTrackedWithALabelOfItsLiveFiles() throws IOException {
         write(repo.file("source"), "a", "one");
         write(repo.file("source"), "b", "two");
