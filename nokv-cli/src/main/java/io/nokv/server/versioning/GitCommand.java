@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs of the user's {@code git} in a directory. */
@@ -24,8 +26,22 @@ public record GitCommand(Path directory, Environment environment) {
         return Stream.of(run(arguments).split("\0", -1)).filter(one -> !one.isEmpty()).toList();
     }
 
+    /** Returns those of some absolute paths below the directory that Git ignores. It ignores no file of its index. */
+    Set<Path> ignored(List<Path> files) throws IOException {
+        // Without the prefix, Git would take a leading colon for the magic of a pathspec.
+        String input = files.stream().map(file -> "./" + directory.relativize(file) + "\0")
+                .collect(Collectors.joining());
+        String output = new String(run(input, List.of("check-ignore", "-z", "--stdin"), Set.of(0, 1)), UTF_8);
+        return Stream.of(output.split("\0", -1)).filter(one -> !one.isEmpty())
+                .map(one -> directory.resolve(Path.of(one).normalize())).collect(Collectors.toSet());
+    }
+
     /** Runs a command with a standard input. Files replace the pipes, so that neither side can block the other. */
     byte[] run(String input, List<String> arguments) throws IOException {
+        return run(input, arguments, Set.of(0));
+    }
+
+    private byte[] run(String input, List<String> arguments, Set<Integer> exitCodes) throws IOException {
         Path in = Files.createTempFile("nokv-git", ".in");
         Path errors = Files.createTempFile("nokv-git", ".err");
         try {
@@ -39,7 +55,7 @@ public record GitCommand(Path directory, Environment environment) {
             try (InputStream stream = process.getInputStream()) {
                 output = stream.readAllBytes();
             }
-            if (process.onExit().join().exitValue() != 0) {
+            if (!exitCodes.contains(process.onExit().join().exitValue())) {
                 throw new IOException("git " + arguments.getFirst() + " failed in " + directory + ": "
                         + new String(Files.readAllBytes(errors), UTF_8).strip());
             }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The settings by which Git ignores tracked data and merges its pointers. They also apply to a repository that is created later. */
@@ -46,6 +47,30 @@ public final class GitSetup {
             }
         } catch (IOException e) {
             listener.warn(WarningCode.INCOMPLETE_CHECK, "cannot check what Git tracks: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the paths of a root without those whose pointers Git ignores, such as the copies in a build directory. It
+     * returns all of them if an outer repository ignores the project itself, or with a warning if Git fails.
+     */
+    public static List<TrackedPath> withoutIgnored(Path root, List<TrackedPath> paths, Environment environment,
+            Transfers.Listener listener) {
+        try {
+            GitRepository repository = paths.isEmpty() ? null : GitRepository.around(root);
+            if (repository == null) {
+                return paths;
+            }
+            Path project = root.resolve(Project.FILE);
+            Set<Path> ignored = new GitCommand(root, environment)
+                    .ignored(Stream.concat(Stream.of(project), paths.stream().map(TrackedPath::pointerFile)).toList());
+            return ignored.contains(project) && !repository.workTree().equals(root.toRealPath())
+                    ? paths
+                    : paths.stream().filter(path -> !ignored.contains(path.pointerFile())).toList();
+        } catch (IOException e) {
+            listener.warn(WarningCode.INCOMPLETE_CHECK,
+                    "cannot check which pointers Git ignores, so none is skipped: " + e.getMessage());
+            return paths;
         }
     }
 

@@ -202,6 +202,33 @@ class TrackedPathsTest {
     }
 
     @Test
+    void aBareCommandSkipsThePointersThatGitIgnores() throws IOException {
+        write(repo.directory(), ".gitignore", "/backup/\n");
+        commit("v1", "a", "one");
+        write(repo.directory(), "build/.gitignore", "*\n");
+        for (String directory : List.of("backup", "build")) {
+            write(repo.directory(), directory + "/data.nokv", Files.readString(repo.file("data.nokv")));
+        }
+        repo.ok("pull");
+        assertFalse(Files.exists(repo.file("backup/data")) || Files.exists(repo.file("build/data")));
+        repo.ok("pull backup/data");
+        write(repo.directory(), "backup/data/a", "edited copy");
+        assertEquals("none", repo.status("local"));
+        repo.ok("push");
+        assertEquals("v1", Pointer.read(repo.file("backup/data.nokv")).label());
+
+        git("add -f backup/data.nokv");
+        assertEquals("CHANGED backup/data/a", repo.status("local"));
+        write(repo.directory(), "build/model", "new");
+        repo.fails(1, "Git ignores build/model.nokv", "track build/model");
+
+        // Git's rules say nothing about the pointers of a project that it ignores as a whole.
+        Files.copy(repo.file("nokv.project"), repo.file("build/nokv.project"));
+        repo.cd("build").ok("pull");
+        assertEquals(read(data), read(repo.file("build/data")));
+    }
+
+    @Test
     void aCachedFolderOfAnotherCommitGivesWayToThePointer() throws IOException {
         commit("v1", "a", "one");
         write(data, "gone", "only in v1");

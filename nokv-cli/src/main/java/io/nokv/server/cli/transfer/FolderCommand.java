@@ -137,7 +137,7 @@ abstract class FolderCommand implements Callable<Integer> {
 
     /** Returns the tracked paths that a command means, or none if it means a folder with a target. */
     final List<TrackedPath> selectTracked(@Nullable String argument) throws IOException {
-        return state == null ? TrackedSession.select(argument, terminal.environment()) : List.of();
+        return state == null ? TrackedSession.select(argument, terminal) : List.of();
     }
 
     /**

@@ -45,7 +45,7 @@ public final class LogCommand implements Callable<Integer> {
     public Integer call() {
         Table table = new Table("path", "label", "parents", "state", "created_at", "author", "message");
         try (TrackedSession session = new TrackedSession(where, terminal, S3Settings.DEFAULT)) {
-            for (TrackedPath path : TrackedSession.require(argument, terminal.environment())) {
+            for (TrackedPath path : TrackedSession.require(argument, terminal)) {
                 Pointer pointer = Pointer.read(path.pointerFile());
                 VersionHistory history = session.open(path, pointer).history();
                 for (VersionHistory.Node node : history.nodes()) {

@@ -77,7 +77,7 @@ public final class MergeCommand implements Callable<Integer> {
             } else if (other == null) {
                 resolveConflicts();
             } else {
-                TrackedPath path = TrackedSession.single(TrackedSession.require(into, environment));
+                TrackedPath path = TrackedSession.single(TrackedSession.require(into, terminal));
                 Pointer ours = Pointer.read(path.pointerFile());
                 try (TrackedSession session = session()) {
                     Dataset dataset = session.open(path, ours);
@@ -114,7 +114,7 @@ public final class MergeCommand implements Callable<Integer> {
     private void resolveConflicts() throws IOException {
         boolean isResolved = false;
         try (TrackedSession session = session()) {
-            for (TrackedPath path : TrackedSession.require(into, environment)) {
+            for (TrackedPath path : TrackedSession.require(into, terminal)) {
                 Map<Integer, String> stages = new GitCommand(path.directory(), environment)
                         .conflictStages(path.name() + Pointer.SUFFIX);
                 String ours = stages.get(2);

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +133,11 @@ public final class TrackCommand implements Callable<Integer> {
             throw new IOException(path.relative() + " is neither a folder nor a regular file");
         }
         path.requireSearchable();
+        if (GitSetup.withoutIgnored(path.root(), List.of(path), environment, progress).isEmpty()) {
+            String pointer = path.relative() + Pointer.SUFFIX;
+            throw new IOException("Git ignores " + pointer + ", so commits and a push or pull of all paths would miss"
+                    + " it; change the rule that git check-ignore -v " + pointer + " shows");
+        }
         return path;
     }
 

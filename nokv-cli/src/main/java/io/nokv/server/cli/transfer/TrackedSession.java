@@ -16,6 +16,7 @@ import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.FolderTarget;
+import io.nokv.server.versioning.GitSetup;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Report;
 import io.nokv.server.versioning.TrackedPath;
@@ -57,9 +58,11 @@ final class TrackedSession implements AutoCloseable {
 
     /**
      * Returns the tracked path that an argument names. Without one, it returns the tracked folder around the working
-     * directory, or else all tracked paths of its repository or project. The list is empty if there is none.
+     * directory, or else all tracked paths of its repository or project whose pointers Git does not ignore. The list is
+     * empty if there is none.
      */
-    static List<TrackedPath> select(@Nullable String argument, Environment environment) throws IOException {
+    static List<TrackedPath> select(@Nullable String argument, Terminal terminal) throws IOException {
+        Environment environment = terminal.environment();
         Path here = environment.directory();
         if (argument != null) {
             Path named = here.resolve(argument).normalize();
@@ -72,12 +75,15 @@ final class TrackedSession implements AutoCloseable {
             return Stream.ofNullable(around).toList();
         }
         Path root = TrackedPath.findRoot(here, environment);
-        return root == null ? List.of() : TrackedPath.findAll(root, environment);
+        return root == null
+                ? List.of()
+                : GitSetup.withoutIgnored(root, TrackedPath.findAll(root, environment), environment,
+                        new TransferProgress(terminal, "searching"));
     }
 
     /** Works like {@link #select}, but fails unless it finds a path. */
-    static List<TrackedPath> require(@Nullable String argument, Environment environment) throws IOException {
-        List<TrackedPath> paths = select(argument, environment);
+    static List<TrackedPath> require(@Nullable String argument, Terminal terminal) throws IOException {
+        List<TrackedPath> paths = select(argument, terminal);
         if (paths.isEmpty()) {
             throw new CommandFailure(ExitCode.USAGE,
                     ControlCharacters.escape(argument == null ? "nothing here" : argument)

@@ -31,7 +31,7 @@ public record TrackedSummary(List<TrackedPath> paths, NamespaceArguments where, 
         try {
             Path root = TrackedPath.findRoot(environment.directory(), environment);
             return new TrackedSummary(root != null && TrackedPath.isUsedIn(root)
-                    ? TrackedSession.select(null, environment)
+                    ? TrackedSession.select(null, terminal)
                     : Stream.ofNullable(TrackedPath.around(environment.directory(), environment)).toList(), where,
                     terminal);
         } catch (IOException | InvalidPathException e) {
