@@ -143,7 +143,7 @@ public final class LocalTree extends FileTree {
     static LocalTree list(Path folder, @Nullable String onlyName, IgnoreRules outerRules, Exclusions exclusions,
             FolderState state, Transfers.Listener listener) throws IOException {
         if (Files.notExists(folder)) {
-            return new LocalTree(folder, exclusions.skipsGit, onlyName, outerRules);
+            return empty(folder, onlyName, outerRules, exclusions);
         }
         LocalTree tree = new LocalTree(folder.toRealPath(), exclusions.skipsGit, onlyName, outerRules);
         tree.blocks = state.blocks;
@@ -168,6 +168,11 @@ public final class LocalTree extends FileTree {
             throw new IOException(e.getMessage(), e);
         }
         return tree;
+    }
+
+    /** Returns the listing that a folder, or one of its entries, would have if it were missing. */
+    static LocalTree empty(Path folder, @Nullable String onlyName, IgnoreRules outerRules, Exclusions exclusions) {
+        return new LocalTree(folder, exclusions.skipsGit, onlyName, outerRules);
     }
 
     private boolean isOwn(Path directory) throws IOException {

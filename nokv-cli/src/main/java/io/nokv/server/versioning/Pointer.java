@@ -50,6 +50,10 @@ public record Pointer(String mount, String dataset, boolean isFile, String label
         return new Pointer(mount, dataset, isFile, snapshot.label(), snapshot.readVersion());
     }
 
+    public Pointer withType(boolean namesFile) {
+        return new Pointer(mount, dataset, namesFile, label, version);
+    }
+
     public boolean hasDatasetOf(Pointer other) {
         return mount.equals(other.mount) && dataset.equals(other.dataset) && isFile == other.isFile;
     }

@@ -54,7 +54,10 @@ public final class WorkingCopy implements AutoCloseable {
     public record Pushed(Report report, @Nullable SnapshotInfo version) {}
 
     private final TrackedPath path;
+    /** The type that the pointer names. */
     private final boolean isFile;
+    /** The type that the path had when the command started. A missing path or a symlink has that of the pointer. */
+    private final boolean isLocalFile;
     private final Dataset dataset;
     private final Setting setting;
     private final Transfers transfers;
@@ -64,6 +67,9 @@ public final class WorkingCopy implements AutoCloseable {
     public WorkingCopy(TrackedPath path, boolean isFile, Dataset dataset, Setting setting) throws IOException {
         this.path = path;
         this.isFile = isFile;
+        this.isLocalFile = isFile
+                ? !Files.isDirectory(path.data(), LinkOption.NOFOLLOW_LINKS)
+                : Files.isRegularFile(path.data(), LinkOption.NOFOLLOW_LINKS);
         this.dataset = dataset;
         this.setting = setting;
         this.transfers = setting.transfers;
@@ -91,8 +97,27 @@ public final class WorkingCopy implements AutoCloseable {
         }
     }
 
+    /** Returns whether a push publishes a file. The user may have replaced a file by a folder, or the reverse. */
+    public boolean isLocalFile() {
+        return isLocalFile;
+    }
+
+    private boolean hasOtherType() {
+        return isLocalFile != isFile;
+    }
+
+    private String describeTypes() {
+        return path.relative() + (isLocalFile
+                ? " is a file, but its pointer names a folder"
+                : " is a folder, but its pointer names a file");
+    }
+
     private LocalTree list() throws IOException {
-        LocalTree folder = isFile
+        return list(isLocalFile);
+    }
+
+    private LocalTree list(boolean asFile) throws IOException {
+        LocalTree folder = asFile
                 ? LocalTree.list(path.directory(), path.name(), new IgnoreRules(), setting.exclusions, state,
                         transfers.listener)
                 : LocalTree.list(path.data(), null, IgnoreRules.above(path.data(), path.root()), setting.exclusions,
@@ -134,6 +159,13 @@ public final class WorkingCopy implements AutoCloseable {
     public FolderStatus status(SnapshotInfo recorded) throws IOException {
         LocalTree folder = list();
         recognize(folder, recorded);
+        if (hasOtherType()) {
+            SortedMap<String, Report.Kind> whole = new TreeMap<>(Map.of(isFile ? path.name() : "", Report.Kind.CHANGED));
+            boolean isChanged = !unsavedPaths(folder).isEmpty();
+            // A base that was recorded for this copy shows that the pointer has changed its type.
+            return new FolderStatus(isChanged ? whole : new TreeMap<>(),
+                    isChanged && state.isForeign ? new TreeMap<>() : whole, List.of());
+        }
         return FolderStatus.of(folder, state.list(recorded.rootInode(), recorded.readVersion(), folder), List.of(),
                 state,
                 transfers);
@@ -143,14 +175,71 @@ public final class WorkingCopy implements AutoCloseable {
     public Report pull(SnapshotInfo version, Pull.Options options) throws IOException {
         if (isFile) {
             requireFile(version);
-        } else if (!setting.dryRun) {
+        }
+        if (hasOtherType()) {
+            removeOtherType(version, options);
+        }
+        if (!isFile && !setting.dryRun) {
             Pull.createFolder(path.data(), dataset, version.rootInode(), version.readVersion());
         }
-        LocalTree folder = list();
+        LocalTree folder = hasOtherType() && setting.dryRun ? emptyListing() : list(isFile);
         if (options.policy() != Pull.Policy.MIRROR) {
             recognize(folder, version);
         }
         return new Pull(folder, state, options, transfers).run(version.rootInode(), version.readVersion());
+    }
+
+    private LocalTree emptyListing() throws IOException {
+        return isFile
+                ? LocalTree.empty(path.directory(), path.name(), new IgnoreRules(), setting.exclusions)
+                : LocalTree.empty(path.data(), null, IgnoreRules.above(path.data(), path.root()), setting.exclusions);
+    }
+
+    /** Returns the local entries that differ from the base. */
+    private List<String> unsavedPaths(LocalTree folder) throws IOException {
+        folder.hash((file, item) -> item.hasSizeOf(record.base.get(file)), transfers);
+        return folder.paths((file, item) -> !Item.areSame(item, record.base.get(file)));
+    }
+
+    /**
+     * Deletes the file that is in the place of the pointer's folder, or the reverse, and empties the base. The files move
+     * to the cache. After an interruption, the remaining ones still equal the stored base, so the next pull continues.
+     */
+    private void removeOtherType(SnapshotInfo version, Pull.Options options) throws IOException {
+        LocalTree old = list();
+        Set<String> kept = new TreeSet<>(old.skipped);
+        kept.addAll(old.paths((file, _) -> RelativePaths.hasName(file, IgnoreRules.GIT)));
+        if (!isLocalFile) {
+            old.mountPoints.forEach(directory -> kept.add("./" + directory));
+        }
+        if (!kept.isEmpty()) {
+            throw new IOException(describeTypes() + ", and a pull never deletes " + Report.sample(kept)
+                    + "; move that away, and pull again");
+        } else if (!options.only().isEmpty()) {
+            throw new IOException(describeTypes() + "; move it away, or pull without --only");
+        }
+        recognize(old, version);
+        Set<String> unsaved = new TreeSet<>(unsavedPaths(old));
+        if (!unsaved.isEmpty() && options.policy() != Pull.Policy.MIRROR) {
+            throw new IOException(describeTypes() + ", and it has local changes of " + Report.sample(unsaved)
+                    + "; move it away, publish it with nokv push --replace, or discard it with nokv pull --force");
+        }
+        transfers.listener.notice(describeTypes() + ", so the pull replaces it");
+        if (!setting.dryRun) {
+            for (Map.Entry<String, Item> entry : old.items.descendingMap().entrySet()) {
+                Path file = old.top.resolve(entry.getKey());
+                old.requireAsListed(entry.getKey());
+                if (entry.getValue().isFile() && !unsaved.contains(entry.getKey())) {
+                    options.cache().keepReplaced(file, entry.getValue());
+                }
+                Files.delete(file);
+            }
+            if (!isLocalFile) {
+                Files.delete(old.top);
+            }
+        }
+        state.setBase(new TreeMap<>(), 0, old);
+        record.isPartial = false;
     }
 
     /** Fails if a version has only other entries than the tracked file, as after a rename of the pointer. */
@@ -194,6 +283,10 @@ public final class WorkingCopy implements AutoCloseable {
         if (!options.force()) {
             state.requireMounted(folder);
         }
+        if (hasOtherType()) {
+            replacement.require(describeTypes());
+            record.isPartial = false;
+        }
         folder.warnOfContents(transfers.listener);
         StoredTree whole = parent == null
                 ? StoredTree.list(dataset.contents(), 0, 0, record)
@@ -211,7 +304,7 @@ public final class WorkingCopy implements AutoCloseable {
             }
             return new Pushed(new Report(equal.readVersion(), differences, new TreeSet<>(), 0, 0, 0), equal);
         }
-        if (parent != null && !differences.isEmpty()) {
+        if (parent != null && !differences.isEmpty() && !hasOtherType()) {
             requireOwnChanges(folder, visible, differences.keySet(), replacement);
         }
         VersionPush push = new VersionPush(dataset, tree, parent == null ? List.of() : List.of(whole), record, options,
@@ -236,6 +329,11 @@ public final class WorkingCopy implements AutoCloseable {
         folder.takeExecutableBits(file -> record.base.getOrDefault(file, whole.items.get(file)));
         folder.compareWith(whole, transfers);
         whole.hash((file, item) -> item.hasSizeOf(record.base.get(file)), transfers);
+        if (hasOtherType()) {
+            // A version of another type keeps nothing of its parent.
+            return whole.seenFrom(LocalTree.empty(path.data(), null, new IgnoreRules(),
+                    new LocalTree.Exclusions(List.of(), false)));
+        }
         StoredTree visible = whole.seenFrom(folder);
         if (record.isPartial) {
             visible.paths((file, _) -> !record.base.containsKey(file) && !folder.items.containsKey(file))

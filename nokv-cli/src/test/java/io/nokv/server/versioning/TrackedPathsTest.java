@@ -336,6 +336,59 @@ class TrackedPathsTest {
     }
 
     @Test
+    void aFileBecomesAFolderAndAFileAgain() throws IOException {
+        write(repo.directory(), "data", large("one"));
+        repo.ok("track data --label file");
+        git("add -A; commit -q -m file; tag file");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        Files.move(data, repo.file("part"));
+        write(data, "more/b", "two");
+        Files.move(repo.file("part"), data.resolve("a"));
+        assertEquals("CHANGED data", repo.status("local"));
+        repo.fails(1, "has local changes", "pull");
+        repo.fails(2, "data is a folder, but its pointer names a file", "push");
+        repo.ok("push --replace --label folder");
+        git("commit -q -a -m folder; tag folder");
+        Map<String, String> files = Map.of("a", "one+5000", "more/b", "two");
+        assertEquals(files, team.filesOf("folder"));
+
+        Git.run(clone.directory(), "pull -q");
+        assertEquals("none", clone.status("local"));
+        assertEquals("CHANGED data/", clone.status("unpulled"));
+        clone.fails(2, "data is a file, but its pointer names a folder", "push");
+        clone.ok("pull --dry-run");
+        assertTrue(Files.isRegularFile(clone.file("data")));
+        clone.ok("pull");
+        assertEquals(files, read(clone.file("data")));
+
+        checkOut("file");
+        assertEquals(large("one"), Files.readString(data));
+        checkOut("main");
+        assertEquals(files, read(data));
+        Folders.delete(data);
+        write(repo.directory(), "data", "three");
+        repo.ok("push --replace --label again");
+        git("commit -q -a -m again");
+        assertEquals(Map.of("data", "three"), team.filesOf("again"));
+        assertEquals("none", repo.status("local"));
+
+        Git.run(clone.directory(), "pull -q");
+        write(clone.directory(), ".nokvignore", "*.log\n");
+        write(clone.file("data"), "more/run.log", "in no version");
+        clone.fails(1, "more/run.log", "pull --force");
+        Files.move(clone.file("data/more/run.log"), clone.file("data/new"));
+        clone.fails(1, "has local changes", "pull");
+        assertEquals(3, read(clone.file("data")).size());
+        clone.ok("pull --force");
+        assertEquals("three", Files.readString(clone.file("data")));
+        write(clone.directory(), "data", "edited");
+        Git.run(clone.directory(), "checkout -q HEAD~1");
+        clone.fails(1, "has local changes", "pull");
+        assertEquals("edited", Files.readString(clone.file("data")));
+    }
+
+    @Test
     void aPulledFileIsNewerThanWhatWasBuiltFromTheOldOne() throws IOException {
         write(data, "a", "one");
         Files.setLastModifiedTime(data.resolve("a"), FileTime.fromMillis(1_000));

@@ -149,8 +149,8 @@ public final class MergeCommand implements Callable<Integer> {
                 : Pointer.parse(ancestorText, "the ancestor of " + name);
         if (!ours.hasDatasetOf(theirs) || (ancestor != null && !ours.hasDatasetOf(ancestor))) {
             throw new IOException(
-                    "the sides of " + name + " name different datasets; choose one with git checkout --ours or"
-                            + " --theirs");
+                    "the sides of " + name + " name different datasets, or the path has changed between a file and a"
+                            + " folder; choose one with git checkout --ours or --theirs");
         }
         Dataset dataset = session.open(path, ours);
         return ours.to(merge(path, dataset, ancestor, ours, theirs.resolve(dataset)));

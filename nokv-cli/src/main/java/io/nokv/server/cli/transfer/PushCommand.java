@@ -104,10 +104,10 @@ public final class PushCommand extends FolderCommand {
                     } else if (!replace) {
                         progress.warn(WarningCode.STALE_FOLDER, fact + ", so the push needs --replace");
                     }
-                }, TrackedSession.update(tracked, pointer));
+                }, TrackedSession.update(tracked, pointer, copy.isLocalFile()));
         SnapshotInfo version = pushed.version();
         return new Outcome(pointer.mount(), pointer.dataset(), version == null ? label : version.label(),
-                prefix(tracked, pointer), pushed.report(),
+                prefix(tracked, pointer.withType(copy.isLocalFile())), pushed.report(),
                 pushed.report().conflicts().isEmpty() ? paths -> paths : WorkingCopy.explainUnlabelled(dataset));
     }
 

@@ -154,13 +154,19 @@ final class TrackedSession implements AutoCloseable {
 
     /** Returns the writer of a pointer. It fails if a checkout has changed the file since the command read it. */
     static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read) {
+        return update(path, read, read.isFile());
+    }
+
+    /** Returns a writer that also sets the type of the pointer. */
+    static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read, boolean isFile) {
         return version -> {
+            Pointer next = read.to(version).withType(isFile);
             if (!Pointer.read(path.pointerFile()).equals(read)) {
                 throw new IOException(
                         path.pointerFile() + " changed while the command was running; select the version with"
                                 + " nokv pull " + path.relative() + "@" + version.label());
-            } else if (!read.to(version).equals(read)) {
-                read.to(version).write(path.pointerFile());
+            } else if (!next.equals(read)) {
+                next.write(path.pointerFile());
             }
         };
     }
