@@ -103,6 +103,13 @@ final class AccessPathsTest {
                     sql.rows(session, "SELECT path FROM files WHERE size > 0").stream().map(SqlUnderTest::line)
                             .toList());
             assertEquals("walk", access(sql, session, "SELECT path FROM files"));
+            // The directory has 1,000 of the 8,300 files. A scan beyond it would find too many, and resume the walk.
+            String below = "SELECT path FROM files WHERE path LIKE '/d/1/%' AND ";
+            assertEquals("walk, scan", access(sql, session, below + "size <> 1001"));
+            assertEquals(999, sql.rows(session, below + "size <> 1001").size());
+            assertEquals("walk, scan", access(sql, session, below + "name LIKE '%77'"));
+            assertEquals(IntStream.range(10, 20).mapToObj(i -> "/d/1/" + i + "77").toList(),
+                    sql.rows(session, below + "name LIKE '%77'").stream().map(SqlUnderTest::line).toList());
             assertEquals("scan", access(sql, session, "SELECT max(size) FROM files"));
             sql.update("CREATE INDEX ON xattrs (value) WHERE name = 'user.state'");
             String claim = "SELECT path FROM files WHERE xattrs ->> 'user.state' = 'ready' LIMIT 1 FOR UPDATE";
