@@ -1936,6 +1936,18 @@ class MergeDraftResponse(_message.Message):
     undone_paths: _containers.RepeatedScalarFieldContainer[str]
     def __init__(self, changes: _Optional[int] = ..., conflicts: _Optional[_Iterable[_Union[DraftConflict, _Mapping]]] = ..., done: bool = ..., merged: bool = ..., draft_version: _Optional[int] = ..., commit_version: _Optional[int] = ..., undone_paths: _Optional[_Iterable[str]] = ...) -> None: ...
 
+class MergedDirectoryInfo(_message.Message):
+    __slots__ = ["birth_ns", "handle", "inode", "source"]
+    BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
+    HANDLE_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
+    birth_ns: int
+    handle: int
+    inode: int
+    source: int
+    def __init__(self, source: _Optional[int] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., handle: _Optional[int] = ...) -> None: ...
+
 class MountHistoryMark(_message.Message):
     __slots__ = ["mount", "version", "writer"]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
@@ -3602,7 +3614,7 @@ class SnapshotSubtreeRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
 
 class SourceFactsInfo(_message.Message):
-    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "mount_point", "owner_name", "shared", "source", "unread"]
+    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "merged", "mount_point", "owner_name", "shared", "source", "unread"]
     ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
     BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
@@ -3611,6 +3623,7 @@ class SourceFactsInfo(_message.Message):
     HANDLE_FIELD_NUMBER: _ClassVar[int]
     INODE_FIELD_NUMBER: _ClassVar[int]
     MAPPED_FIELD_NUMBER: _ClassVar[int]
+    MERGED_FIELD_NUMBER: _ClassVar[int]
     MOUNT_POINT_FIELD_NUMBER: _ClassVar[int]
     OWNER_NAME_FIELD_NUMBER: _ClassVar[int]
     SHARED_FIELD_NUMBER: _ClassVar[int]
@@ -3624,12 +3637,13 @@ class SourceFactsInfo(_message.Message):
     handle: int
     inode: int
     mapped: bool
+    merged: _containers.RepeatedCompositeFieldContainer[MergedDirectoryInfo]
     mount_point: bool
     owner_name: str
     shared: bool
     source: int
     unread: bool
-    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ...) -> None: ...
+    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ..., merged: _Optional[_Iterable[_Union[MergedDirectoryInfo, _Mapping]]] = ...) -> None: ...
 
 class SourceHealthInfo(_message.Message):
     __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]

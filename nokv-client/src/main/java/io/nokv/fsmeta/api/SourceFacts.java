@@ -6,6 +6,8 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +26,16 @@ import org.jspecify.annotations.Nullable;
  * @param isMapped whether the mount's identity map leads from the source's inode to this entry
  * @param source the {@linkplain Import#number number} of the source that owns the entry, or 0
  * @param isShared whether a directory may contain the entries of other sources
+ * @param merged the directories that other sources last had at this entry; empty unless it is shared
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
         boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
-        boolean isShared) {
+        boolean isShared, List<MergedDirectory> merged) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
     public static final int MAX_NAME_BYTES = 255;
+    public static final int MAX_MERGED_DIRECTORIES = 15;
 
     private static final int BLOCK_BYTES = 512;
     // The bits that mark the present fields of the encoding.
@@ -50,8 +54,10 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     private static final int MAPPED = 16;
     private static final int IS_UNREAD = 32;
     private static final int IS_EXCLUDED = 64;
-    /** The only field of format 8. */
+    /** Marks the fields of format 8. */
     private static final int SOURCE = 128;
+    /** Announces the merged directories, which the source then follows. No source has this code, which would be a shared 0. */
+    private static final long MERGED = 1;
     private static final long MAX_SOURCE = 1L << 53;
 
     /** The outcome of the last attempt to read the entries of a directory. */
@@ -64,6 +70,9 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         EXCLUDED
     }
 
+    /** The identity of the directory that one source has at a shared entry. */
+    public record MergedDirectory(long source, long inode, long birthNs, long handle) {}
+
     /** @throws NamespaceException INVALID_ARGUMENT if a value is out of range */
     public SourceFacts {
         if (allocatedBytes < UNKNOWN || allocatedBytes > MAX_ALLOCATED_BYTES) {
@@ -73,10 +82,24 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         if (source < 0 || source > MAX_SOURCE || (isShared && source == 0)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid number of a source: " + source);
         }
+        merged = List.copyOf(merged);
+        if (!merged.isEmpty() && (!isShared || merged.size() > MAX_MERGED_DIRECTORIES
+                || merged.stream().anyMatch(each -> each.source < 1 || each.source > MAX_SOURCE))) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "only a shared entry can have merged directories, at most "
+                    + MAX_MERGED_DIRECTORIES + ", and each needs the number of a source");
+        }
         if (!isValidName(ownerName) || !isValidName(groupName)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the name of an owner or group must have at most " + MAX_NAME_BYTES + " bytes and no NUL");
         }
+    }
+
+    /** Creates facts without merged directories. */
+    public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
+            boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
+            boolean isShared) {
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
+                source, isShared, List.of());
     }
 
     /** Creates facts without the fields of data format 8. */
@@ -100,9 +123,17 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     public SourceFacts withScanState(ScanState state) {
         return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
-                handle, isMapped, source, isShared);
+                handle, isMapped, source, isShared, merged);
     }
 
+    public SourceFacts withMerged(List<MergedDirectory> directories) {
+        return directories.equals(merged)
+                ? this
+                : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
+                        scanState, handle, isMapped, source, isShared, directories);
+    }
+
+    /** Returns the facts with another owner. Any change drops the merged directories. */
     public SourceFacts withSource(long number, boolean shared) {
         return number == source && shared == isShared
                 ? this
@@ -153,7 +184,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
                         gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
-                        source, isShared);
+                        source, isShared, merged);
     }
 
     /**
@@ -171,6 +202,16 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
             }
             if (handle != 0) {
                 out.u64(handle);
+            }
+            if (!merged.isEmpty()) {
+                out.varint(MERGED);
+                out.varint(merged.size());
+                for (MergedDirectory each : merged) {
+                    out.varint(each.source);
+                    out.varint(each.inode);
+                    out.u64(each.birthNs);
+                    out.u64(each.handle);
+                }
             }
             if (source != 0) {
                 out.varint(2 * source + (isShared ? 1 : 0));
@@ -205,6 +246,11 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         long ctimeNs = (extension & CTIME) == 0 ? 0 : baseNs + in.signedVarint();
         long handle = (extension & HANDLE) == 0 ? 0 : in.u64();
         long source = (extension & SOURCE) == 0 ? 0 : in.varint();
+        List<MergedDirectory> merged = List.of();
+        if (source == MERGED) {
+            merged = readMerged(in);
+            source = in.varint();
+        }
         ScanState state = (extension & IS_UNREAD) != 0
                 ? ScanState.UNREAD
                 : (extension & IS_EXCLUDED) != 0 ? ScanState.EXCLUDED : ScanState.READ;
@@ -218,10 +264,18 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         long birthNs = (present & BIRTH) == 0 ? 0 : baseNs + in.signedVarint();
         try {
             return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0, ctimeNs,
-                    state, handle, (extension & MAPPED) != 0, source >>> 1, (source & 1) != 0);
+                    state, handle, (extension & MAPPED) != 0, source >>> 1, (source & 1) != 0, merged);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }
+    }
+
+    private static List<MergedDirectory> readMerged(ByteReader in) {
+        List<MergedDirectory> merged = new ArrayList<>();
+        for (int left = in.varint(MAX_MERGED_DIRECTORIES); left > 0; left--) {
+            merged.add(new MergedDirectory(in.varint(), in.varint(), in.u64(), in.u64()));
+        }
+        return merged;
     }
 
     private static String readName(ByteReader in) {

@@ -337,7 +337,7 @@ public abstract class ClientCases {
         NamespaceClient client = client(true);
         long directory = mkdir(ROOT, "d");
         SourceFacts sparse = new SourceFacts(0, "zoë", "staff", -7, 12, true, 13, SourceFacts.ScanState.UNREAD, -9,
-                true);
+                true, 3, true, List.of(new SourceFacts.MergedDirectory(2, -5, -6, -8)));
         SourceFacts odd = new SourceFacts(1_001, "root", "root", 0, 0);
         List<MutationResult> made = client.transact(List.of(
                 new Mutation.Create(mount, directory, FileName.of("a"), NewInode.file(0)),

@@ -44,9 +44,15 @@ final class AttachedDirectories {
         void blocked(String path, String cause);
     }
 
-    private record Gone(long inode, long sourceInode, long birthNs) {
+    /**
+     * The state of an entry for which a search has ended.
+     *
+     * @param sharedVersion the version of a shared entry, or 0. Each scan of another source gives such an entry the same identity again
+     */
+    private record Gone(long inode, long sourceInode, long birthNs, long sharedVersion) {
         Gone(Entry stored) {
-            this(stored.inode(), stored.attributes().facts().inode(), stored.attributes().facts().birthNs());
+            this(stored.inode(), stored.attributes().facts().inode(), stored.attributes().facts().birthNs(),
+                    stored.attributes().facts().isShared() ? stored.attributes().version() : 0);
         }
     }
 
@@ -186,7 +192,7 @@ final class AttachedDirectories {
         for (DirectorySearch.Place place : ended.places().values()) {
             for (DirectorySearch.Place at = place; at != null; at = at.parent()) {
                 Entry entry = stored.get(at.found().path());
-                if (entry != null && at.found().entry().hasOtherIdentityThan(entry.attributes())) {
+                if (entry != null && edits.scan().displaces(at.found().entry(), entry.attributes())) {
                     displaced.put(at.found().path(), entry);
                 }
             }

@@ -78,11 +78,11 @@ record DirectoryMoves(IdentityMap identities, PathReader reader, TreeEdits edits
         }
     }
 
-    private static Map<String, Entry> displaced(State state, Map<String, Entry> stored) {
+    private Map<String, Entry> displaced(State state, Map<String, Entry> stored) {
         Map<String, Entry> displaced = new HashMap<>();
         for (Found found : state.found()) {
             Entry old = found.entry().isDirectory() ? stored.get(found.path()) : null;
-            if (old != null && found.entry().hasOtherIdentityThan(old.attributes())) {
+            if (old != null && edits.scan().displaces(found.entry(), old.attributes())) {
                 displaced.put(found.path(), old);
             }
         }

@@ -75,7 +75,7 @@ final class DirectoryWrites {
     private void skipDeferredAndUnmounted(List<Directory> level) {
         Map<String, Entry> displaced = new HashMap<>();
         for (Directory each : level) {
-            if (each.entry != null && each.stored != null && each.entry.hasOtherIdentityThan(each.stored)) {
+            if (each.entry != null && each.stored != null && context.scan().displaces(each.entry, each.stored)) {
                 Entry stored = new Entry(requireNonNull(each.parent).inode, TreePaths.lastName(each.path), each.stored);
                 context.source().checkSuccessor(each.entry, stored);
                 displaced.put(BytePaths.of(each.path), stored);

@@ -146,7 +146,7 @@ public final class PathEntry {
     }
 
     private SourceFacts factsOver(SourceFacts old) {
-        return scan.claim(new SourceFacts(get(EntryField.ALLOCATED_BYTES, old.allocatedBytes()),
+        SourceFacts facts = scan.claim(new SourceFacts(get(EntryField.ALLOCATED_BYTES, old.allocatedBytes()),
                 ownerName.isEmpty() ? old.ownerName() : ownerName, groupName.isEmpty() ? old.groupName() : groupName,
                 get(EntryField.SOURCE_INODE, old.inode()),
                 get(EntryField.SOURCE_BIRTH,
@@ -157,6 +157,7 @@ public final class PathEntry {
                 get(EntryField.SOURCE_HANDLE,
                         get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
                 has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared()), isDirectory());
+        return facts.isShared() ? facts.withMerged(scan.mergedAfter(old, has(EntryField.SOURCE_INODE))) : facts;
     }
 
     /** Returns whether the entry gives all of these facts. */

@@ -21,6 +21,7 @@ import io.nokv.load.posix.FileSystems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -220,6 +221,41 @@ public final class ScanRecord {
             return facts.withSource(settings.kind == Import.Kind.LOAD ? facts.source() : known.own(), isDirectory);
         }
         return facts.withSource(known.own(), facts.isShared());
+    }
+
+    /**
+     * Returns the merged directories of a stored entry after this scan has written it. A write of an identity drops the directory of its own source, so that
+     * one that was replaced is not recognized later.
+     */
+    List<SourceFacts.MergedDirectory> mergedAfter(SourceFacts stored, boolean writesIdentity) {
+        ScanStatus.Owners known = owners;
+        if (known == null || known.own() == 0 || !protectsEntries()) {
+            return writesIdentity ? List.of() : stored.merged();
+        }
+        List<SourceFacts.MergedDirectory> merged = new ArrayList<>(stored.merged());
+        // An owner that is in the list has claimed the entry without an identity, so the stored one is not its own.
+        if (isForeign(stored) && settings.kind != Import.Kind.LOAD && stored.inode() != 0
+                && merged.stream().noneMatch(each -> each.source() == stored.source())) {
+            merged.addFirst(new SourceFacts.MergedDirectory(stored.source(), stored.inode(), stored.birthNs(),
+                    stored.handle()));
+        }
+        merged.removeIf(each -> writesIdentity && !known.isSeparate(each.source()));
+        return merged.subList(0, Math.min(merged.size(), SourceFacts.MAX_MERGED_DIRECTORIES));
+    }
+
+    /**
+     * Returns whether a directory of the source has taken the path of a stored one. It has not if another source has written the entry last, and the entry
+     * records that this source had the same directory there.
+     */
+    public boolean displaces(PathEntry directory, Attributes stored) {
+        ScanStatus.Owners known = owners;
+        long birthNs = directory.get(EntryField.SOURCE_BIRTH, 0);
+        long handle = directory.get(EntryField.SOURCE_HANDLE, 0);
+        // File systems reuse inode numbers, so the number alone is no proof.
+        return directory.hasOtherIdentityThan(stored) && (known == null || stored.facts().merged().stream()
+                .noneMatch(each -> each.source() == known.own() && each.birthNs() == birthNs
+                        && each.inode() == directory.get(EntryField.SOURCE_INODE, 0)
+                        && (birthNs != 0 || (handle != 0 && each.handle() == handle))));
     }
 
     /** Runs before each transaction of the scan. */

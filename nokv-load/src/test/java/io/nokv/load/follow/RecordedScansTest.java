@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -161,6 +162,52 @@ class RecordedScansTest {
         change(way, "mv project/out ../away; mkdir project/out; touch project/out/secret; mv project renamed");
         assertFalse(tree.granted().contains(tree.stat("renamed/out").inode()));
         assertTrue(tree.granted().contains(tree.stat("renamed").inode()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGrantOnADirectoryOfSeveralSourcesIsSuspendedOnlyIfOneReplacesIt(Way way) throws IOException {
+        open(new FollowedTree(directory));
+        tree.shell("for s in source b c d; do mkdir -p ../$s/shared; touch ../$s/shared/$s; done");
+        List<Path> others = List.of(directory.resolve("b"), directory.resolve("c"));
+        tree.runImport(false);
+        others.forEach(source -> tree.runImport(source, false));
+        if (way != Way.IMPORT) {
+            tree.follow(way == Way.EVENTS ? Watching.INOTIFY : Watching.NONE);
+        }
+        Consumer<String> scanAfter = script -> {
+            others.forEach(source -> tree.runImport(source, true));
+            tree.shell(script);
+            if (way == Way.IMPORT) {
+                tree.runImport();
+            } else {
+                tree.catchUp(way == Way.COMPARISON);
+            }
+        };
+        long shared = tree.grant("shared");
+        scanAfter.accept("mkdir shared/sub; touch shared/new");
+        // The search for a moved directory passes through the shared one.
+        long sub = tree.grant("shared/sub");
+        scanAfter.accept("mv shared/sub shared/moved");
+        assertEquals(Set.of(shared, sub), tree.granted());
+        assertEquals(sub, tree.stat("shared/moved").inode());
+        assertEquals(List.of(), tree.notices.stream().filter(notice -> notice.contains("grants")).toList());
+
+        AtomicBoolean wasExposed = new AtomicBoolean();
+        tree.afterEachTransaction = () -> wasExposed.compareAndSet(false, tree.granted().contains(shared)
+                && tree.namespace.batchLookup(MOUNT, shared, List.of(FileName.of("secret")), 0).getFirst() != null);
+        scanAfter.accept("mkdir ../new; touch ../new/secret; mv shared ../away; mv ../new shared");
+        scanAfter.accept("touch shared/more");
+        assertFalse(wasExposed.get() || tree.granted().contains(shared));
+        tree.afterEachTransaction = () -> {};
+
+        // A new grant covers neither the former directory of a source nor that of a further source.
+        tree.grant("shared");
+        scanAfter.accept("mv shared ../new; mv ../away shared");
+        assertFalse(tree.granted().contains(tree.stat("shared").inode()));
+        tree.grant("shared");
+        tree.runImport(directory.resolve("d"), false);
+        assertFalse(tree.granted().contains(tree.stat("shared").inode()));
     }
 
     @ParameterizedTest

@@ -49,7 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <li>Each label is on an entry or kept, and the label of a file that the scan has found is on that file.
  * </ul>
  *
- * <p>The trees share two directories. All other names start with the letter of their tree. {@code -Dnokv.rounds} sets the length.
+ * <p>The trees share two directories, whose grants stay in force. All other names start with the letter of their tree.
+ * {@code -Dnokv.rounds} sets the length.
  */
 @Tag(Tier.SYSTEM)
 class TwoSourcesChurnTest {
@@ -101,6 +102,10 @@ class TwoSourcesChurnTest {
             }
             tree.runImport(source, false);
         }
+        SHARED.forEach(path -> {
+            users.create(path.replace('/', '_'), null, false);
+            users.grant(path.replace('/', '_'), MOUNT, tree.stat(path).inode(), Privilege.READ);
+        });
         for (int round = 0; round < rounds; round++) {
             history.clear();
             Path source = random.nextBoolean() ? tree.top : second;
@@ -278,6 +283,9 @@ class TwoSourcesChurnTest {
                 found.put(identities.get(item.entry().inode()), path);
             }
         });
+        SHARED.forEach(path -> assertEquals(Set.of(tree.stat(path).inode()),
+                users.find(path.replace('/', '_')).directories(MOUNT, Privilege.READ),
+                () -> story("the grant on " + path)));
         grants.forEach((grantee, identity) -> {
             List<Sources.Identity> readable = users.find(grantee).directories(MOUNT, Privilege.READ).stream()
                     .map(identities::get).filter(Objects::nonNull).toList();

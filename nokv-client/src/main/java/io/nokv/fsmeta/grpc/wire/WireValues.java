@@ -117,6 +117,10 @@ public final class WireValues {
         if (facts.allocatedBytes() != SourceFacts.UNKNOWN) {
             out.setAllocatedBytes(facts.allocatedBytes());
         }
+        for (SourceFacts.MergedDirectory each : facts.merged()) {
+            out.addMergedBuilder().setSource(each.source()).setInode(each.inode()).setBirthNs(each.birthNs())
+                    .setHandle(each.handle());
+        }
         return out.build();
     }
 
@@ -127,7 +131,9 @@ public final class WireValues {
                 info.getUnread()
                         ? SourceFacts.ScanState.UNREAD
                         : info.getExcluded() ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.READ,
-                info.getHandle(), info.getMapped(), info.getSource(), info.getShared());
+                info.getHandle(), info.getMapped(), info.getSource(), info.getShared(),
+                info.getMergedList().stream().map(each -> new SourceFacts.MergedDirectory(each.getSource(),
+                        each.getInode(), each.getBirthNs(), each.getHandle())).toList());
     }
 
     public static EntryInfo entry(Entry e) {

@@ -124,6 +124,7 @@ final class RandomRequests {
             entry("PatchStep.path", Arguments::newName), entry("PatchStep.target", Arguments::newName),
             entry("Store.url", _ -> "/blobs"), entry("Store.endpoint", _ -> ""), entry("Store.region", _ -> ""),
             entry("MoveBlobsRequest.sequence", Arguments::small), entry("ListBlobsRequest.token", _ -> ""),
+            entry("MergedDirectoryInfo.source", Arguments::small), entry("MergedDirectoryInfo.handle", Arguments::small),
             entry("SourceFactsInfo.source", Arguments::small), entry("Finish.number", Arguments::small),
             entry("Coverage.started_at_ms", _ -> 0),
             entry("Coverage.entries", Arguments::small), entry("stale_entries", Arguments::small),
