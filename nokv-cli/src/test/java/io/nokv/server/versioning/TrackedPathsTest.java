@@ -111,6 +111,22 @@ class TrackedPathsTest {
     }
 
     @Test
+    void branchesThatTrackDifferentPathsMergeWithoutAConflict() throws IOException {
+        git("add -A; commit -q -m code; branch other");
+        for (String branch : List.of("main", "other")) {
+            git("checkout -q " + branch);
+            for (String path : List.of(branch + ".pt", "sets/" + branch)) {
+                write(repo.directory(), path, branch);
+                repo.ok("track " + path);
+            }
+            git("add -A; commit -q -m " + branch);
+        }
+        git("merge -q --no-edit main");
+        assertEquals(List.of("/other", "/main"), Files.readAllLines(repo.file("sets/.gitignore")));
+        assertContains("/other.pt\n/main.pt\n", Files.readString(repo.file(".gitignore")));
+    }
+
+    @Test
     void anExistingDatasetIsTrackedWithALabelOfItsLiveFiles() throws IOException {
         write(repo.file("source"), "a", "one");
         write(repo.file("source"), "b", "two");
@@ -183,6 +199,33 @@ class TrackedPathsTest {
         repo.fails(1, "below data, which is a symlink", "track data/raw");
         repo.fails(1, "below .hidden, which is hidden", "track .hidden/sets/raw");
         repo.ok("track data");
+    }
+
+    @Test
+    void aBareCommandSkipsThePointersThatGitIgnores() throws IOException {
+        write(repo.directory(), ".gitignore", "/backup/\n");
+        commit("v1", "a", "one");
+        write(repo.directory(), "build/.gitignore", "*\n");
+        for (String directory : List.of("backup", "build")) {
+            write(repo.directory(), directory + "/data.nokv", Files.readString(repo.file("data.nokv")));
+        }
+        repo.ok("pull");
+        assertFalse(Files.exists(repo.file("backup/data")) || Files.exists(repo.file("build/data")));
+        repo.ok("pull backup/data");
+        write(repo.directory(), "backup/data/a", "edited copy");
+        assertEquals("none", repo.status("local"));
+        repo.ok("push");
+        assertEquals("v1", Pointer.read(repo.file("backup/data.nokv")).label());
+
+        git("add -f backup/data.nokv");
+        assertEquals("CHANGED backup/data/a", repo.status("local"));
+        write(repo.directory(), "build/model", "new");
+        repo.fails(1, "Git ignores build/model.nokv", "track build/model");
+
+        // Git's rules say nothing about the pointers of a project that it ignores as a whole.
+        Files.copy(repo.file("nokv.project"), repo.file("build/nokv.project"));
+        repo.cd("build").ok("pull");
+        assertEquals(read(data), read(repo.file("build/data")));
     }
 
     @Test
@@ -290,6 +333,59 @@ class TrackedPathsTest {
         Git.run(clone.directory(), "pull -q");
         clone.ok("pull");
         assertEquals(large("weights"), Files.readString(clone.file("best.pt")));
+    }
+
+    @Test
+    void aFileBecomesAFolderAndAFileAgain() throws IOException {
+        write(repo.directory(), "data", large("one"));
+        repo.ok("track data --label file");
+        git("add -A; commit -q -m file; tag file");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        Files.move(data, repo.file("part"));
+        write(data, "more/b", "two");
+        Files.move(repo.file("part"), data.resolve("a"));
+        assertEquals("CHANGED data", repo.status("local"));
+        repo.fails(1, "has local changes", "pull");
+        repo.fails(2, "data is a folder, but its pointer names a file", "push");
+        repo.ok("push --replace --label folder");
+        git("commit -q -a -m folder; tag folder");
+        Map<String, String> files = Map.of("a", "one+5000", "more/b", "two");
+        assertEquals(files, team.filesOf("folder"));
+
+        Git.run(clone.directory(), "pull -q");
+        assertEquals("none", clone.status("local"));
+        assertEquals("CHANGED data/", clone.status("unpulled"));
+        clone.fails(2, "data is a file, but its pointer names a folder", "push");
+        clone.ok("pull --dry-run");
+        assertTrue(Files.isRegularFile(clone.file("data")));
+        clone.ok("pull");
+        assertEquals(files, read(clone.file("data")));
+
+        checkOut("file");
+        assertEquals(large("one"), Files.readString(data));
+        checkOut("main");
+        assertEquals(files, read(data));
+        Folders.delete(data);
+        write(repo.directory(), "data", "three");
+        repo.ok("push --replace --label again");
+        git("commit -q -a -m again");
+        assertEquals(Map.of("data", "three"), team.filesOf("again"));
+        assertEquals("none", repo.status("local"));
+
+        Git.run(clone.directory(), "pull -q");
+        write(clone.directory(), ".nokvignore", "*.log\n");
+        write(clone.file("data"), "more/run.log", "in no version");
+        clone.fails(1, "more/run.log", "pull --force");
+        Files.move(clone.file("data/more/run.log"), clone.file("data/new"));
+        clone.fails(1, "has local changes", "pull");
+        assertEquals(3, read(clone.file("data")).size());
+        clone.ok("pull --force");
+        assertEquals("three", Files.readString(clone.file("data")));
+        write(clone.directory(), "data", "edited");
+        Git.run(clone.directory(), "checkout -q HEAD~1");
+        clone.fails(1, "has local changes", "pull");
+        assertEquals("edited", Files.readString(clone.file("data")));
     }
 
     @Test
