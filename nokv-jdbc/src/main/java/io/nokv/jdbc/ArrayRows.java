@@ -31,7 +31,7 @@ final class ArrayRows {
         return column(ordinal, label, ColumnMetaData.scalar(Types.VARCHAR, typeName, Rep.STRING), TextType.TEXT_FORM);
     }
 
-    private static ColumnMetaData column(int ordinal, String label, ArrayElementType type, String typeName) {
+    static ColumnMetaData column(int ordinal, String label, ArrayElementType type, String typeName) {
         Rep rep = switch (type) {
             case BOOLEAN -> Rep.BOOLEAN;
             case VARCHAR, OTHER -> Rep.STRING;

@@ -176,13 +176,11 @@ final class ClientMeta extends MetaImpl {
 
     /** Returns the status of the session, or null from a server before release 0.8.0. */
     SessionStatus status() {
-        Iterator<Object> rows = getTables(connection.handle, null, Pat.of(null), Pat.of(null),
-                List.of("nokv:session")).firstFrame.rows.iterator();
-        reportsStatus = rows.hasNext();
-        if (!rows.hasNext()) {
+        List<?> row = sessionCall("nokv:session", null);
+        reportsStatus = row != null;
+        if (row == null) {
             return null;
         }
-        List<?> row = (List<?>) rows.next();
         return new SessionStatus((Boolean) row.get(0), (Boolean) row.get(1), (Boolean) row.get(2),
                 ZoneId.of((String) row.get(3)), (String) row.get(4));
     }
@@ -191,6 +189,24 @@ final class ClientMeta extends MetaImpl {
     boolean reportsStatus() {
         Boolean known = reportsStatus;
         return known != null ? known : status() != null;
+    }
+
+    /**
+     * Returns the setting {@code application_name}, or null from a server before release 0.8.0, which ignores the request.
+     *
+     * @param replacement the value to set first, or null
+     */
+    String applicationName(String replacement) {
+        // The prefix distinguishes an empty name from none.
+        List<?> row = sessionCall("nokv:application-name", replacement == null ? null : "=" + replacement);
+        return row == null ? null : (String) row.get(0);
+    }
+
+    /** Sends a request that Avatica's protocol lacks, and returns the row of its response. Returns null if the server does not know the request. */
+    private List<?> sessionCall(String name, String argument) {
+        Iterator<Object> rows = getTables(connection.handle, argument, Pat.of(null), Pat.of(null),
+                List.of(name)).firstFrame.rows.iterator();
+        return rows.hasNext() ? (List<?>) rows.next() : null;
     }
 
     /** Executes a statement of the driver's own that returns no rows. */

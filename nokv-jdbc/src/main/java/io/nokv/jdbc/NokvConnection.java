@@ -4,9 +4,11 @@ import io.nokv.jdbc.lexer.SqlLexer;
 import java.sql.Array;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLWarning;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
@@ -34,6 +36,7 @@ final class NokvConnection extends RefusingConnection {
     /** Null until it is needed. */
     private Boolean isPostgresMode;
     private final AtomicInteger lastSavepoint = new AtomicInteger();
+    private final ClientInfo clientInfo = new ClientInfo(this);
 
     NokvConnection(NokvDriver driver, NokvFactory factory, String url, Properties info, DatabaseLink link,
             ConnectionUrl parsed) throws SQLException {
@@ -158,6 +161,42 @@ final class NokvConnection extends RefusingConnection {
     public String getCatalog() throws SQLException {
         checkOpen();
         return null;
+    }
+
+    ClientInfo clientInfo() {
+        return clientInfo;
+    }
+
+    @Override
+    public void setClientInfo(String name, String value) throws SQLClientInfoException {
+        clientInfo.set(name, value);
+    }
+
+    @Override
+    public void setClientInfo(Properties values) throws SQLClientInfoException {
+        clientInfo.setAll(values);
+    }
+
+    @Override
+    public String getClientInfo(String name) throws SQLException {
+        return clientInfo.get(name);
+    }
+
+    @Override
+    public Properties getClientInfo() throws SQLException {
+        return clientInfo.getAll();
+    }
+
+    @Override
+    public SQLWarning getWarnings() throws SQLException {
+        checkOpen();
+        return clientInfo.warning();
+    }
+
+    @Override
+    public void clearWarnings() throws SQLException {
+        checkOpen();
+        clientInfo.clearWarning();
     }
 
     @Override

@@ -53,6 +53,11 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
                 "table_name ILIKE ? AND column_name ILIKE ?", exactly(schema), exactly(table), columnPattern);
     }
 
+    @Override
+    public ResultSet getClientInfoProperties() throws SQLException {
+        return ((NokvConnection) connection).clientInfo().describe();
+    }
+
     /** Returns the pattern that matches only {@code name}, or null for null. */
     private static String exactly(String name) {
         return name == null ? null : name.replaceAll("[\\\\%_]", "\\\\$0");

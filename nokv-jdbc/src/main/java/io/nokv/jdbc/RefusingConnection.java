@@ -2,11 +2,9 @@ package io.nokv.jdbc;
 
 import java.sql.Blob;
 import java.sql.CallableStatement;
-import java.sql.ClientInfoStatus;
 import java.sql.Clob;
 import java.sql.NClob;
 import java.sql.ResultSet;
-import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLXML;
@@ -14,11 +12,10 @@ import java.sql.ShardingKey;
 import java.sql.Struct;
 import java.util.Map;
 import java.util.Properties;
-import java.util.stream.Collectors;
 import org.apache.calcite.avatica.AvaticaConnection;
 import org.apache.calcite.avatica.UnregisteredDriver;
 
-/** The features that a connection of this driver rejects: calls, large objects, client information, sharding. */
+/** The features that a connection of this driver rejects: calls, large objects and sharding. */
 abstract class RefusingConnection extends AvaticaConnection {
     RefusingConnection(UnregisteredDriver driver, NokvFactory factory, String url, Properties info)
             throws SQLException {
@@ -108,35 +105,10 @@ abstract class RefusingConnection extends AvaticaConnection {
     }
 
     @Override
-    public void setClientInfo(String name, String value) throws SQLClientInfoException {
-        throw noClientInfo(Map.of(String.valueOf(name), ClientInfoStatus.REASON_UNKNOWN_PROPERTY));
-    }
-
-    /** Without properties, there is nothing to refuse. */
-    @Override
-    public void setClientInfo(Properties properties) throws SQLClientInfoException {
-        if (properties != null && !properties.isEmpty()) {
-            throw noClientInfo(properties.stringPropertyNames().stream()
-                    .collect(Collectors.toMap(name -> name, name -> ClientInfoStatus.REASON_UNKNOWN_PROPERTY)));
-        }
-    }
-
-    @Override
-    public String getClientInfo(String name) throws SQLException {
-        checkOpen();
-        return null;
-    }
-
-    @Override
     public void setHoldability(int holdability) throws SQLException {
         checkOpen();
         if (holdability != ResultSet.HOLD_CURSORS_OVER_COMMIT) {
             throw Errors.unsupported("closing result sets at commit (use HOLD_CURSORS_OVER_COMMIT)");
         }
-    }
-
-    private static SQLClientInfoException noClientInfo(Map<String, ClientInfoStatus> names) {
-        return new SQLClientInfoException("client information is not supported: " + String.join(", ", names.keySet()),
-                "0A000", names);
     }
 }

@@ -104,6 +104,12 @@ public interface SqlSession extends AutoCloseable {
      */
     void setIsolation(String level);
 
+    /** Returns the value of the setting {@code application_name}. Callable from any thread. */
+    String applicationName();
+
+    /** Sets {@code application_name}. It begins no transaction, and a rollback does not undo it. */
+    void setApplicationName(String name);
+
     /** Returns the value of the setting {@code TimeZone}. */
     ZoneId zone();
 

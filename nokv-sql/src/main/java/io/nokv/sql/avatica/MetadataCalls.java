@@ -22,6 +22,8 @@ abstract class MetadataCalls implements ProtobufMeta {
     private static final String PSEUDO_COLUMNS = "nokv:pseudo-columns";
     /** As the only entry of getTables' type list: one row with the status of the session. */
     private static final String SESSION = "nokv:session";
+    /** As the only entry of getTables' type list: one row with {@code application_name}. A catalog {@code =NAME} sets it first. */
+    private static final String APPLICATION_NAME = "nokv:application-name";
 
     /** Runs {@code work} in the connection's turn, with failures translated. */
     abstract <T> T on(String connectionId, Function<ClientConnection, T> work);
@@ -61,6 +63,14 @@ abstract class MetadataCalls implements ProtobufMeta {
                 }
                 case SESSION -> {
                     return on(ch.id, c -> answer(c, MetadataRows.status(c.session)));
+                }
+                case APPLICATION_NAME -> {
+                    return on(ch.id, c -> {
+                        if (catalog != null && catalog.startsWith("=")) {
+                            c.session.setApplicationName(catalog.substring(1));
+                        }
+                        return answer(c, MetadataRows.value(String.class, c.session.applicationName()));
+                    });
                 }
                 case FUNCTIONS -> {
                     return getFunctions(ch, catalog, schema, table);

@@ -163,6 +163,10 @@ final class MetadataRows {
                         session.autoCommit() + " " + session.readOnly() + " " + new TreeMap<>(session.settings()))));
     }
 
+    static <T> Answer value(Class<T> type, T value) {
+        return new Answer(columns("VALUE", type), List.of(row(value)));
+    }
+
     private static Object columnRow(String schema, SqlCatalog.Table t, Column c, int ordinal) {
         boolean sized = c.type() == Column.Type.VARCHAR || c.type() == Column.Type.VARBINARY;
         Integer digits = switch (c.type()) {

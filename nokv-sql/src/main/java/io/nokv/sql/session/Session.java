@@ -25,6 +25,8 @@ import java.util.function.Consumer;
  * Used by one thread at a time, except for the methods that cancel.
  */
 public final class Session implements SqlSession {
+    private static final String APPLICATION_NAME = "application_name";
+
     private final SqlExecutor executor;
     private final String mount;
     private final SessionMemory memory;
@@ -327,6 +329,17 @@ public final class Session implements SqlSession {
     @Override
     public Map<String, String> settings() {
         return settings.values();
+    }
+
+    @Override
+    public String applicationName() {
+        return settings.current().get(APPLICATION_NAME);
+    }
+
+    @Override
+    public void setApplicationName(String name) {
+        requireOpen();
+        settings.setPermanently(APPLICATION_NAME, name);
     }
 
     @Override

@@ -187,16 +187,26 @@ final class TransactionSettings implements SessionState {
     /** Sets the default level outside the transaction's control. The current transaction takes it too, if that is still possible. */
     void setIsolation(String level) {
         boolean appliesNow = !queried || (level.equals(Settings.REPEATABLE_READ) && readsOneVersion());
-        UnaryOperator<Settings> change = values -> {
+        changeEverySnapshot(values -> {
             Settings next = values.with(Settings.DEFAULT_ISOLATION, List.of(level));
             return appliesNow ? next.with(Settings.ISOLATION, List.of(level)) : next;
-        };
+        });
+        reportedRepeatableRead &= queried;
+    }
+
+    /** Sets a value that no rollback undoes. */
+    void setPermanently(String name, String value) {
+        UnaryOperator<Settings> change = values -> values.with(name, List.of(value));
+        memory.grow(change.apply(settings.current), savepointBytes());
+        changeEverySnapshot(change);
+    }
+
+    private void changeEverySnapshot(UnaryOperator<Settings> change) {
         UnaryOperator<Snapshot> changeBoth = old -> new Snapshot(change.apply(old.current),
                 change.apply(old.afterCommit));
         settings = changeBoth.apply(settings);
         atStart = changeBoth.apply(atStart);
         savepoints.replaceAll(saved -> new Saved(changeBoth.apply(saved.settings), saved.totalBytes));
-        reportedRepeatableRead &= queried;
     }
 
     // ---- assignments ------------------------------------------------------------------------------------------

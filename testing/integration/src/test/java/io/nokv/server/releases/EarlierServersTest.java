@@ -20,6 +20,9 @@ import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +57,20 @@ final class EarlierServersTest {
                                     .directory(directory.toFile())));
             assertFalse(CapturedRun.of("status", "--addr", at.grpc()).expect(0).out().contains("upgrade:"));
             assertCapabilities(at, Capability.SESSION_DIRECTORIES);
+            assertSetsApplicationName(at);
+        }
+    }
+
+    private static void assertSetsApplicationName(Endpoints server) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbc() + "/data")) {
+            assertEquals("", connection.getClientInfo("ApplicationName"));
+            connection.setClientInfo("ApplicationName", "ada's \\ pool");
+            assertEquals("ada's \\ pool", connection.getClientInfo("ApplicationName"));
+            connection.setAutoCommit(false);
+            connection.setClientInfo("ApplicationName", "job");
+            // This call fails once a transaction has begun.
+            connection.setReadOnly(true);
+            assertEquals("job", connection.getClientInfo("ApplicationName"));
         }
     }
 

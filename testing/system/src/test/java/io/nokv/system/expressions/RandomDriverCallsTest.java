@@ -3,6 +3,8 @@ package io.nokv.system.expressions;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +26,7 @@ import java.sql.Date;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Time;
@@ -167,6 +170,32 @@ final class RandomDriverCallsTest {
                 RandomSessionCalls.batch(List.of("COMMIT", "INSERT INTO t (n) VALUES (2)", "ROLLBACK")),
                 RandomSessionCalls.plain("SELECT * FROM t"))) {
             assertEquals(step.on(postgres), step.on(nokv), step.description);
+        }
+    }
+
+    @Test
+    void theApplicationNameIsClientInformation() throws SQLException {
+        for (Connection connection : List.of(postgres, nokv)) {
+            // A pool sets the name outside a transaction, and rolls back before it lends the connection.
+            connection.setAutoCommit(false);
+            connection.setClientInfo("ApplicationName", "ada's \\ pool");
+            connection.setClientInfo("ClientUser", "ada");
+            assertNotNull(connection.getWarnings());
+            assertNull(connection.getClientInfo("ClientUser"));
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            connection.rollback();
+            connection.setAutoCommit(true);
+            assertEquals("ada's \\ pool", text(connection, "SHOW application_name"));
+            text(connection, "SELECT set_config('application_name', 'job', false)");
+            assertEquals(Map.of("ApplicationName", "job"), connection.getClientInfo());
+            connection.setClientInfo(new Properties());
+            assertEquals("", connection.getClientInfo("ApplicationName"));
+            try (ResultSet names = connection.getMetaData().getClientInfoProperties()) {
+                assertTrue(names.next());
+                assertEquals("ApplicationName", names.getString("NAME"));
+            }
+            connection.close();
+            assertThrows(SQLClientInfoException.class, () -> connection.setClientInfo("ApplicationName", "late"));
         }
     }
 

@@ -1,0 +1,114 @@
+package io.nokv.jdbc;
+
+import java.sql.ClientInfoStatus;
+import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import org.apache.calcite.avatica.Meta;
+import org.jspecify.annotations.Nullable;
+
+/** The client information of a connection. As in pgJDBC, its only property is the setting {@code application_name}. Thread-safe. */
+final class ClientInfo {
+    private static final String APPLICATION_NAME = "ApplicationName";
+
+    private final NokvConnection connection;
+    private final StatementWarnings warnings = new StatementWarnings();
+
+    ClientInfo(NokvConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Sets a property, or clears it for a null value. An unknown name causes only a warning, as JDBC requires. */
+    void set(String name, @Nullable String value) throws SQLClientInfoException {
+        try {
+            connection.checkOpen();
+            if (APPLICATION_NAME.equals(name)) {
+                setApplicationName(Objects.requireNonNullElse(value, ""));
+            } else {
+                warnOfUnknown(name);
+            }
+        } catch (SQLException e) {
+            throw new SQLClientInfoException("cannot set client information " + name + ": " + e.getMessage(),
+                    e.getSQLState(), Map.of(String.valueOf(name), ClientInfoStatus.REASON_UNKNOWN), e);
+        }
+    }
+
+    /** Replaces all properties. */
+    void setAll(@Nullable Properties properties) throws SQLClientInfoException {
+        Properties wanted = properties == null ? new Properties() : properties;
+        set(APPLICATION_NAME, wanted.getProperty(APPLICATION_NAME));
+        wanted.stringPropertyNames().stream().filter(name -> !name.equals(APPLICATION_NAME))
+                .forEach(this::warnOfUnknown);
+    }
+
+    /** Keeps only the latest warning, because a pool may repeat the call for the whole life of the connection. */
+    private void warnOfUnknown(String name) {
+        warnings.clear();
+        warnings.add("client information " + name + " is ignored; only " + APPLICATION_NAME + " is supported");
+    }
+
+    private void setApplicationName(String value) throws SQLException {
+        if (Errors.call(() -> connection.client().applicationName(value)) == null) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("SET application_name = '" + value.replace("'", "''") + "'");
+            }
+        }
+    }
+
+    /** Returns null for an unknown property. */
+    @Nullable
+    String get(String name) throws SQLException {
+        connection.checkOpen();
+        if (!APPLICATION_NAME.equals(name)) {
+            return null;
+        }
+        String value = Errors.call(() -> connection.client().applicationName(null));
+        if (value != null) {
+            return value;
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet shown = statement.executeQuery("SHOW application_name")) {
+            return shown.next() ? shown.getString(1) : null;
+        } catch (SQLFeatureNotSupportedException e) {
+            // Servers before release 0.4.0 have no settings.
+            return null;
+        }
+    }
+
+    Properties getAll() throws SQLException {
+        Properties all = new Properties();
+        String value = get(APPLICATION_NAME);
+        if (value != null) {
+            all.setProperty(APPLICATION_NAME, value);
+        }
+        return all;
+    }
+
+    @Nullable
+    SQLWarning warning() {
+        return warnings.first();
+    }
+
+    void clearWarning() {
+        warnings.clear();
+    }
+
+    /** Returns the result of {@link java.sql.DatabaseMetaData#getClientInfoProperties}. */
+    ResultSet describe() throws SQLException {
+        Meta.Signature signature = new Meta.Signature(
+                List.of(ArrayRows.column(0, "NAME", ArrayElementType.VARCHAR, "VARCHAR"),
+                        ArrayRows.column(1, "MAX_LEN", ArrayElementType.INTEGER, "INTEGER"),
+                        ArrayRows.column(2, "DEFAULT_VALUE", ArrayElementType.VARCHAR, "VARCHAR"),
+                        ArrayRows.column(3, "DESCRIPTION", ArrayElementType.VARCHAR, "VARCHAR")),
+                "", List.of(), Map.of(), Meta.CursorFactory.LIST, Meta.StatementType.SELECT);
+        return connection.result(signature,
+                List.of(List.of(APPLICATION_NAME, Integer.MAX_VALUE, "", "The setting application_name")));
+    }
+}
