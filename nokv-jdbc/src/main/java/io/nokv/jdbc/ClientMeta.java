@@ -202,6 +202,11 @@ final class ClientMeta extends MetaImpl {
         return row == null ? null : (String) row.get(0);
     }
 
+    /** Opens the transaction of a text with several statements, unless one is open. Returns whether the text has its own, which the driver must end. */
+    boolean continueText(boolean isLastStatement) {
+        return (Boolean) sessionCall("nokv:continue-text", isLastStatement ? "last" : null).get(0);
+    }
+
     /** Sends a request that Avatica's protocol lacks, and returns the row of its response. Returns null if the server does not know the request. */
     private List<?> sessionCall(String name, String argument) {
         Iterator<Object> rows = getTables(connection.handle, argument, Pat.of(null), Pat.of(null),

@@ -68,12 +68,13 @@ final class MultiStatement {
         boolean ownsTransaction = false;
         boolean mayBeOutside = true;
         try {
-            for (String sql : statements) {
+            for (int i = 0; i < statements.size(); i++) {
+                String sql = statements.get(i);
+                boolean isLast = i == statements.size() - 1;
                 String verb = SqlLexer.firstWord(sql);
                 boolean isControl = BEGINS.contains(verb) || ENDS.contains(verb);
-                if (!isControl && mayBeOutside && isAutocommitting()) {
-                    client.command("BEGIN");
-                    ownsTransaction = true;
+                if (!isControl && (mayBeOutside || (ownsTransaction && isLast))) {
+                    ownsTransaction = client.continueText(isLast);
                 }
                 if (ownsTransaction && verb.equals("SAVEPOINT")) {
                     throw new LinkFailure("25P01", "SAVEPOINT can only be used in transaction blocks", null);
@@ -115,11 +116,6 @@ final class MultiStatement {
     /** Prevents the statements of the running call that have not started. Any thread may call it. */
     void cancel() {
         isCancelled = true;
-    }
-
-    private boolean isAutocommitting() {
-        SessionStatus status = client.status();
-        return status.autoCommit() && !status.inTransaction();
     }
 
     /** Returns the next result, or null after the last. */

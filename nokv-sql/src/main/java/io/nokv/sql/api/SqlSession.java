@@ -75,6 +75,15 @@ public interface SqlSession extends AutoCloseable {
     /** Fails with 25P02 if the transaction is aborted. */
     void requireNotAborted();
 
+    /**
+     * Opens a block for a text with several statements, unless one is open. As in an implicit transaction of PostgreSQL's protocol, the statements
+     * before the first change may commit by themselves. Repeating the call has no further effect.
+     *
+     * @param isLast whether the next statement is the last one of the text
+     * @return whether the open block is that of the text, which the caller must end
+     */
+    boolean continueText(boolean isLast);
+
     /** Turns autocommit on again after a batch, and commits or rolls back. A block that the batch has opened with BEGIN stays open. */
     void endBatch(boolean commit);
 

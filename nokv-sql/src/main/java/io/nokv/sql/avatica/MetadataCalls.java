@@ -24,6 +24,8 @@ abstract class MetadataCalls implements ProtobufMeta {
     private static final String SESSION = "nokv:session";
     /** As the only entry of getTables' type list: one row with {@code application_name}. A catalog {@code =NAME} sets it first. */
     private static final String APPLICATION_NAME = "nokv:application-name";
+    /** As the only entry of getTables' type list: one row with the result of {@code continueText}. The catalog is {@code last} or null. */
+    private static final String CONTINUE_TEXT = "nokv:continue-text";
 
     /** Runs {@code work} in the connection's turn, with failures translated. */
     abstract <T> T on(String connectionId, Function<ClientConnection, T> work);
@@ -71,6 +73,10 @@ abstract class MetadataCalls implements ProtobufMeta {
                         }
                         return answer(c, MetadataRows.value(String.class, c.session.applicationName()));
                     });
+                }
+                case CONTINUE_TEXT -> {
+                    return on(ch.id, c -> answer(c,
+                            MetadataRows.value(boolean.class, c.session.continueText("last".equals(catalog)))));
                 }
                 case FUNCTIONS -> {
                     return getFunctions(ch, catalog, schema, table);

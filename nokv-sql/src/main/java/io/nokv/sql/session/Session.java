@@ -253,6 +253,12 @@ public final class Session implements SqlSession {
     }
 
     @Override
+    public boolean continueText(boolean isLast) {
+        beginStatement();
+        return transaction.continueText(isLast);
+    }
+
+    @Override
     public void endBatch(boolean commit) {
         transaction.endBatch(commit);
     }

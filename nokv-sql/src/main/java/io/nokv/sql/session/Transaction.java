@@ -2,6 +2,7 @@ package io.nokv.sql.session;
 
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SessionLocks;
+import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -39,6 +40,11 @@ public final class Transaction {
         FAILED
     }
 
+    /** The progress of a text with several statements that a JDBC driver sends one by one. */
+    private enum TextBlock {
+        NONE, RUNNING, AT_LAST_STATEMENT
+    }
+
     /** A savepoint. Its mark is valid once the executor's transaction has begun. */
     private record Savepoint(String name, int mark, int lockMark, Set<String> channels) {}
 
@@ -55,6 +61,7 @@ public final class Transaction {
     private volatile boolean autoCommit = true;
     /** Whether BEGIN or AND CHAIN has opened the block. */
     private boolean explicit;
+    private TextBlock textBlock = TextBlock.NONE;
     /** Whether the executor's transaction has begun. */
     private volatile boolean executorBegun;
     /** Whether an Execute message has run in this transaction. */
@@ -301,11 +308,14 @@ public final class Transaction {
         requireNotFailed();
         locks.requireNotLost();
         settings.fixModes();
+        // The block of a text needs no version before its first change, unless all its queries must read the same one.
+        boolean needsVersion = state == State.OPEN
+                && (textBlock == TextBlock.NONE || settings.isolation() == SessionState.Isolation.REPEATABLE_READ);
         if (statement.kind() != PreparedSql.Kind.CHANGE && !statement.locksRows()) {
-            if (state == State.OPEN) {
+            if (needsVersion) {
                 beginExecutor();
             }
-        } else if (state == State.OPEN || !last || executorBegun) {
+        } else if (needsVersion || !last || textBlock == TextBlock.RUNNING || executorBegun) {
             beginExecutor();
             startBoundQueries();
         }
@@ -369,6 +379,19 @@ public final class Transaction {
         }
     }
 
+    /** See {@link SqlSession#continueText}. */
+    boolean continueText(boolean isLast) {
+        if (!inBlock()) {
+            settings.begin();
+            state = State.OPEN;
+            explicit = true;
+        } else if (textBlock == TextBlock.NONE) {
+            return false;
+        }
+        textBlock = isLast ? TextBlock.AT_LAST_STATEMENT : TextBlock.RUNNING;
+        return true;
+    }
+
     /** Commits, unless a block is open. */
     public void finish() {
         if (!inBlock()) {
@@ -411,13 +434,14 @@ public final class Transaction {
 
     /** Executes BEGIN. Earlier statements of the current transaction become part of the block. */
     void begin(SessionCommand.Begin begin) {
-        if (state == State.OPEN && isInProgress()) {
+        if (state == State.OPEN && textBlock == TextBlock.NONE && isInProgress()) {
             warnOrFail(SqlState.ACTIVE_TRANSACTION, "there is already a transaction in progress");
         }
         begin.modes().forEach(mode -> settings.assign(mode, true));
         settings.begin();
         state = State.OPEN;
         explicit = true;
+        textBlock = TextBlock.NONE;
     }
 
     /** Executes COMMIT or ROLLBACK, and returns whether the transaction committed. */
@@ -509,6 +533,7 @@ public final class Transaction {
         savepoints.clear();
         pipelined = false;
         explicit = false;
+        textBlock = TextBlock.NONE;
         state = autoCommit ? State.DEFAULT : State.OPEN;
         listeners.endTransaction(committed);
     }

@@ -174,6 +174,34 @@ final class RandomDriverCallsTest {
     }
 
     @Test
+    void aTextCanCallFunctionsThatCommitByThemselvesBeforeItsFirstChange() throws SQLException {
+        connectLikePostgres();
+        execute("CREATE TABLE t (n int)");
+        String set = "SET lock_timeout = 7; ";
+        String call = "SELECT count(*) FROM SNAPSHOT_SUBTREE('/')";
+        String insert = "INSERT INTO t VALUES (1)";
+        for (String sql : List.of(set + call, "SELECT 1; " + call + "; " + insert, set + "INSERT INTO t " + call,
+                set + "DROP INDEX IF EXISTS missing",
+                insert + "; " + call, set + "BEGIN; " + call, set + call + "; " + insert + "; SELECT 1 / 0",
+                set + "INSERT INTO t SELECT 1 / (n - 2) FROM generate_series(1, 2) n",
+                set + "COMMIT; " + call + "; " + insert + "; ROLLBACK")) {
+            List<String> outcomes = new ArrayList<>();
+            for (Connection connection : List.of(postgres, nokv)) {
+                long snapshots = Long.parseLong(text(connection, "SELECT count(*) FROM snapshots"));
+                String result = RandomSessionCalls.plain(sql).on(connection);
+                RandomSessionCalls.plain("ROLLBACK").on(connection);
+                outcomes.add(result + ", " + text(connection, "SHOW lock_timeout") + ", "
+                        + text(connection, "SELECT count(*) FROM t") + ", "
+                        + text(connection, "SELECT count(*) - " + snapshots + " FROM snapshots"));
+                RandomSessionCalls.plain("DELETE FROM t; RESET lock_timeout").on(connection);
+            }
+            assertEquals(outcomes.get(0), outcomes.get(1), sql);
+        }
+        assertEquals("error 25001",
+                RandomSessionCalls.plain("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; " + call).on(nokv));
+    }
+
+    @Test
     void theApplicationNameIsClientInformation() throws SQLException {
         for (Connection connection : List.of(postgres, nokv)) {
             // A pool sets the name outside a transaction, and rolls back before it lends the connection.
