@@ -9,8 +9,11 @@ import { isOfAccount, totalsQuery } from './usage.js';
 const PAGE_SIZE = 100;
 const COLUMNS = { size: 'size', modified: 'mtime_ns' };
 const SIZE = '\\s*(\\d+(?:\\.\\d+)?)\\s*(?:([kKmMgGtTpP])i?)?[bB]?\\s*';
-/** The parameters of a search. `find` is `below` for all files of the tree, or `here` for those of the directory. `untimed` selects the files without an access time. */
-const FILTERS = ['search', 'find', 'larger', 'smaller', 'older', 'newer', 'time', 'untimed', 'owner', 'group', 'extension'];
+/**
+ * The parameters of a search. `find` is `below` for all files of the tree, or `here` for those of the directory. `untimed` selects the files without an access time.
+ * `recorded` matches the name of an owner only where a file records it, as the Space page does.
+ */
+const FILTERS = ['search', 'find', 'larger', 'smaller', 'older', 'newer', 'time', 'untimed', 'owner', 'recorded', 'group', 'extension'];
 export const NO_SEARCH = Object.fromEntries(FILTERS.map((key) => [key, null]));
 
 /** Returns the order and the filters of an address. A null `sort` means by name, and an empty `extension` selects the files without one. */
@@ -32,7 +35,7 @@ export function isSearch(view) {
 
 /** Returns the address of the files below a directory that pass some filters, the largest first. */
 export function filesLink(filters) {
-  return to('files', { find: 'below', ...filters, sort: 'size', order: 'desc' });
+  return to('files', { find: 'below', ...filters, recorded: filters.owner === undefined ? null : 1, sort: 'size', order: 'desc' });
 }
 
 /** Passes the index and the size of each directory to `show` as the server sums them. A size is null if it is unknown. */
@@ -74,9 +77,28 @@ function isOfFiles(where) {
   return hasFilters(where) || where.sort === 'size';
 }
 
+/**
+ * Returns the condition for the owner of a search, or null without one. Only imports record names. Other files, such as pushed ones, match by the uids
+ * that the name has as a database user, or in the imported files of the mount.
+ */
+async function ownerCondition({ mount, owner, recorded }, signal) {
+  if (owner === null) {
+    return null;
+  }
+  const isRecorded = isOfAccount('owner', owner);
+  if (recorded !== null || /^(uid )?\d+$/.test(owner)) {
+    return isRecorded;
+  }
+  // A list that has only names gives its files the uid 0.
+  const rows = await read(mount, signal, `SELECT DISTINCT uid FROM USERS() WHERE user_name = ${literal(owner)} AND uid IS NOT NULL`,
+    `SELECT DISTINCT uid FROM files WHERE owner_name = ${literal(owner)}${owner === 'root' ? '' : ' AND uid <> 0'}`);
+  const uids = [...new Set(rows.flat().map((row) => integer(row.uid)))];
+  return uids.length === 0 ? isRecorded : `(${isRecorded} OR owner_name IS NULL AND uid IN (${uids.join(', ')}))`;
+}
+
 /** Returns the FROM and WHERE clauses of a search. */
-function clauses(where, { tree, details }, coverage) {
-  const { at, search, find, larger, smaller, older, newer, untimed, owner, group, extension } = where;
+function clauses(where, { tree, details }, coverage, ofOwner) {
+  const { at, search, find, larger, smaller, older, newer, untimed, group, extension } = where;
   const time = where.time ?? 'mtime';
   const isInTrash = `${tree}/`.startsWith('/.trash/');
   const conditions = [
@@ -86,7 +108,7 @@ function clauses(where, { tree, details }, coverage) {
     larger === null ? null : `size >= ${integer(parseSize(larger))}`, smaller === null ? null : `size <= ${integer(parseSize(smaller))}`,
     older === null ? null : `${time} <= now() - INTERVAL '${integer(older)} days'`, newer === null ? null : `${time} > now() - INTERVAL '${integer(newer)} days'`,
     untimed !== null ? `NOT (${coverage.hasAccessTime()})` : time === 'atime' && (older ?? newer) !== null ? coverage.hasAccessTime() : null,
-    owner === null ? null : isOfAccount('owner', owner), group === null ? null : isOfAccount('group', group),
+    ofOwner, group === null ? null : isOfAccount('group', group),
     extension === null ? null : extension === '' ? 'extension IS NULL' : `extension = ${visibleLiteral(extension)}`,
     search === null ? null : nameCondition(search)].filter((condition) => condition !== null);
   // The table files omits the trash, and SUBTREE has no facts of the source.
@@ -103,7 +125,7 @@ function clauses(where, { tree, details }, coverage) {
  */
 export async function searchPage(where, listing, coverage, after, signal) {
   const [direction, beyond] = where.order === null ? ['ASC', '>'] : ['DESC', '<'];
-  const from = clauses(where, listing, coverage);
+  const from = clauses(where, listing, coverage, await ownerCondition(where, signal));
   // A condition on the path would need a walk instead of a scan.
   const keys = where.sort === null ? ['path'] : [COLUMNS[where.sort], 'parent', 'name'];
   const order = `ORDER BY ${keys.map((key) => `${key} ${direction}`).join(', ')}`;
@@ -152,7 +174,7 @@ export function searchForms(where) {
   };
   const onsubmit = (event) => {
     event.preventDefault();
-    location.hash = to('files', { ...where, since: null, untimed: null, ...Object.fromEntries(Object.entries(inputs).map(([key, { value }]) => [key, value || null])) });
+    location.hash = to('files', { ...where, since: null, untimed: null, recorded: null, ...Object.fromEntries(Object.entries(inputs).map(([key, { value }]) => [key, value || null])) });
   };
   const entry = (label, control) => el('label', { class: 'entry' }, label, control);
   const [size, days] = [{ pattern: SIZE, title: 'A size, such as 500M or 1.5 GiB' }, { inputmode: 'numeric', pattern: '[0-9]{1,5}', title: 'A number of days' }];

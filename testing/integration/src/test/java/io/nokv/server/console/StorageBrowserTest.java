@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -231,6 +232,49 @@ class StorageBrowserTest {
         assertFound("last modified over 365 days ago", "runs/old.ckpt");
         open("ada", "files?path=/nfs/team&newer=1&smaller=1m&owner=1");
         assertFound("1 KiB in 1 file", "ckpt.txt");
+    }
+
+    @Test
+    void theNameOfAnOwnerFindsPushedFiles() throws Exception {
+        LocalNamespace namespace = server.database().namespace();
+        namespace.registerMount("pushes");
+        Path folder = Files.createDirectory(directory.resolve("folder"));
+        Files.writeString(folder.resolve("a"), "1");
+        String[] login = {"--addr", server.grpcAddress(), "--user", "root", "--password-file",
+                Files.writeString(directory.resolve("password"), "p").toString()};
+        try {
+            run(login, "mount", "set-storage", "pushes", "--posix-defaults=true", "--blob-store",
+                    directory.resolve("blobs").toString());
+            root.write("""
+                    INSERT INTO files (mount, path, type, uid) VALUES ('pushes', '/one', 'DIRECTORY', 1),
+                      ('pushes', '/daemon', 'FILE', 1), ('pushes', '/other', 'FILE', 1), ('pushes', '/uma', 'FILE', 1000),
+                      ('pushes', '/listed', 'FILE', 0), ('pushes', '/zero', 'FILE', 0)""");
+            for (String name : List.of("daemon", "other", "listed")) {
+                long inode = namespace.lookupPath("pushes", ("/" + name).getBytes(UTF_8), false, 0).inode();
+                namespace.apply(Mutation.SetAttr.refresh("pushes", inode, null, new SourceFacts(0, name, "", 0, 0)),
+                        null);
+            }
+            run(login, "push", folder.toString(), "/one/set", "--mount", "pushes", "--label", "v1");
+
+            open("root", "files?mount=pushes&owner=daemon");
+            assertFound("of the owner daemon", "daemon", "one/set/a");
+            open("root", "files?mount=pushes&path=/one&owner=daemon");
+            assertFound("1 B in 1 file", "set/a");
+            open("root", "files?mount=pushes&owner=uma");
+            assertFound("of the owner uma", "uma");
+            // A list with names and without uids does not make the uid 0 that owner's.
+            open("root", "files?mount=pushes&owner=listed");
+            assertFound("of the owner listed", "listed");
+            open("root", "space?mount=pushes&by=extension&measure=files&owner=daemon");
+            browser.click(".complete .parts td .to-files", "1");
+            assertFound("in 1 file", "daemon");
+        } finally {
+            namespace.retireMount("pushes");
+        }
+    }
+
+    private static void run(String[] login, String... words) {
+        CapturedRun.of(Stream.concat(Stream.of(words), Stream.of(login)).toArray(String[]::new)).expect(0);
     }
 
     @Test
