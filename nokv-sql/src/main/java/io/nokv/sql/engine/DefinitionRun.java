@@ -19,6 +19,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.foreignkey.LinkedTables;
 import io.nokv.sql.lock.StatementLocks;
+import io.nokv.sql.lock.TableWaits;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.relation.MountRelations;
@@ -138,9 +139,11 @@ final class DefinitionRun {
         NamespaceTxn txn = transaction.join(false);
         context.active.detachResults();
         int mark = transaction.savepoint();
+        // Below READ COMMITTED, a wait alone does not move a transaction whose version the client has seen.
+        TableWaits waits = new TableWaits(mayAdvance && (context.isReadCommitted() || !transaction.hasRunStatement()));
         try {
             while (true) {
-                StatementLocks attempt = new StatementLocks(txn, ports.clock(), context.lockTimeoutMillis());
+                StatementLocks attempt = new StatementLocks(txn, ports.clock(), context.lockTimeoutMillis(), waits);
                 locks = attempt;
                 try {
                     long count = steps.getAsLong();

@@ -11,6 +11,7 @@ import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.lock.LockEscalation;
 import io.nokv.sql.lock.StatementLocks;
+import io.nokv.sql.lock.TableWaits;
 import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
 import java.util.List;
@@ -103,6 +104,10 @@ final class LockingAttempts {
         int rereads = 0;
         // A repetition would count as a failed attempt of the claimed changes.
         boolean mayDefer = timing != Timing.AT_ONCE && !run.plan().claims();
+        TableWaits waits = new TableWaits(advances);
+        if (!escalation.isFirstTransaction() && !run.plan().claims()) {
+            waits.rejected();
+        }
         for (long spentMillis = 0;; spentMillis = (clock.monotonicNanos() - start) / 1_000_000L) {
             if (run.timeoutMillis() > 0 && spentMillis >= run.timeoutMillis()) {
                 throw SqlState.CANCELLED
@@ -111,7 +116,7 @@ final class LockingAttempts {
             if (inBlock && !context.isReadCommitted()) {
                 transaction.reads.requireCurrentCopies(run.plan(), txn);
             }
-            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), advances,
+            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), waits,
                     rereads < MAX_REREADS, maxExclusiveLocks(escalation), escalation);
             Run current = run.with(locks, spentMillis);
             boolean defers = mayDefer && txn.deferLocks();
@@ -119,6 +124,7 @@ final class LockingAttempts {
             try {
                 SqlResult result = defers ? deferring(current, txn, timing, attempt) : attempt.apply(current);
                 if (result == null) {
+                    waits.rejected();
                     txn.rollbackTo(mark);
                     restart(txn, mark, advances, inBlock);
                     continue;

@@ -56,7 +56,8 @@ public final class SequenceTableLocks implements SequenceLocks {
         // No commit validates what is read below, so the lock must be held first.
         execution.acquireDeferredLocks();
         TableWriter storage = tables().forConstraints();
-        new StatementLocks(transaction(), clock, execution.terms().session().lockTimeoutMillis())
+        new StatementLocks(transaction(), clock, execution.terms().session().lockTimeoutMillis(),
+                new TableWaits(false))
                 .awaitTable(execution, storage, holder, Mode.WRITE, Policy.WAIT);
         return storage.latest(holder);
     }

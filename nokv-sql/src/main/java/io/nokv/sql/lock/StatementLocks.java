@@ -50,7 +50,7 @@ public final class StatementLocks {
     private final NamespaceTxn txn;
     private final Clock clock;
     private final long timeoutMillis;
-    private final boolean mayAdvance;
+    private final TableWaits waits;
     private final boolean rereadsSkipped;
     /** Whether each row was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
     private final Map<Request, Boolean> decided = new HashMap<>();
@@ -63,19 +63,18 @@ public final class StatementLocks {
     private Restart restart = Restart.NONE;
 
     /** Creates the locks of a statement that changes no single rows. */
-    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis) {
-        this(txn, clock, timeoutMillis, false, false, 0, new LockEscalation());
+    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, TableWaits waits) {
+        this(txn, clock, timeoutMillis, waits, false, 0, new LockEscalation());
     }
 
     /**
      * @param timeoutMillis the limit for the wait for one lock; 0 for none
-     * @param mayAdvance whether the statement may start again at a later version
      * @param rereadsSkipped whether {@link Restart#RELEASING_LOCKS} is possible
      * @param maxExclusive the number of rows that a plain change locks exclusively, so that it waits for other plain changes instead of conflicting
      */
-    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, boolean mayAdvance,
+    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, TableWaits waits,
             boolean rereadsSkipped, int maxExclusive, LockEscalation escalation) {
-        this.mayAdvance = mayAdvance;
+        this.waits = waits;
         this.escalation = escalation;
         this.txn = txn;
         this.clock = clock;
@@ -228,7 +227,8 @@ public final class StatementLocks {
     /** Works like {@link #lockTable} for {@link TableWriter#lockDefinition}. The caller checks the privileges. */
     public void lockDefinition(Execution execution, String mount, StoredTable table, Mode mode, Policy policy) {
         TableWriter storage = txn.tables(mount).forConstraints();
-        if (await(execution, table, policy, each -> storage.lockDefinition(table, mode, each)) == Outcome.CHANGED) {
+        if (await(execution, table, true, policy,
+                each -> storage.lockDefinition(table, mode, each)) == Outcome.CHANGED) {
             throw concurrentUpdate(Restart.KEEPING_LOCKS);
         }
     }
@@ -283,21 +283,24 @@ public final class StatementLocks {
 
     /** Locks a permanent table, and returns LOCKED or CHANGED. */
     Outcome awaitTable(Execution execution, TableWriter storage, StoredTable table, Mode mode, Policy policy) {
-        return await(execution, table, policy, each -> storage.lockTable(table, mode, each));
+        return await(execution, table, false, policy, each -> storage.lockTable(table, mode, each));
     }
 
     /** Returns LOCKED or CHANGED. A wait counts as a change if the statement may advance, because it must see all that the holder has committed. */
-    private Outcome await(Execution execution, StoredTable table, Policy policy, Function<Policy, Outcome> request) {
+    private Outcome await(Execution execution, StoredTable table, boolean isOfDefinition, Policy policy,
+            Function<Policy, Outcome> request) {
         long since = clock.monotonicNanos();
         // A request with WAIT does not report a short wait.
-        Outcome outcome = request.apply(mayAdvance ? Policy.NOWAIT : policy);
-        boolean restarts = mayAdvance && outcome == Outcome.BUSY;
+        Outcome outcome = request.apply(waits.mayAdvance() ? Policy.NOWAIT : policy);
+        boolean wasBusy = outcome == Outcome.BUSY;
         while (outcome == Outcome.BUSY || outcome == Outcome.DEADLOCK) {
             requireWaiting("relation \"" + table.name() + "\"", outcome, policy, since);
             execution.cancellation().tickOfWait();
             outcome = request.apply(policy);
         }
-        return restarts ? Outcome.CHANGED : outcome;
+        return waits.obtain(new TableWaits.Lock(table.id(), table.name(), isOfDefinition), wasBusy)
+                ? Outcome.CHANGED
+                : outcome;
     }
 
     private void lockAll(Execution execution, List<RowLock> rows, Mode mode, Policy policy) {

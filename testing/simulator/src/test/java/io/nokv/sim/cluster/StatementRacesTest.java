@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,7 +132,35 @@ class StatementRacesTest {
             execute(first, "COMMIT");
             busy.await().release();
             assertEquals(1, result(update));
+            execute(second, "COMMIT");
+            theHolderCommitsBeforeARepeatedRequest();
+            aDefinitionSeesTheCommitOfTheHolder();
         });
+    }
+
+    private void theHolderCommitsBeforeARepeatedRequest() {
+        int id = 300;
+        for (String begin : List.of("SELECT 1", "BEGIN")) {
+            // The first request finds the lock busy. The next one may only release the locks of that attempt.
+            for (int overtaken = 2; overtaken <= 4; overtaken++) {
+                execute(first, "BEGIN", "LOCK TABLE t", "INSERT INTO t VALUES (" + ++id + ", 0)");
+                execute(second, begin);
+                AtomicInteger left = new AtomicInteger(overtaken);
+                assertEquals(1, interrupted(second, "UPDATE t SET n = 1 WHERE id = " + id,
+                        message -> locksOrCommits(message) && left.decrementAndGet() == 0,
+                        () -> execute(first, "COMMIT")), begin + ", request " + overtaken);
+                execute(second, begin.equals("BEGIN") ? "COMMIT" : begin);
+            }
+        }
+    }
+
+    private void aDefinitionSeesTheCommitOfTheHolder() {
+        execute(first, "BEGIN", "LOCK TABLE t", "INSERT INTO t VALUES (400, 0)");
+        Promise<Long> copy = start(admin,
+                "CREATE TABLE moved AS WITH d AS (DELETE FROM t WHERE id = 400 RETURNING id) SELECT id FROM d");
+        assertFalse(cluster.settles(copy, SOON));
+        execute(first, "COMMIT");
+        assertEquals(1, result(copy), "rows of CREATE TABLE AS");
     }
 
     @Test
