@@ -89,7 +89,7 @@ final class PostgresSession implements AutoCloseable {
     }
 
     void attach(Backend backend) {
-        session.executor().attach(backend);
+        session.attach(backend);
     }
 
     String mount() {

@@ -1,6 +1,7 @@
 package io.nokv.sql.session;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -245,6 +246,16 @@ public final class Session implements SqlSession {
         if (transaction.inBlock()) {
             transaction.fail();
         }
+    }
+
+    @Override
+    public boolean isAborted() {
+        return transaction.isFailed();
+    }
+
+    @Override
+    public void attach(Backend backend) {
+        executor.attach(backend);
     }
 
     @Override
