@@ -72,8 +72,23 @@ public interface SqlSession extends AutoCloseable {
     /** Aborts an open transaction after an error, as PostgreSQL does. Statements then fail with 25P02 until a rollback. */
     void abortTransaction();
 
+    /** Returns whether an error has aborted the transaction. */
+    boolean isAborted();
+
+    /** Gives the session the connection that its SQL functions describe. */
+    void attach(Backend backend);
+
     /** Fails with 25P02 if the transaction is aborted. */
     void requireNotAborted();
+
+    /**
+     * Opens a block for a text with several statements, unless one is open. As in an implicit transaction of PostgreSQL's protocol, the statements
+     * before the first change may commit by themselves. Repeating the call has no further effect.
+     *
+     * @param isLast whether the next statement is the last one of the text
+     * @return whether the open block is that of the text, which the caller must end
+     */
+    boolean continueText(boolean isLast);
 
     /** Turns autocommit on again after a batch, and commits or rolls back. A block that the batch has opened with BEGIN stays open. */
     void endBatch(boolean commit);
@@ -103,6 +118,12 @@ public interface SqlSession extends AutoCloseable {
      * @param level a value of {@code default_transaction_isolation}
      */
     void setIsolation(String level);
+
+    /** Returns the value of the setting {@code application_name}. Callable from any thread. */
+    String applicationName();
+
+    /** Sets {@code application_name}. It begins no transaction, and a rollback does not undo it. */
+    void setApplicationName(String name);
 
     /** Returns the value of the setting {@code TimeZone}. */
     ZoneId zone();

@@ -1,6 +1,7 @@
 package io.nokv.sql.session;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -25,6 +26,8 @@ import java.util.function.Consumer;
  * Used by one thread at a time, except for the methods that cancel.
  */
 public final class Session implements SqlSession {
+    private static final String APPLICATION_NAME = "application_name";
+
     private final SqlExecutor executor;
     private final String mount;
     private final SessionMemory memory;
@@ -246,8 +249,24 @@ public final class Session implements SqlSession {
     }
 
     @Override
+    public boolean isAborted() {
+        return transaction.isFailed();
+    }
+
+    @Override
+    public void attach(Backend backend) {
+        executor.attach(backend);
+    }
+
+    @Override
     public void requireNotAborted() {
         transaction.requireNotFailed();
+    }
+
+    @Override
+    public boolean continueText(boolean isLast) {
+        beginStatement();
+        return transaction.continueText(isLast);
     }
 
     @Override
@@ -327,6 +346,17 @@ public final class Session implements SqlSession {
     @Override
     public Map<String, String> settings() {
         return settings.values();
+    }
+
+    @Override
+    public String applicationName() {
+        return settings.current().get(APPLICATION_NAME);
+    }
+
+    @Override
+    public void setApplicationName(String name) {
+        requireOpen();
+        settings.setPermanently(APPLICATION_NAME, name);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.nokv.system.expressions;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +26,7 @@ import java.sql.Date;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Time;
@@ -167,6 +170,60 @@ final class RandomDriverCallsTest {
                 RandomSessionCalls.batch(List.of("COMMIT", "INSERT INTO t (n) VALUES (2)", "ROLLBACK")),
                 RandomSessionCalls.plain("SELECT * FROM t"))) {
             assertEquals(step.on(postgres), step.on(nokv), step.description);
+        }
+    }
+
+    @Test
+    void aTextCanCallFunctionsThatCommitByThemselvesBeforeItsFirstChange() throws SQLException {
+        connectLikePostgres();
+        execute("CREATE TABLE t (n int)");
+        String set = "SET lock_timeout = 7; ";
+        String call = "SELECT count(*) FROM SNAPSHOT_SUBTREE('/')";
+        String insert = "INSERT INTO t VALUES (1)";
+        for (String sql : List.of(set + call, "SELECT 1; " + call + "; " + insert, set + "INSERT INTO t " + call,
+                set + "DROP INDEX IF EXISTS missing",
+                insert + "; " + call, set + "BEGIN; " + call, set + call + "; " + insert + "; SELECT 1 / 0",
+                set + "INSERT INTO t SELECT 1 / (n - 2) FROM generate_series(1, 2) n",
+                set + "COMMIT; " + call + "; " + insert + "; ROLLBACK")) {
+            List<String> outcomes = new ArrayList<>();
+            for (Connection connection : List.of(postgres, nokv)) {
+                long snapshots = Long.parseLong(text(connection, "SELECT count(*) FROM snapshots"));
+                String result = RandomSessionCalls.plain(sql).on(connection);
+                RandomSessionCalls.plain("ROLLBACK").on(connection);
+                outcomes.add(result + ", " + text(connection, "SHOW lock_timeout") + ", "
+                        + text(connection, "SELECT count(*) FROM t") + ", "
+                        + text(connection, "SELECT count(*) - " + snapshots + " FROM snapshots"));
+                RandomSessionCalls.plain("DELETE FROM t; RESET lock_timeout").on(connection);
+            }
+            assertEquals(outcomes.get(0), outcomes.get(1), sql);
+        }
+        assertEquals("error 25001",
+                RandomSessionCalls.plain("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; " + call).on(nokv));
+    }
+
+    @Test
+    void theApplicationNameIsClientInformation() throws SQLException {
+        for (Connection connection : List.of(postgres, nokv)) {
+            // A pool sets the name outside a transaction, and rolls back before it lends the connection.
+            connection.setAutoCommit(false);
+            connection.setClientInfo("ApplicationName", "ada's \\ pool");
+            connection.setClientInfo("ClientUser", "ada");
+            assertNotNull(connection.getWarnings());
+            assertNull(connection.getClientInfo("ClientUser"));
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            connection.rollback();
+            connection.setAutoCommit(true);
+            assertEquals("ada's \\ pool", text(connection, "SHOW application_name"));
+            text(connection, "SELECT set_config('application_name', 'job', false)");
+            assertEquals(Map.of("ApplicationName", "job"), connection.getClientInfo());
+            connection.setClientInfo(new Properties());
+            assertEquals("", connection.getClientInfo("ApplicationName"));
+            try (ResultSet names = connection.getMetaData().getClientInfoProperties()) {
+                assertTrue(names.next());
+                assertEquals("ApplicationName", names.getString("NAME"));
+            }
+            connection.close();
+            assertThrows(SQLClientInfoException.class, () -> connection.setClientInfo("ApplicationName", "late"));
         }
     }
 
