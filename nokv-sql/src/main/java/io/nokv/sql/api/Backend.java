@@ -2,29 +2,25 @@ package io.nokv.sql.api;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** A connection to a SQL port, as the session functions and {@code pg_stat_activity} see it. Thread-safe unless noted. */
+/** A connection over PostgreSQL's protocol, as the session functions and {@code pg_stat_activity} see it. Thread-safe unless noted. */
 public interface Backend {
     /**
      * The state of a connection at one moment.
      *
-     * @param client null if the address is unknown
      * @param state as in {@code pg_stat_activity.state}
      * @param query the running or last statement; empty before the first
      * @param queryMillis when that statement started; 0 before the first
      */
-    record Activity(String mount, String user, String application, @Nullable InetSocketAddress client,
-            long connectedMillis, String state, String query, long queryMillis) {}
+    record Activity(String mount, String user, String application, InetSocketAddress client, long connectedMillis,
+            String state, String query, long queryMillis) {}
 
-    /** Returns a number that is unique on this server. A PostgreSQL client receives it in BackendKeyData. */
+    /** Returns the number that the client received in BackendKeyData. */
     int processId();
 
     /** Returns the principal that logged in; empty on a server without users. */
     String principal();
 
-    /** Returns null if the address is unknown. */
-    @Nullable
     InetSocketAddress serverAddress();
 
     long serverStartMillis();
@@ -37,6 +33,6 @@ public interface Backend {
     /** Cancels the running statement, if there is one. Does not wait. */
     void cancel();
 
-    /** Closes the connection, and rolls its transaction back. Does not wait. */
+    /** Closes the connection with 57P01. Does not wait. */
     void terminate();
 }

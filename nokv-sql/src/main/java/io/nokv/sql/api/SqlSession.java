@@ -72,12 +72,6 @@ public interface SqlSession extends AutoCloseable {
     /** Aborts an open transaction after an error, as PostgreSQL does. Statements then fail with 25P02 until a rollback. */
     void abortTransaction();
 
-    /** Returns whether an error has aborted the transaction. */
-    boolean isAborted();
-
-    /** Gives the session the connection that its SQL functions describe. */
-    void attach(Backend backend);
-
     /** Fails with 25P02 if the transaction is aborted. */
     void requireNotAborted();
 

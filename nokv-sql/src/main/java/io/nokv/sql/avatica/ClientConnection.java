@@ -5,13 +5,11 @@ import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
-import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SessionMemory;
-import io.nokv.sql.session.Executions;
 import io.nokv.sql.session.RecentTexts;
 import java.sql.Connection;
 import java.util.List;
@@ -21,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * One client connection: its session, its statements, its recent answers. Unless noted, only the holder of
- * {@link #turns} uses it.
+ * One client connection: its session, its statements, its recent answers. Everything but {@link #cancel} is used by the
+ * holder of {@link #turns}.
  */
 final class ClientConnection {
     /** Statement ids from here on are chosen by the client; such a statement lives as long as its open result. */
@@ -59,8 +57,6 @@ final class ClientConnection {
     boolean ranDefinition;
     /** Whether a statement has run since the client last ended a transaction. */
     boolean ranStatement;
-    /** Set before other threads can find this connection. Null for an embedded database. */
-    Backend backend;
     private final MetaOptions limits;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -83,9 +79,6 @@ final class ClientConnection {
     private volatile int servedStatement;
     private volatile long usedNanos;
     private volatile boolean closed;
-    private volatile Executions.Started lastStatement = new Executions.Started("", 0);
-    /** The value of {@code pg_stat_activity.state} after the last request. */
-    private volatile String idleState = "idle";
 
     ClientConnection(String id, String principal, SqlSession session, OpenOptions options, MetaOptions limits,
             Clock clock, Scheduler scheduler, MemoryPool keptFrames, MemoryPool sessions, boolean transactionLost) {
@@ -134,10 +127,6 @@ final class ClientConnection {
     /** Records that a statement is about to run. */
     void noteExecution(PreparedSql plan) {
         ranStatement = true;
-        if (plan.isDataStatement() || plan.kind() == PreparedSql.Kind.CHANGE) {
-            // As on the PostgreSQL port, other sessions do not see the texts of session commands.
-            lastStatement = new Executions.Started(plan.sql(), clock.wallMillis());
-        }
         if (!plan.isDataStatement() && plan.kind() != PreparedSql.Kind.CONTROL) {
             ranCommand = true;
             ranDefinition |= plan.kind() == PreparedSql.Kind.CHANGE;
@@ -307,9 +296,6 @@ final class ClientConnection {
         if (context != null && context.session() != null) {
             context.session().report(this);
         }
-        idleState = closed || !session.inTransaction()
-                ? "idle"
-                : session.isAborted() ? "idle in transaction (aborted)" : "idle in transaction";
         served = null;
         servedStatement = 0;
         touch();
@@ -327,24 +313,6 @@ final class ClientConnection {
             scheduler.pause(CANCEL_AGAIN_NANOS);
         }
         return true;
-    }
-
-    /** Cancels the running statement, if there is one. Callable from any thread. */
-    void cancelRunning() {
-        int statement = servedStatement;
-        if (statement != 0) {
-            session.cancel(statement);
-        }
-    }
-
-    /** Returns the running or last statement. Callable from any thread. */
-    Executions.Started lastStatement() {
-        return lastStatement;
-    }
-
-    /** Returns the value of {@code pg_stat_activity.state}. Callable from any thread. */
-    String state() {
-        return servedStatement != 0 ? "active" : idleState;
     }
 
     /** Callable from any flow: cancels what runs for {@code context}, if it is this connection's turn. */

@@ -2,7 +2,6 @@ package io.nokv.sql.avatica;
 
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
-import io.nokv.sql.limit.Backends;
 import io.nokv.sql.limit.SharedLimit;
 import java.util.LinkedHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,26 +35,13 @@ final class Connections {
     private final LinkedHashMap<String, Tombstone> tombstones = new LinkedHashMap<>();
     private volatile Scheduler.Timer sweep;
     private volatile boolean stopped;
-    private final long startMillis;
-    /** Null for an embedded database, which lists no sessions. */
-    private volatile Backends backends;
 
     Connections(MetaOptions options, SharedLimit sessions, Scheduler scheduler, Clock clock) {
         this.options = options;
         this.sessions = sessions;
         this.scheduler = scheduler;
         this.clock = clock;
-        startMillis = clock.wallMillis();
         scheduleSweep();
-    }
-
-    void listIn(Backends server) {
-        backends = server;
-        server.add(() -> open.values().stream().map(c -> c.backend).toList());
-    }
-
-    long startMillis() {
-        return startMillis;
     }
 
     int size() {
@@ -78,13 +64,7 @@ final class Connections {
     }
 
     /** False when the id is in use. */
-    boolean add(ClientConnection connection, String user, RequestContext opening) {
-        Backends server = backends;
-        if (server != null) {
-            connection.backend = new JdbcBackend(server, this, connection, server.newProcessId(), user,
-                    opening.client(), opening.server(), clock.wallMillis());
-            connection.session.attach(connection.backend);
-        }
+    boolean add(ClientConnection connection) {
         return open.putIfAbsent(connection.id, connection) == null;
     }
 
@@ -132,11 +112,6 @@ final class Connections {
                 release();
             }
         }
-    }
-
-    /** Closes a connection without waiting, because the caller may have its turn. A client that reconnects learns that its transaction is lost. */
-    void terminate(ClientConnection c) {
-        scheduler.after(0, "jdbc-terminate", () -> close(c));
     }
 
     private void scheduleSweep() {

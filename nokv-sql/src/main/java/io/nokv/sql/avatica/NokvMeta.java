@@ -12,7 +12,6 @@ import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.limit.Backends;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.sql.setting.SettingRegistry;
@@ -74,11 +73,6 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         this.keptFrames = memory.responses().limitedTo(options.keptFrameBytes());
         this.sessionPool = memory.sessions();
         connections = new Connections(options, sessions, scheduler, clock);
-    }
-
-    /** Makes the sessions appear in {@code pg_stat_activity}. Call it before the first one opens. */
-    public void listSessionsIn(Backends backends) {
-        connections.listIn(backends);
     }
 
     /** Open connections. */
@@ -237,8 +231,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         boolean added = false;
         SqlSession session = null;
         try {
-            String user = context.principal().isEmpty() ? open.user() : Principals.name(context.principal());
-            session = engine.open(new SqlEngine.SessionOptions(mount, user, context.principal(),
+            session = engine.open(new SqlEngine.SessionOptions(mount,
+                    context.principal().isEmpty() ? open.user() : Principals.name(context.principal()),
+                    context.principal(),
                     open.zone(), open.likePostgres()).withMaxStalenessMillis(open.maxStalenessMillis())
                     .withDefaults(options.defaultSettings()).withSettings(open.settings()));
             if (open.instants()) {
@@ -251,7 +246,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
                     open, options, connections.clock(), scheduler, keptFrames, sessionPool,
-                    connections.comesBack(ch.id)), user, context);
+                    connections.comesBack(ch.id)));
             if (!added) {
                 throw Failures.of("08001", "CONNECTION_ID_IN_USE", "this connection id is in use");
             }

@@ -68,7 +68,6 @@ public final class AvaticaEndpoint implements AutoCloseable {
         limits = new ClientLimits(new SharedLimit(metaOptions.maxConnections()),
                 memory.requests().limitedTo(options.bodyBytes()));
         meta = new NokvMeta(engine, metaOptions, limits.sessions(), clock, scheduler);
-        meta.listSessionsIn(limits.backends());
         desk = new RequestDesk(meta, scheduler, memory.requests());
         loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-jdbc-io"),
                 NioIoHandler.newFactory());

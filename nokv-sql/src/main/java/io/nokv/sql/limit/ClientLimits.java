@@ -7,10 +7,5 @@ import io.nokv.base.memory.MemoryPool;
  *
  * @param sessions open at once
  * @param requestBytes heap for requests in progress
- * @param backends the open sessions
  */
-public record ClientLimits(SharedLimit sessions, MemoryPool requestBytes, Backends backends) {
-    public ClientLimits(SharedLimit sessions, MemoryPool requestBytes) {
-        this(sessions, requestBytes, new Backends());
-    }
-}
+public record ClientLimits(SharedLimit sessions, MemoryPool requestBytes) {}

@@ -372,11 +372,11 @@ final class CatalogSnapshot {
         return result;
     }
 
-    /** Returns the client's connection. {@code feature} names what fails with 0A000 in a session without one. */
+    /** Returns the client's connection. {@code feature} names what fails with 0A000 in a JDBC session. */
     Backend backend(String feature) {
         Backend backend = execution.terms().backend();
         if (backend == null) {
-            throw SqlState.NOT_SUPPORTED.failure(feature + " requires a connection to the PostgreSQL port or the JDBC port");
+            throw SqlState.NOT_SUPPORTED.failure(feature + " requires a connection over the PostgreSQL protocol");
         }
         return backend;
     }

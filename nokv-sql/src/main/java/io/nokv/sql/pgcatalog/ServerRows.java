@@ -116,9 +116,8 @@ final class ServerRows {
             rows.add().set("datid", catalog.databases().get(activity.mount())).set("datname", activity.mount())
                     .set("pid", backend.processId()).set("usesysid", role == null ? null : role.oid())
                     .set("usename", activity.user()).set("application_name", activity.application())
-                    .set("client_addr", SessionFunctions.host(activity.client()))
-                    .set("client_port", SessionFunctions.port(activity.client()))
-                    .set("backend_start", activity.connectedMillis())
+                    .set("client_addr", activity.client().getAddress().getHostAddress())
+                    .set("client_port", activity.client().getPort()).set("backend_start", activity.connectedMillis())
                     .set("query_start", activity.queryMillis() == 0 ? null : activity.queryMillis())
                     .set("state", activity.state()).set("query", activity.query())
                     .set("backend_type", "client backend");

@@ -15,7 +15,6 @@ import io.nokv.sql.parse.CatalogQueries;
 import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
 import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.typing.Effect;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,22 +64,16 @@ final class SessionFunctions {
         CatalogFunctions unprivileged = into.declaring();
         property(into, "pg_backend_pid", INTEGER, Backend::processId);
         property(into, "pg_postmaster_start_time", TIMESTAMP, Backend::serverStartMillis);
-        property(unprivileged, "inet_server_addr", TEXT, backend -> host(backend.serverAddress()));
-        property(unprivileged, "inet_server_port", INTEGER, backend -> port(backend.serverAddress()));
-        property(unprivileged, "inet_client_addr", TEXT, backend -> host(backend.activity().client()));
-        property(unprivileged, "inet_client_port", INTEGER, backend -> port(backend.activity().client()));
-    }
-
-    static @Nullable String host(@Nullable InetSocketAddress address) {
-        return address == null ? null : address.getAddress().getHostAddress();
-    }
-
-    static @Nullable Integer port(@Nullable InetSocketAddress address) {
-        return address == null ? null : address.getPort();
+        property(unprivileged, "inet_server_addr", TEXT,
+                backend -> backend.serverAddress().getAddress().getHostAddress());
+        property(unprivileged, "inet_server_port", INTEGER, backend -> backend.serverAddress().getPort());
+        property(unprivileged, "inet_client_addr", TEXT,
+                backend -> backend.activity().client().getAddress().getHostAddress());
+        property(unprivileged, "inet_client_port", INTEGER, backend -> backend.activity().client().getPort());
     }
 
     private static void property(CatalogFunctions into, String name, Column.Type type,
-            Function<Backend, @Nullable Object> value) {
+            Function<Backend, Object> value) {
         into.add(name, type, List.of(), (catalog, _) -> value.apply(catalog.backend(name)));
     }
 

@@ -30,7 +30,7 @@ record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, Postgre
 
     @Override
     public List<Backend> all() {
-        return endpoint.limits().backends().all();
+        return endpoint.backends();
     }
 
     @Override

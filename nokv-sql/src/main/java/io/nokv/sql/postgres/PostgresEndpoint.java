@@ -26,6 +26,7 @@ import io.nokv.sql.limit.InProgress;
 import io.nokv.sql.limit.SlicedWrites;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +53,8 @@ public final class PostgresEndpoint implements AutoCloseable {
     private final InProgress requests;
     private final SecureRandom random = new SecureRandom();
     private final ConcurrentHashMap<Integer, ClientHandler> clients = new ConcurrentHashMap<>();
+    /** Starts at random, so that a process id of another node, or from before a restart, does not signal an unrelated connection. */
+    private final AtomicInteger lastProcess = new AtomicInteger(random.nextInt(1 << 30));
     private final AtomicInteger sessions = new AtomicInteger();
     private volatile boolean draining;
     private volatile Supplier<SqlFailure> loginRejection = () -> null;
@@ -87,7 +90,6 @@ public final class PostgresEndpoint implements AutoCloseable {
             endpoint.close();
             throw e;
         }
-        limits.backends().add(endpoint::backends);
         return endpoint;
     }
 
@@ -100,7 +102,7 @@ public final class PostgresEndpoint implements AutoCloseable {
                     protected void initChannel(SocketChannel channel) {
                         channel.pipeline().addLast(new FrameDecoder(options.maxMessageBytes(), limits.requestBytes()),
                                 new IdleStateHandler(0, 0, options.idleSeconds()), new SlicedWrites(Output.SLICE_BYTES),
-                                new ClientHandler(PostgresEndpoint.this, limits.backends().newProcessId(),
+                                new ClientHandler(PostgresEndpoint.this, lastProcess.incrementAndGet(),
                                         random.nextInt()));
                     }
                 });
@@ -216,9 +218,10 @@ public final class PostgresEndpoint implements AutoCloseable {
         return startMillis;
     }
 
-    /** Returns the clients that have logged in. */
-    private List<Backend> backends() {
-        return clients.values().stream().map(ClientHandler::backend).filter(Objects::nonNull).toList();
+    /** Returns the clients that have logged in, in the order of their process ids. */
+    List<Backend> backends() {
+        return clients.values().stream().map(ClientHandler::backend).filter(Objects::nonNull)
+                .sorted(Comparator.comparingInt(Backend::processId)).toList();
     }
 
     InProgress requests() {

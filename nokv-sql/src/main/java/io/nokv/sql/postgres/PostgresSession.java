@@ -89,7 +89,7 @@ final class PostgresSession implements AutoCloseable {
     }
 
     void attach(Backend backend) {
-        session.attach(backend);
+        session.executor().attach(backend);
     }
 
     String mount() {

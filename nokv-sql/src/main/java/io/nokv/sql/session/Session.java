@@ -1,7 +1,6 @@
 package io.nokv.sql.session;
 
 import io.nokv.base.system.WaitFree;
-import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -246,16 +245,6 @@ public final class Session implements SqlSession {
         if (transaction.inBlock()) {
             transaction.fail();
         }
-    }
-
-    @Override
-    public boolean isAborted() {
-        return transaction.isFailed();
-    }
-
-    @Override
-    public void attach(Backend backend) {
-        executor.attach(backend);
     }
 
     @Override

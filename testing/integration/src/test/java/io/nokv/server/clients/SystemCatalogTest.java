@@ -132,38 +132,6 @@ class SystemCatalogTest {
     }
 
     @Test
-    void theSessionsOfTheJdbcDriverFollowTheSameRules() throws Exception {
-        String activity = "SELECT usename, datname, state, query FROM pg_stat_activity WHERE application_name = ?";
-        String signal = "(pid) FROM pg_stat_activity WHERE application_name = 'pool'";
-        try (Connection pool = SERVER.connectNatively("bob"); Connection ada = SERVER.connectNatively("ada")) {
-            pool.setClientInfo("ApplicationName", "pool");
-            ada.setClientInfo("ApplicationName", "job");
-            assertEquals("bob|default|idle|", text(bob, activity, "pool"));
-            assertEquals("", text(bob, activity, "job"));
-            assertEquals("bob", text(pool, "SELECT DISTINCT usename FROM pg_stat_activity"));
-            assertEquals("2", text(pool, "SELECT count(client_port) FROM pg_stat_activity WHERE pid IN (pg_backend_pid(), "
-                    + text(bob, "SELECT pg_backend_pid()") + ")"));
-            int ofAda = Integer.parseInt(text(ada, "SELECT pg_backend_pid()"));
-            assertEquals("f|f", text(bob, "SELECT pg_cancel_backend(?), pg_terminate_backend(?)", ofAda, ofAda));
-            assertEquals("false", text(pool, "SELECT pg_terminate_backend(?)", ofAda));
-
-            FutureTask<String> sleep = new FutureTask<>(() -> failure(pool, "SELECT pg_sleep(100000)"));
-            Thread.ofVirtual().start(sleep);
-            Await.until("the statement to run",
-                    () -> text(root, activity, "pool").equals("bob|default|active|SELECT pg_sleep(100000)"));
-            assertEquals("t", text(root, "SELECT pg_cancel_backend" + signal));
-            assertEquals("57014", sleep.get());
-
-            execute(pool, "ALTER USER bob PASSWORD 'secret'", "BEGIN");
-            assertEquals("bob|default|idle in transaction|-- a statement about users", text(root, activity, "pool"));
-            assertEquals("t", text(root, "SELECT pg_terminate_backend" + signal));
-            Await.until("the session to end", () -> rows(root, activity, "pool").isEmpty());
-            assertEquals("08003", failure(pool, "SELECT 1"));
-        }
-        assertEquals("", text(root, activity, "job"));
-    }
-
-    @Test
     void theProcessIdOfAnotherServerSignalsNoConnection(@TempDir Path directory) throws Exception {
         try (LocalServer first = LocalServer.start(directory.resolve("first"));
                 LocalServer second = LocalServer.start(directory.resolve("second"));
