@@ -160,7 +160,8 @@ public final class WorkingCopy implements AutoCloseable {
         LocalTree folder = list();
         recognize(folder, recorded);
         if (hasOtherType()) {
-            SortedMap<String, Report.Kind> whole = new TreeMap<>(Map.of(isFile ? path.name() : "", Report.Kind.CHANGED));
+            SortedMap<String, Report.Kind> whole = new TreeMap<>(
+                    Map.of(isFile ? path.name() : "", Report.Kind.CHANGED));
             boolean isChanged = !unsavedPaths(folder).isEmpty();
             // A base that was recorded for this copy shows that the pointer has changed its type.
             return new FolderStatus(isChanged ? whole : new TreeMap<>(),

@@ -85,8 +85,9 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         merged = List.copyOf(merged);
         if (!merged.isEmpty() && (!isShared || merged.size() > MAX_MERGED_DIRECTORIES
                 || merged.stream().anyMatch(each -> each.source < 1 || each.source > MAX_SOURCE))) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "only a shared entry can have merged directories, at most "
-                    + MAX_MERGED_DIRECTORIES + ", and each needs the number of a source");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "only a shared entry can have merged directories, at most "
+                            + MAX_MERGED_DIRECTORIES + ", and each needs the number of a source");
         }
         if (!isValidName(ownerName) || !isValidName(groupName)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,

@@ -52,7 +52,8 @@ final class GrantedPaths {
         }
         StringBuilder lines = new StringBuilder();
         paths.stream().limit(MAX_COMMANDS)
-                .forEach(path -> lines.append("\n  " + String.join(" ", words) + " " + OPTION + " " + quoted(ControlCharacters.escape(path))));
+                .forEach(path -> lines.append("\n  " + String.join(" ", words) + " " + OPTION + " "
+                        + quoted(ControlCharacters.escape(path))));
         if (paths.size() > MAX_COMMANDS) {
             lines.append("\nnokv user list shows all " + paths.size() + " directories");
         }

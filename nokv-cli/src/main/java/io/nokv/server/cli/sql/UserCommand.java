@@ -196,7 +196,8 @@ public final class UserCommand implements Runnable {
             try {
                 if (servers != null && servers.storeNewPassword(name, password, terminal.environment())) {
                     terminal.err()
-                            .println("nokv: updated your stored login; mounts and gateways follow it, but restart other programs");
+                            .println(
+                                    "nokv: updated your stored login; mounts and gateways follow it, but restart other programs");
                 }
             } catch (IOException e) {
                 throw new CommandFailure(ExitCode.FAILED,

@@ -92,7 +92,8 @@ class PythonClientTest {
     @Tag(Tier.SLOW)
     void fsspecsOwnSuitePassesWhole() throws Exception {
         requireModules("pip setuptools wheel");
-        String output = runPython(condaPython("fsspec"), PACKAGE, schema(), 3, "-m", "pytest", "--quiet", "--tb=short", "-p",
+        String output = runPython(condaPython("fsspec"), PACKAGE, schema(), 3, "-m", "pytest", "--quiet", "--tb=short",
+                "-p",
                 "no:cacheprovider", PACKAGE.resolve("tests/fsspec_suite.py").toString());
         assertTrue(output.matches("(?s).*\\n\\d{3} passed(, \\d+ warnings?)? in [^\\n]*\\n"), output);
     }

@@ -245,10 +245,11 @@ class StorageBrowserTest {
         try {
             run(login, "mount", "set-storage", "pushes", "--posix-defaults=true", "--blob-store",
                     directory.resolve("blobs").toString());
-            root.write("""
-                    INSERT INTO files (mount, path, type, uid) VALUES ('pushes', '/one', 'DIRECTORY', 1),
-                      ('pushes', '/daemon', 'FILE', 1), ('pushes', '/other', 'FILE', 1), ('pushes', '/uma', 'FILE', 1000),
-                      ('pushes', '/listed', 'FILE', 0), ('pushes', '/zero', 'FILE', 0)""");
+            root.write(
+                    """
+                            INSERT INTO files (mount, path, type, uid) VALUES ('pushes', '/one', 'DIRECTORY', 1),
+                              ('pushes', '/daemon', 'FILE', 1), ('pushes', '/other', 'FILE', 1), ('pushes', '/uma', 'FILE', 1000),
+                              ('pushes', '/listed', 'FILE', 0), ('pushes', '/zero', 'FILE', 0)""");
             for (String name : List.of("daemon", "other", "listed")) {
                 long inode = namespace.lookupPath("pushes", ("/" + name).getBytes(UTF_8), false, 0).inode();
                 namespace.apply(Mutation.SetAttr.refresh("pushes", inode, null, new SourceFacts(0, name, "", 0, 0)),
