@@ -27,6 +27,7 @@ inside() {
   # shellcheck disable=SC2016  # for the inner shell
   exec unshare --user --map-root-user --mount bash -c '
     mount --rbind /dev "$0/dev" && mount --rbind /proc "$0/proc" || exit
+    PATH=$PATH:/usr/sbin:/sbin # chroot is not on the PATH of an ordinary user
     exec chroot "$0" /usr/bin/env -i PATH=/usr/bin:/bin HOME=/tmp "$@"
   ' "$machine" "$@"
 }
