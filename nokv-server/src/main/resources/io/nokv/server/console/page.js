@@ -116,6 +116,13 @@ export function notice(kind, title, ...more) {
     el('p', {}, el('strong', {}, title)), ...more);
 }
 
+/** Resolves when no link or button is pressed. Redraws wait for it, because a click is lost if its element is replaced before the release. */
+export async function released() {
+  while (document.querySelector('a:active, button:active') !== null) {
+    await new Promise(requestAnimationFrame);
+  }
+}
+
 /**
  * Draws an answer, and then anew as long as somebody looks at the page.
  *
@@ -131,7 +138,9 @@ export async function follow(name, millis, signal, draw, failed) {
         continue;
       }
       try {
-        draw(await ask(name, {}, { signal }));
+        const answer = await ask(name, {}, { signal });
+        await released();
+        draw(answer);
         failed(null);
       } catch (error) {
         if (!signal.aborted) {

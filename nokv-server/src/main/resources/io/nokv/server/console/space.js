@@ -5,7 +5,7 @@ import { bar, breakdown, linked, unknownAllocation } from './breakdown.js';
 import { crumbs, dropDown, mountChoice, offeredSql, relatedPages, segments, showAll } from './controls.js';
 import { Coverage, incompleteMark, unknownSize } from './coverage.js';
 import { growth } from './growth.js';
-import { ask, el, to, visitor } from './page.js';
+import { ask, el, released, to, visitor } from './page.js';
 import { filesLink } from './search.js';
 import { versionOptions } from './snapshots.js';
 import { bytes, count, percent, shown } from './text.js';
@@ -164,13 +164,14 @@ async function directories(area, view, sum, where, signal) {
   area.append(amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
     el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, key === 'files' ? MEASURES.apparent.heading : heading), el('td', { class: 'share wide' }),
       el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), showAll(), more), offeredSql(view.mount, query));
-  const resized = new ResizeObserver(() => requestAnimationFrame(draw));
+  const redraw = () => released().then(draw);
+  const resized = new ResizeObserver(() => requestAnimationFrame(redraw));
   draw();
   resized.observe(map);
   signal.addEventListener('abort', () => resized.disconnect());
   while (sum.page.next !== null) {
     sum.add(await ask('space', { ...where, next: sum.page.next }, { signal }));
-    draw();
+    await redraw();
   }
   let next = sum.own?.files > 0 ? '' : null;
   while (next !== null) {
@@ -178,7 +179,7 @@ async function directories(area, view, sum, where, signal) {
     const part = await ask('files', { ...where, mount, path, next: next === '' ? null : next }, { signal });
     sum.addFiles(part.files);
     next = part.next;
-    draw();
+    await redraw();
   }
 }
 

@@ -270,15 +270,27 @@ final class Browser implements AutoCloseable {
 
     /** Clicks with the mouse into the middle of the first element that the selector finds and whose text has the part. */
     void click(String selector, String part) throws Exception {
+        releaseMouse(holdMouse(selector, part));
+    }
+
+    /** Presses the mouse button where {@link #click} would, and returns that point. */
+    JsonNode holdMouse(String selector, String part) throws Exception {
         await(selector, part);
         JsonNode at = value("(() => { const e = [...document.querySelectorAll(" + JSON.writeValueAsString(selector)
                 + ")].find((e) => e.textContent.replaceAll('\\u00a0', ' ').includes(" + JSON.writeValueAsString(part)
                 + ")); e.scrollIntoView({ block: 'center' }); const b = e.getClientRects()[0];"
                 + " return { x: b.x + b.width / 2, y: b.y + b.height / 2 }; })()");
-        for (String type : List.of("mousePressed", "mouseReleased")) {
-            call("Input.dispatchMouseEvent", Map.of("type", type, "x", at.get("x").asDouble(), "y",
-                    at.get("y").asDouble(), "button", "left", "clickCount", 1));
-        }
+        sendMouseEvent("mousePressed", at);
+        return at;
+    }
+
+    void releaseMouse(JsonNode at) throws Exception {
+        sendMouseEvent("mouseReleased", at);
+    }
+
+    private void sendMouseEvent(String type, JsonNode at) throws Exception {
+        call("Input.dispatchMouseEvent", Map.of("type", type, "x", at.get("x").asDouble(), "y", at.get("y").asDouble(),
+                "button", "left", "clickCount", 1));
     }
 
     /** Focuses a text field and replaces its text. */
@@ -320,10 +332,14 @@ final class Browser implements AutoCloseable {
         call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "code", key, "windowsVirtualKeyCode", code));
     }
 
+    /** Waits for three frames. A treemap is redrawn in the frame after a resize. */
+    void awaitRedraw() throws Exception {
+        value("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => requestAnimationFrame(done))))");
+    }
+
     /** Writes the whole page as PNG. */
     void shoot(Path file) throws Exception {
-        // A treemap is redrawn in the frame after a resize.
-        value("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => requestAnimationFrame(done))))");
+        awaitRedraw();
         int height = value("document.documentElement.scrollHeight").asInt();
         int width = value("innerWidth").asInt();
         byte[] png = Base64.getDecoder()

@@ -94,6 +94,17 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    void aClickSurvivesARedrawOfTheTreemap() throws Exception {
+        makeDirectory("/", "only", 1 << 20);
+        browser.open("http://" + server.httpAddress() + "/console/#space");
+        var point = browser.holdMouse("body:not(:has([aria-busy])) a.tile", "only");
+        browser.value("document.querySelector('.treemap').style.width = '90%'");
+        browser.awaitRedraw();
+        browser.releaseMouse(point);
+        browser.await(".crumbs [aria-current]", "only");
+    }
+
+    @Test
     void theKeyboardIsEnough() throws Exception {
         makeDirectory("/", "only", 1 << 20);
         browser.open("http://" + server.httpAddress() + "/console/#space");
