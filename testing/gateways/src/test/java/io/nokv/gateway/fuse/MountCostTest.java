@@ -130,7 +130,8 @@ class MountCostTest {
         for (int i = 0; i < FILES; i++) {
             Files.write(source.resolve("f" + i), new byte[2_048]);
         }
-        run("chmod -R u=rwX,go=rX source; tar -C source -cf files.tar a");
+        // Git reads files again that are from the same second as its index, so these get an old time.
+        run("chmod -R u=rwX,go=rX source; tar -C source --mtime=2020-01-01 -cf files.tar a");
         int path = cachesNames ? 0 : 5;
         int blobs = inlineBytes > 0 ? 0 : 1;
         try (TestMount mount = mount(cachesNames ? Duration.ofHours(1) : Duration.ZERO)) {
