@@ -24,7 +24,9 @@ final class ShellTerminal implements AutoCloseable {
         Path home = Files.createTempDirectory(directory, "terminal");
         screen = home.resolve("screen");
         Files.writeString(home.resolve("nokv.sh"), "stty rows 50 cols 500\n" + ClassArchive.nokv().shellLine(""));
-        ProcessBuilder command = new ProcessBuilder("script", "-qefc", "sh nokv.sh sql '" + url + "'", "/dev/null")
+        // A background job ignores SIGINT, and its descendants inherit that.
+        ProcessBuilder command = new ProcessBuilder("env", "--default-signal", "script", "-qefc",
+                "sh nokv.sh sql '" + url + "'", "/dev/null")
                 .directory(home.toFile()).redirectErrorStream(true).redirectOutput(screen.toFile());
         command.environment().putAll(Map.of("TERM", "xterm", "XDG_STATE_HOME", home.toString()));
         process = command.start();
