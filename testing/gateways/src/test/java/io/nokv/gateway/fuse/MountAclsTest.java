@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.gateway.GatewayMetrics;
 import io.nokv.gateway.ServedSnapshot;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,23 +75,27 @@ class MountAclsTest {
         TestMount.assumeMountable();
         AtomicInteger reads = new AtomicInteger();
         Path mounted = scratch.resolve("mounted");
-        try (TestServer server = TestServer.standalone(scratch);
-                TestMount _ = TestMount.on(mounted, ObservedClient.of(server.client(), (method, _) -> {
-                    if (method.contains("Xattr")) {
-                        reads.incrementAndGet();
-                    }
-                }), new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE, false), Protocol.ALL_FEATURES)) {
-            run(mounted, "mkdir -p a/b; touch a/b/f");
-            setAcl(server.client(), "/a", PosixAcl.ACCESS);
-            setAcl(server.client(), "/a/b", PosixAcl.ACCESS);
-            String asUser = "setpriv --reuid 7 --regid 7 --clear-groups bash -ec ";
-            reads.set(0);
-            run(mounted, asUser + "'for i in {1..50}; do test -e a/b/f; done'");
-            // The root and both directories, and each of the latter again after the event of its change.
-            assertTrue(reads.get() <= 5, reads + " reads");
-            server.client().apply(Change.of(new Mutation.RemoveXattr(MOUNT, 0, PosixAcl.ACCESS))
-                    .at(EntryPath.of("/a/b")), null);
-            run(mounted, asUser + "'! test -e a/b/f'");
+        try (TestServer server = TestServer.standalone(scratch)) {
+            // The event of a change drops the cached ACL at an unknown time, so the tree exists before the mount.
+            for (String path : List.of("/a", "/a/b")) {
+                server.client().apply(Change.create(MOUNT, EntryPath.of(path), NewInode.directory(0755)), null);
+                setAcl(server.client(), path, PosixAcl.ACCESS);
+            }
+            server.client().apply(Change.create(MOUNT, EntryPath.of("/a/b/f"), NewInode.file(0644)), null);
+            try (TestMount _ = TestMount.on(mounted, ObservedClient.of(server.client(), (method, _) -> {
+                if (method.contains("Xattr")) {
+                    reads.incrementAndGet();
+                }
+            }), new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE, false), Protocol.ALL_FEATURES)) {
+                String asUser = "setpriv --reuid 7 --regid 7 --clear-groups bash -ec ";
+                reads.set(0);
+                run(mounted, asUser + "'for i in {1..50}; do test -e a/b/f; done'");
+                // The root and both directories.
+                assertTrue(reads.get() <= 3, reads + " reads");
+                server.client().apply(Change.of(new Mutation.RemoveXattr(MOUNT, 0, PosixAcl.ACCESS))
+                        .at(EntryPath.of("/a/b")), null);
+                run(mounted, asUser + "'! test -e a/b/f'");
+            }
         }
     }
 }
