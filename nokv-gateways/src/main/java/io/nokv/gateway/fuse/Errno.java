@@ -31,6 +31,7 @@ final class Errno {
     static final int ELOOP = 40;
     static final int ENODATA = 61;
     static final int EOPNOTSUPP = 95;
+    static final int ECONNABORTED = 103;
     static final int ENOTCONN = 107;
     static final int ESTALE = 116;
     static final int EDQUOT = 122;

@@ -77,6 +77,7 @@ final class KernelMount implements AutoCloseable {
     private final @Nullable Integer shownOwner;
     /** On a read-only mount, the kernel keeps the locks itself. */
     private final boolean isReadOnly;
+    private final ConnectionWatchdog watchdog;
     private final PendingReplies replies = new PendingReplies();
     /** Each request has a thread of its own, so it may wait for the blob store or for later requests. */
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -104,6 +105,7 @@ final class KernelMount implements AutoCloseable {
         this.directory = directory;
         this.device = device;
         this.byRoot = byRoot;
+        this.watchdog = ConnectionWatchdog.start(directory);
     }
 
     /**
@@ -139,8 +141,9 @@ final class KernelMount implements AutoCloseable {
     /** Detaches the file system on a directory if it is NoKV's and its process has ended. */
     static void detachIfAbandoned(Path directory) throws IOException {
         Path absolute = directory.toAbsolutePath();
-        // Unlike stat(2), statfs(2) is never served from a cache.
-        if (Linux.call("statfs", absolute.toString(), new byte[STATFS_BYTES]) != -Errno.ENOTCONN) {
+        // Unlike stat(2), statfs(2) is never served from a cache. It fails with ECONNABORTED if the connection ends during the call.
+        long result = Linux.call("statfs", absolute.toString(), new byte[STATFS_BYTES]);
+        if (result != -Errno.ENOTCONN && result != -Errno.ECONNABORTED) {
             return;
         }
         String at = absolute.getParent().toRealPath().resolve(absolute.getFileName()).toString();
@@ -375,6 +378,7 @@ final class KernelMount implements AutoCloseable {
         if (haveThreadsEnded()) {
             deviceClosed = true;
             Linux.call("close", device);
+            watchdog.close();
         }
         deferred.shutdown();
     }
