@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the entries of a {@link TreeScan} to a {@link TreeWriter}. */
@@ -41,6 +42,8 @@ final class DirectorySource implements TreeSource {
     private final MissingMounts mounts;
     private volatile @Nullable ImportedMoves moves;
     private final Map<String, SourceFacts.ScanState> skippedStates = new HashMap<>();
+    /** The mount points without their file systems, which the writer's threads find. */
+    private final Set<String> unmounted = ConcurrentHashMap.newKeySet();
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
@@ -61,6 +64,7 @@ final class DirectorySource implements TreeSource {
     void read(TreeWriter writer, ScanThreads threads, TreeEdits edits, FirstNames firstNames, ImportedMoves imported) {
         moves = imported;
         skippedStates.clear();
+        unmounted.clear();
         byte[] path = new byte[0];
         FileStatus status;
         PathEntry entry;
@@ -94,6 +98,11 @@ final class DirectorySource implements TreeSource {
             }
             edits.setScanStates(skippedStates);
         }
+    }
+
+    /** Marks the mount points of missing file systems as unread. The writer must have finished. */
+    void markUnmounted(TreeEdits edits) {
+        edits.markUnread(unmounted);
     }
 
     private void skip(TreeScan.Skipped skipped, TreeWriter writer) {
@@ -188,6 +197,9 @@ final class DirectorySource implements TreeSource {
                 || (hasSameParent && mounts.wasCovered(entry, stored));
         if (isUnmounted) {
             tally.unmounted(MissingMounts.message(entries.shown(entry.path)), options.delete() && !entry.isPartial);
+            if (!entry.isPartial) {
+                unmounted.add(BytePaths.of(entry.path));
+            }
         }
         return isUnmounted;
     }

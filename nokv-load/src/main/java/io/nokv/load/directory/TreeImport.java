@@ -144,6 +144,7 @@ public final class TreeImport {
                                 TreeWriter writer = new TreeWriter(namespace, target, writing, source, counters)) {
                             source.read(writer, threads, edits, firstNames, moves);
                             writer.finish();
+                            source.markUnmounted(edits);
                         }
                     });
                 } catch (NamespaceException e) {

@@ -340,6 +340,14 @@ public final class TreeEdits {
         refreshes.commit();
     }
 
+    /** Marks directories as unread. The top directory is marked only in the coverage of the scan. */
+    public void markUnread(Collection<String> directories) {
+        Map<String, SourceFacts.ScanState> states = new HashMap<>();
+        directories.forEach(path -> states.put(path, SourceFacts.ScanState.UNREAD));
+        states.forEach(context.scan().coverage()::set);
+        setScanStates(states);
+    }
+
     /** Commits steps as one transaction. */
     public void commit(List<Mutation> steps) {
         context.transact(steps);

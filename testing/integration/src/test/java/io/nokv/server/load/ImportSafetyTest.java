@@ -146,6 +146,39 @@ class ImportSafetyTest {
         assertEquals("a/ a/mnt/ z", target.paths());
     }
 
+    private List<String> unreadPaths() {
+        return target.namespace().sources().imports(target.mount(), 0).getFirst().coverage().unreadPaths();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMissingFileSystemIsUnreadUntilItReturns(boolean deletes) throws IOException {
+        mount();
+        target.importTree(source).expect(0);
+        String[] options = deletes ? new String[]{"--delete"} : new String[0];
+        shell("umount -l a/mnt");
+        for (int scan = 0; scan < 2; scan++) {
+            target.importTree(source, options).expect(deletes ? 1 : 0);
+            assertEquals(List.of("a/mnt"), unreadPaths());
+            assertEquals(SourceFacts.ScanState.UNREAD, target.entries().get("a/mnt/").facts().scanState());
+            assertEquals(MOUNTED + " z", target.paths());
+        }
+        mount();
+        target.importTree(source, options).expect(0);
+        assertEquals(List.of(), unreadPaths());
+        assertEquals(SourceFacts.ScanState.READ, target.entries().get("a/mnt/").facts().scanState());
+    }
+
+    @Test
+    void aMissingTopFileSystemIsUnread() throws IOException {
+        mount();
+        target.importTree(source.resolve("a/mnt")).expect(0);
+        shell("umount -l a/mnt");
+        target.importTree(source.resolve("a/mnt"), "--delete").expect(1);
+        assertEquals(List.of(""), unreadPaths());
+        assertEquals("d/ d/g f", target.paths());
+    }
+
     @Test
     void aMountPointOfAnEarlierReleaseIsRecognized() throws IOException {
         mount();
