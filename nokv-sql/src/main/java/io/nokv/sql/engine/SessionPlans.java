@@ -360,7 +360,7 @@ final class SessionPlans {
                 false);
         Prepared again = plan(statement.sql(), statement.sharesPlan() ? List.of() : prepared.declared(),
                 prepared.dialect(), definitions, stored);
-        if (!signature(again.columns()).equals(signature(prepared.columns()))) {
+        if (!describes(prepared.columns(), again.columns())) {
             throw SqlState.RESULT_TYPE_CHANGED
                     .failure("cached plan must not change result type; prepare the statement again");
         }
@@ -371,8 +371,24 @@ final class SessionPlans {
         return again;
     }
 
-    private static List<String> signature(List<Column> columns) {
-        return columns.stream().map(column -> column.label() + " " + column.type()).toList();
+    /** Returns whether a client can read {@code actual} with the columns that it was shown. pgJDBC rounds each number to its described scale. */
+    private static boolean describes(List<Column> shown, List<Column> actual) {
+        if (shown.size() != actual.size()) {
+            return false;
+        }
+        for (int i = 0; i < shown.size(); i++) {
+            Column before = shown.get(i);
+            Column after = actual.get(i);
+            if (!before.label().equals(after.label()) || before.type() != after.type()
+                    || (hasFixedScale(before) && (!hasFixedScale(after) || before.scale() != after.scale()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasFixedScale(Column column) {
+        return column.type() == Column.Type.DECIMAL && column.precision() > 0;
     }
 
     /** Plans the query of a new view. A dump turns {@code check_function_bodies} off, and its views keep the meaning that they were stored with. */

@@ -93,6 +93,39 @@ class PostgresDriverTest {
         }
     }
 
+    /** In {@code getObject}, pgJDBC rounds a number to the scale that the server has described for its column. */
+    @Test
+    void aCachedStatementDoesNotRoundToAnEarlierScale() throws SQLException {
+        try (Connection c = connect("&prepareThreshold=1");
+                Connection other = connect("");
+                Statement migration = other.createStatement()) {
+            migration.execute("CREATE TABLE prices (id int PRIMARY KEY, price numeric(10, 2))");
+            try {
+                migration.execute("INSERT INTO prices VALUES (1, 1.25)");
+                assertEquals(new BigDecimal("1.25"), readPrice(c));
+                migration.execute("ALTER TABLE prices ALTER COLUMN price TYPE numeric(10, 4)");
+                migration.execute("UPDATE prices SET price = 1.2345");
+                assertEquals(new BigDecimal("1.2345"), readPrice(c));
+
+                // More digits before the point change no value, so they need no new description.
+                c.setAutoCommit(false);
+                migration.execute("ALTER TABLE prices ALTER COLUMN price TYPE numeric(12, 4)");
+                assertEquals(new BigDecimal("1.2345"), readPrice(c));
+                c.setAutoCommit(true);
+            } finally {
+                migration.execute("DROP TABLE prices");
+            }
+        }
+    }
+
+    private static Object readPrice(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT price FROM prices");
+                ResultSet rows = query.executeQuery()) {
+            assertTrue(rows.next());
+            return rows.getObject(1);
+        }
+    }
+
     private static int countColumns(Connection connection) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("SELECT * FROM migrated");
                 ResultSet rows = query.executeQuery()) {
