@@ -230,11 +230,11 @@ final class SessionExecutor implements SqlExecutor {
                         () -> define(prepared, parameters, statementId, timeoutMillis));
                 case SharedStatement shared -> {
                     ParameterValues.requireCount(parameters, shared.parameters());
-                    yield plans.run(shared, each -> bind(shared.rows().getFirst(), each.plan()),
+                    yield plans.run(shared, shared.rows(), each -> bind(shared.rows().getFirst(), each.plan()),
                             each -> bindAndRun(each, each.parameters().isEmpty() ? List.of(parameters) : shared.rows(),
                                     statementId, maxRows, timeoutMillis));
                 }
-                default -> plans.run(statement, each -> bind(parameters, each.plan()),
+                default -> plans.run(statement, List.of(parameters), each -> bind(parameters, each.plan()),
                         each -> bindAndRun(each, List.of(parameters), statementId, maxRows, timeoutMillis));
             };
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
@@ -284,7 +284,7 @@ final class SessionExecutor implements SqlExecutor {
         try {
             context.beginStatement(continuesBatch);
             continuesBatch = true;
-            long count = plans.run(prepared, each -> bind(rows.getFirst(), each.plan()),
+            long count = plans.run(prepared, rows, each -> bind(rows.getFirst(), each.plan()),
                     each -> insertBound(each.plan(), rows, statementId, timeoutMillis)).updateCount();
             Arrays.fill(counts, count / rows.size());
             return count == 0 ? null : counts;
@@ -418,7 +418,7 @@ final class SessionExecutor implements SqlExecutor {
             long timeoutMillis) {
         Definitions definitions = definitions(statementId, timeoutMillis);
         return prepared.statement() instanceof RelationStatement.CreateTableAs table
-                ? plans.run(prepared.query(), query -> bind(parameters, query.plan()),
+                ? plans.run(prepared.query(), List.of(parameters), query -> bind(parameters, query.plan()),
                         query -> definitions.create(table, query, bind(parameters, query.plan())))
                 : definitions.apply(prepared.statement());
     }

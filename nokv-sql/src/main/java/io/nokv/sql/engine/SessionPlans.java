@@ -32,6 +32,7 @@ import io.nokv.sql.relation.TableUses;
 import io.nokv.sql.temp.TempSequence;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.EnumType;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -310,11 +311,13 @@ final class SessionPlans {
      * Runs a statement with a plan that fits the definitions of its version. That version is only known when the execution starts, so an attempt may
      * find its plan outdated. It has had no effect then.
      *
+     * @param rows the client's values; several lists only for a batch
      * @param bind converts the client's values for a plan
      */
-    SqlResult run(PreparedSql prepared, Function<Prepared, Object[]> bind, Function<Prepared, SqlResult> attempt) {
+    SqlResult run(PreparedSql prepared, List<List<Object>> rows, Function<Prepared, Object[]> bind,
+            Function<Prepared, SqlResult> attempt) {
         for (int plans = 1;; plans++) {
-            Prepared plan = current(prepared, bind, plans > 1);
+            Prepared plan = current(prepared, rows, bind, plans > 1);
             if (plans == 1) {
                 new SessionViews(context).warnOfChanged(plan.views().values());
                 for (String warning : plan.comparedValues().warnings(() -> bind.apply(plan))) {
@@ -345,7 +348,8 @@ final class SessionPlans {
     * Returns the statement, planned again if a relation has been redefined since. Fails with 0A000 if its columns would change. A {@link SharedStatement}
     * then gets the plan of its own text, because its constants were converted for the earlier types.
     */
-    private Prepared current(PreparedSql statement, Function<Prepared, Object[]> bind, boolean hasFailed) {
+    private Prepared current(PreparedSql statement, List<List<Object>> rows, Function<Prepared, Object[]> bind,
+            boolean hasFailed) {
         Prepared prepared = statement instanceof SharedStatement shared ? shared.shared() : (Prepared) statement;
         TempDefinitions definitions = temporary.current().definitions();
         TableUses tables = prepared.tables();
@@ -364,14 +368,36 @@ final class SessionPlans {
             throw SqlState.RESULT_TYPE_CHANGED
                     .failure("cached plan must not change result type; prepare the statement again");
         }
-        if (!again.parameters().equals(statement.parameters())) {
-            // The client converts its values to the types that it was shown.
-            again = plan(prepared.sql(), prepared.parameters(), prepared.dialect(), definitions, stored);
+        if (again.parameters().equals(statement.parameters())) {
+            return again;
         }
-        return again;
+        List<Column.Type> types = typesOfValues(rows, prepared.parameters(), again.parameters());
+        return types.equals(again.parameters())
+                ? again
+                : plan(prepared.sql(), types, prepared.dialect(), definitions, stored);
     }
 
-    /** Returns whether a client can read {@code actual} with the columns that it was shown. pgJDBC rounds each number to its described scale. */
+    /**
+     * Returns the parameter types for a statement whose inferred types have changed. The client has converted its values to the types that it was shown. A
+     * string is not converted yet, and gets the new type: reading {@code '007'} as an integer first would store {@code '7'} in a text column.
+     */
+    private static List<Column.Type> typesOfValues(List<List<Object>> rows, List<Column.Type> shown,
+            List<Column.Type> inferred) {
+        if (shown.size() != inferred.size()) {
+            return shown;
+        }
+        List<Column.Type> types = new ArrayList<>(inferred);
+        for (List<Object> row : rows) {
+            for (int i = 0; i < Math.min(row.size(), types.size()); i++) {
+                if (row.get(i) != null && !(row.get(i) instanceof String)) {
+                    types.set(i, shown.get(i));
+                }
+            }
+        }
+        return types;
+    }
+
+    /** Returns whether a client can read {@code actual} with the columns that it was shown. pgJDBC rounds numbers to their described scale. */
     private static boolean describes(List<Column> shown, List<Column> actual) {
         if (shown.size() != actual.size()) {
             return false;

@@ -189,6 +189,32 @@ final class DriverRoundTripsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", AS_PGJDBC})
+    void anOpenStatementReadsStringsAsTheNewTypesOfTheirColumns(String properties) throws Throwable {
+        elsewhere("CREATE TABLE codes (id int PRIMARY KEY, code int, seen date)");
+        try (Connection c = connect(properties);
+                PreparedStatement insert = c.prepareStatement("INSERT INTO codes VALUES (?, ?, ?)");
+                Statement check = c.createStatement()) {
+            elsewhere("ALTER TABLE codes ALTER COLUMN code TYPE text");
+            elsewhere("ALTER TABLE codes ALTER COLUMN seen TYPE timestamp");
+            insert.setInt(1, 1);
+            insert.setString(2, "007");
+            insert.setString(3, "2026-01-02 03:04:05");
+            assertEquals(1, insert.executeUpdate());
+            for (int id = 2; id <= 3; id++) {
+                insert.setInt(1, id);
+                insert.addBatch();
+            }
+            assertArrayEquals(new int[]{1, 1}, insert.executeBatch());
+            try (ResultSet rows = check.executeQuery("SELECT DISTINCT code || ' ' || seen::text FROM codes")) {
+                assertTrue(rows.next());
+                assertEquals("007 2026-01-02 03:04:05", rows.getString(1));
+                assertFalse(rows.next());
+            }
+        }
+    }
+
     @Test
     void aRepeatedStatementRunsBatchesAndSeveralTimes() throws Throwable {
         try (Connection c = connect("")) {
