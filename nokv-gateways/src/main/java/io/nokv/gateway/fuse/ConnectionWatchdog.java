@@ -28,6 +28,7 @@ final class ConnectionWatchdog implements AutoCloseable {
             done
             echo 1""";
     private static final Path CONNECTIONS = Path.of("/sys/fs/fuse/connections");
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final int AT_FDCWD = -100;
     private static final int AT_STATX_DONT_SYNC = 0x4000;
@@ -97,6 +98,10 @@ final class ConnectionWatchdog implements AutoCloseable {
         ProcessBuilder command = new ProcessBuilder("bash", "-c", SCRIPT, "nokv-fuse-watchdog",
                 Path.of("/proc/self/stat").toRealPath().toString()).directory(new File("/"))
                 .redirectOutput(Redirect.appendTo(abortFile.toFile())).redirectError(Redirect.DISCARD);
+        if (Files.isExecutable(SETSID)) {
+            // Leaves the mount's process group, which a shell's "kill -9 %1" kills as a whole. The process keeps its pid.
+            command.command().addFirst(SETSID.toString());
+        }
         command.environment().clear();
         return command.start();
     }

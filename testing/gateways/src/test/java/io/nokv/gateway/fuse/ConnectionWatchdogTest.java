@@ -15,8 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag(Tier.SYSTEM)
 class ConnectionWatchdogTest {
@@ -46,19 +47,23 @@ class ConnectionWatchdogTest {
         }
     }
 
-    @Test
-    void aMountThatIsKilledDuringAnInvalidationEndsAndFailsItsCalls(@TempDir Path scratch) throws Exception {
+    /** A shell's {@code kill -9 %1} and {@code timeout -s KILL} signal the whole process group. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMountThatIsKilledDuringAnInvalidationEndsAndFailsItsCalls(boolean killsGroup, @TempDir Path scratch)
+            throws Exception {
         TestMount.assumeMountable();
         Path mounted = Files.createDirectory(scratch.resolve("mounted"));
-        try (ChildProcess mount = new ChildProcess(Jvm.of(BlockedMount.class).command(mounted.toString()),
-                scratch.resolve("mount.log"))) {
+        ProcessBuilder job = Jvm.of(BlockedMount.class).command(mounted.toString());
+        job.command().addFirst("setsid");
+        try (ChildProcess mount = new ChildProcess(job, scratch.resolve("mount.log"))) {
             mount.awaitLine("mounted");
             Process caller = new ProcessBuilder("stat", mounted + "/file").start();
             try {
                 String thread = mount.awaitLine("thread ").replace("thread ", "");
                 Path state = Path.of("/proc/" + mount.pid() + "/task/" + thread + "/stat");
                 Await.until("the invalidation to block", () -> Files.readString(state).contains(") D "));
-                mount.signal("KILL");
+                ChildProcess.run(new ProcessBuilder("kill", "-KILL", "--", (killsGroup ? "-" : "") + mount.pid()));
                 Await.until("the call to fail", () -> !caller.isAlive());
                 assertEquals(1, caller.exitValue());
                 mount.await();
