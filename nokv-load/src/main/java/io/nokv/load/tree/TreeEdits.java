@@ -344,7 +344,9 @@ public final class TreeEdits {
     public void markUnread(Collection<String> directories) {
         Map<String, SourceFacts.ScanState> states = new HashMap<>();
         directories.forEach(path -> states.put(path, SourceFacts.ScanState.UNREAD));
-        states.forEach(context.scan().coverage()::set);
+        if (states.remove("") != null) {
+            context.scan().coverage().set("", SourceFacts.ScanState.UNREAD);
+        }
         setScanStates(states);
     }
 
