@@ -55,9 +55,9 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  */
 public final class NokvDriver extends UnregisteredDriver {
     static final String NAME = "NoKV JDBC Driver";
-    static final String VERSION = "0.8.0";
+    static final String VERSION = "0.9.0";
     static final int MAJOR = 0;
-    static final int MINOR = 8;
+    static final int MINOR = 9;
 
     private static final String MIN_SERVER_VERSION = "0.2.0";
     private static final int DEFAULT_FETCH_ROWS = 1_000;
