@@ -21,7 +21,7 @@ public final class DirectoryFormat implements FormatGate {
         this.writing = new FairMutex(ports.scheduler());
         this.format = directory.exists(FormatMark.FILE)
                 ? FormatMark.read(directory).migrated(isNode).format()
-                : StorageFormat.AUTOMATIC;
+                : StorageFormat.OLDEST;
     }
 
     /** Returns the newest format that the directory may contain. Does not wait. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The activation of storage formats in a cluster. The leader of the root decides once every member and gateway supports
  * a format, and records the decision in the root. Nodes of earlier releases are rejected from then on. Thread-safe.
  *
- * <p>A format after {@link StorageFormat#AUTOMATIC} also needs the operator's request. The leader marks the directory of
+ * <p>A format after {@link StorageFormat#OLDEST} also needs the operator's request. The leader marks the directory of
  * every member before it records that format, so no directory that an earlier release opens has its rows. The first
  * mark commits the request: any leader that finds one completes the activation.
  */
@@ -96,7 +96,7 @@ public final class FormatActivation {
      */
     public int requiredProtocol() {
         int marked = directory.marked();
-        return marked > StorageFormat.AUTOMATIC ? marked : active.get();
+        return marked > StorageFormat.OLDEST ? marked : active.get();
     }
 
     /** Returns null if the format is active, and otherwise the reason why it is not. Waits for the coordinator until this node knows that it is. */
@@ -163,7 +163,7 @@ public final class FormatActivation {
 
     private boolean tryDecide(LedRegion led) {
         try {
-            return decide(led, StorageFormat.AUTOMATIC).isEmpty();
+            return decide(led, StorageFormat.OLDEST).isEmpty();
         } catch (NokvException e) {
             LOG.log(System.Logger.Level.DEBUG, "cannot activate the storage format yet", e);
             return false;
@@ -189,7 +189,7 @@ public final class FormatActivation {
     /** Activates as much as the nodes support, up to {@code format} or the highest mark. Returns the response of {@link #ACTIVATE}. */
     private String decide(LedRegion led, int format) {
         WaitFree.refuse();
-        if (directory.marked() > StorageFormat.AUTOMATIC && active.get() == Releases.OLDEST_PROTOCOL) {
+        if (directory.marked() > StorageFormat.OLDEST && active.get() == Releases.OLDEST_PROTOCOL) {
             // An upgrade records a format before its first mark, so this cluster was founded or restored with the mark.
             record(led, directory.marked());
         }
@@ -214,7 +214,7 @@ public final class FormatActivation {
             }
         }
         // The coordinator admits no new node below its own mark, so the members cannot change for the worse.
-        record(led, Math.min(supported, StorageFormat.AUTOMATIC));
+        record(led, Math.min(supported, StorageFormat.OLDEST));
         if (wanted > active.get() && wanted <= supported) {
             String failure = markAll(led, wanted);
             if (failure != null) {

@@ -45,7 +45,7 @@ public record FormatMark(int format, boolean isNode) {
 
     /** Returns the mark that the data has once this release has opened it, as a node or as a single server. */
     public FormatMark migrated(boolean asNode) {
-        return new FormatMark(Math.max(format, StorageFormat.AUTOMATIC), asNode);
+        return new FormatMark(Math.max(format, StorageFormat.OLDEST), asNode);
     }
 
     /** Replaces the mark of a directory atomically and durably. */

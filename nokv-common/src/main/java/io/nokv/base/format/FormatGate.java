@@ -55,7 +55,7 @@ public interface FormatGate {
     default void requireFormat(int format, String subject) {
         String reason = pendingUpgrade(format);
         if (reason != null) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, format > StorageFormat.AUTOMATIC
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, format > StorageFormat.OLDEST
                     ? subject + " requires storage format " + format + ", but " + reason
                             + "; an administrator can finalize the upgrade with nokv upgrade"
                     : subject + " requires release " + StorageFormat.releaseOf(format) + " or later on every node, but "

@@ -3,9 +3,9 @@ package io.nokv.base.format;
 /** The numbers of the storage formats. {@link FormatFeature} lists what each one adds. */
 public final class StorageFormat {
     /** The format of new databases, and of those whose upgrade the operator has finalized. */
-    public static final int NEWEST = 8;
-    /** The format that an earlier database reaches without the operator. */
-    public static final int AUTOMATIC = 7;
+    public static final int NEWEST = 9;
+    /** The oldest format in which this release runs: that of the previous release. Earlier data is migrated to it. */
+    public static final int OLDEST = 8;
     /** The oldest format that this release can serve without rewriting rows. */
     public static final int OLDEST_SERVED = 3;
 

@@ -34,7 +34,7 @@ abstract sealed class Lease permits ExclusiveLease, SharedLease {
     private final AtomicReference<End> end = new AtomicReference<>();
     private volatile long heldUntil;
     private volatile boolean closing;
-    private volatile int knownFormat = StorageFormat.AUTOMATIC;
+    private volatile int knownFormat = StorageFormat.OLDEST;
 
     /** @param sentNanos the boot clock before the statement that acquired the lease */
     Lease(Connections connections, Ports ports, Consumer<String> whenEnded, long millis, long sentNanos) {
@@ -74,7 +74,7 @@ abstract sealed class Lease permits ExclusiveLease, SharedLease {
     /** Stops serving cached state until the next renewal. The connection is lost, and the next one may reach another server. */
     final void suspend() {
         heldUntil = ports.clock().bootNanos();
-        knownFormat = StorageFormat.AUTOMATIC;
+        knownFormat = StorageFormat.OLDEST;
     }
 
     /** Returns whether the store has at least this format. Queries the database until it has, because any server can finalize it. */

@@ -74,7 +74,7 @@ public final class LeaseObserver implements AutoCloseable {
             graceEndNanos = now + Lease.PERIOD_NANOS;
         }
         for (Holder holder : state.rows()) {
-            isMigrated = holder.format >= StorageFormat.AUTOMATIC;
+            isMigrated = holder.format >= StorageFormat.OLDEST;
             boolean isShared = ActiveServers.isGroup(state.leader());
             boolean inGrace = now - graceEndNanos < 0;
             if (joins && isShared && isMigrated && !holder.isExpired) {

@@ -17,7 +17,7 @@ final class Schema {
      * Formats 1 and 2 lack {@link #SHARED_TABLES}, and format 3 lacks {@link #VERSIONED_KEYS} and {@link #KEPT_VERSIONS}. The rows of format 1 are converted after this number is
      * stored, which keeps earlier releases out. Later formats only add kinds of rows.
      */
-    private static final int FORMAT = StorageFormat.AUTOMATIC;
+    private static final int FORMAT = StorageFormat.OLDEST;
     private static final int VERSIONED_FORMAT = 4;
     /** The first format with {@link #SHARED_TABLES}. */
     private static final int SHARED_FORMAT = 3;

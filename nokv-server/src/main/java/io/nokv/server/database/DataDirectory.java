@@ -179,7 +179,7 @@ public final class DataDirectory {
 
     /** Marks the directory of a node. A new one gets the format of its cluster when it founds or joins that. */
     public static boolean markNode(Vfs vfs, String shown) {
-        return mark(vfs, shown, new FormatMark(StorageFormat.AUTOMATIC, true));
+        return mark(vfs, shown, new FormatMark(StorageFormat.OLDEST, true));
     }
 
     /** Whether a directory with this mark is that of a node of a cluster. UNSUPPORTED_VERSION for a mark that is not known. */
@@ -210,7 +210,7 @@ public final class DataDirectory {
     /** Returns whether opening the directory would give it a format that the release which wrote it rejects. */
     static boolean isOlder(Vfs vfs) {
         FormatMark mark = FormatMark.parse(FormatMark.readText(vfs));
-        return mark == null || mark.format() < StorageFormat.AUTOMATIC;
+        return mark == null || mark.format() < StorageFormat.OLDEST;
     }
 
     /** Returns whether this release can open a directory with this layout. */
@@ -324,7 +324,7 @@ public final class DataDirectory {
     }
 
     /**
-     * Raises an earlier format to {@link StorageFormat#AUTOMATIC}, and records whether the directory belongs to a node.
+     * Raises an earlier format to {@link StorageFormat#OLDEST}, and records whether the directory belongs to a node.
      * Call it before a row is written, and while the engine is open, which keeps other processes out.
      */
     public static void convert(Vfs vfs, boolean asNode) {

@@ -75,7 +75,7 @@ final class FormatCheck {
         return format.isPending()
                 ? Finding.warning(CHECK, fact + ", and its upgrade to format " + format.newest() + " is pending",
                         "run nokv upgrade once you no longer need to go back to release "
-                                + StorageFormat.releaseOf(StorageFormat.AUTOMATIC))
+                                + StorageFormat.releaseOf(StorageFormat.OLDEST))
                 : Finding.ok(CHECK, fact);
     }
 }

@@ -243,7 +243,7 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public String pendingUpgrade(int format) {
-        return format > StorageFormat.AUTOMATIC && !cluster.isFinalized() ? NOT_FINALIZED : null;
+        return format > StorageFormat.OLDEST && !cluster.isFinalized() ? NOT_FINALIZED : null;
     }
 
     @Override
