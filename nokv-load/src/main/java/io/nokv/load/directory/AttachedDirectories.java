@@ -221,7 +221,7 @@ final class AttachedDirectories {
         outcomes.moved(moves);
     }
 
-    /** Releases an entry that does not move, after suspending the grants that would pass to a directory that is no copy of its own. Before format 8, they block it. */
+    /** Releases an entry that does not move, after suspending the grants that would pass to a directory that is no copy of its own. In an unrecorded scan, they block it. */
     private void releaseOrBlock(String path, Entry entry, Outcomes outcomes) {
         if (!entry.attributes().facts().isMountPoint() || isGrantedToOtherVolume(path, entry)) {
             FileStatus successor = calls.status(path);

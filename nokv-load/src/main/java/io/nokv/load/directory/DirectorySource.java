@@ -17,7 +17,6 @@ import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.Displacement;
 import io.nokv.load.tree.EntryField;
 import io.nokv.load.tree.PathEntry;
-import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
@@ -37,7 +36,6 @@ final class DirectorySource implements TreeSource {
     private final ImportOptions options;
     private final Tally tally;
     private final Posix posix;
-    private final ScanRecord record;
     private final LocalEntries entries;
     private final MissingMounts mounts;
     private volatile @Nullable ImportedMoves moves;
@@ -47,8 +45,7 @@ final class DirectorySource implements TreeSource {
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
-    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix, ScanRecord record) {
-        this.record = record;
+    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix) {
         this.options = options;
         this.tally = tally;
         this.posix = posix;
@@ -260,12 +257,6 @@ final class DirectorySource implements TreeSource {
     @Override
     public boolean keepsLabels() {
         return !options.xattrs();
-    }
-
-    /** Before format 8, nothing more is deleted after a failure, because the labels and grants of an entry that has moved to an unread place would be lost. */
-    @Override
-    public boolean confirmDeletion() {
-        return record.hasOwners() || tally.confirmDeletion();
     }
 
     @Override

@@ -115,7 +115,6 @@ public final class LocalMirror implements Mirror {
     private @Nullable Comparison finished;
     private final Map<String, Absence> absences = new LinkedHashMap<>();
 
-    private final KeptPaths kept;
     private long polled;
     /** Whether the last finished comparison has read the source from its top. */
     private boolean hasCoverage;
@@ -126,7 +125,7 @@ public final class LocalMirror implements Mirror {
         LoadOptions given = context.options();
         SourceScans scans = context.scans();
         this.host = host.name();
-        this.inherited = Checkpoint.decode(scans == null ? "" : scans.progress().checkpoint());
+        this.inherited = Checkpoint.decode(scans.progress().checkpoint());
         this.source = source;
         this.context = context;
         this.scratch = scratch;
@@ -141,9 +140,8 @@ public final class LocalMirror implements Mirror {
         this.mounts = new MountPoints(context.memo(), source.forgottenMounts());
         this.reader = new PathReader(source, entries, calls, mounts, callbacks, this::storedPaths);
         this.monitor = new SourceMonitor(calls, entries, mountTable, mounts, context);
-        this.kept = new KeptPaths(entries, problems, hints);
         this.writer = new MirrorWriter(source, context, options, entries, calls, mounts, reader, comparisons, unsettled,
-                callbacks, scratch);
+                callbacks);
         writer.isOtherHost = !inherited.host().isEmpty() && !inherited.host().equals(host.name());
         this.counters = writer.counters;
         this.edits = writer.edits;
@@ -241,7 +239,6 @@ public final class LocalMirror implements Mirror {
         if (watches != null) {
             watches.poll();
         }
-        kept.poll();
     }
 
     @Override
@@ -259,14 +256,10 @@ public final class LocalMirror implements Mirror {
         return watches == null || monitor.isFullyWatched();
     }
 
-    /** The hints for both paths of the move remain, and delete the entry at the old one. Before format 8, its labels would be lost. */
+    /** The hints for both paths of the move remain, and delete the entry at the old one. */
     private void setAside(Hints.Move move, String cause) {
         problems.rejected(move.to(), "cannot rename " + entries.shown(BytePaths.bytes(move.from())) + " to "
                 + entries.shown(BytePaths.bytes(move.to())) + ": " + cause);
-        Entry stored = edits.find(List.of(move.from())).get(move.from());
-        if (!edits.scan().isRecorded() && stored != null && renames.hasLabels(stored)) {
-            kept.add(move.from());
-        }
     }
 
     @Override
@@ -300,7 +293,6 @@ public final class LocalMirror implements Mirror {
         boolean isSubtree = comparison != null && !comparison.scan.root().isEmpty();
         state.absent().forEach(problems::forget);
 
-        state.absent().removeIf(path -> since != Hints.NEVER && kept.contains(path));
         Absence absence = new Absence(hints.now(), since, comparison);
         state.absent().forEach(path -> absences.merge(path, absence,
                 (old, _) -> new Absence(old.seen, Math.min(old.since, since),
@@ -472,9 +464,6 @@ public final class LocalMirror implements Mirror {
         comparison.add(scan.root());
         comparisons.put(scan.root(), comparison);
         if (scan.root().isEmpty()) {
-            identities.startComparison();
-            counters.refreshesUnsupported = false;
-            counters.isBeforeFormat6 = false;
             counters.unrefreshed.reset();
             attached.forgetGone();
             monitor.comparisonStarted(comparison.skipped.isEmpty());
@@ -516,28 +505,19 @@ public final class LocalMirror implements Mirror {
             return;
         }
         moved.moveLabels(this::protect);
-        // A rejected entry may be the new name of a labelled one. Before format 8, that one stays for the next comparison.
-        boolean deletes = !comparison.lacksEntries || moved.usesRows();
-        boolean keepsLog = comparison.isPartial;
-        if ((keepsLog || comparison.mayHaveMissedMove) && deletes) {
-            deletes = moved.postpone(keepsLog);
-        } else if (!keepsLog) {
-            moved.removeLog(deletes);
+        boolean hasSeenAllMoves = !comparison.isPartial && !comparison.mayHaveMissedMove;
+        if (hasSeenAllMoves) {
+            moved.removeLog(true);
         }
-        if (deletes) {
-            moved.removeKept(this::removeAbsent);
-        } else if (moved.keepsAny()) {
-            kept.add(comparison.scan.root());
-        }
-        moved.releaseRows(
-                !keepsLog && !comparison.mayHaveMissedMove && !comparison.hasFailed && !comparison.lacksEntries);
+        moved.removeKept(this::removeAbsent);
+        // A rejected entry may be the new name of a labelled one.
+        moved.releaseRows(hasSeenAllMoves && !comparison.hasFailed && !comparison.lacksEntries);
         moved.close();
         comparisons.remove(comparison.scan.root());
         if (comparison.scan.root().isEmpty()) {
             finished = comparison;
             writer.isOtherHost &= comparison.lacksMounts || comparison.isPartial;
             problems.setCondition(UNREFRESHED, "", counters.refreshWarning(), false);
-            kept.comparisonEnded(comparison.scan.start());
             if (!comparison.isPartial) {
                 calls.resetUnusedTimeouts();
             }
@@ -591,10 +571,7 @@ public final class LocalMirror implements Mirror {
     @Override
     public SourceScans.Progress progress() {
         Collection<Comparison> all = comparisons.values();
-        // Without the stored identity map, a successor could not find the entries that were written before the position.
-        List<Checkpoint.Saved> saved = context.scans() == null
-                ? List.of()
-                : all.stream().map(Comparison::saved).toList();
+        List<Checkpoint.Saved> saved = all.stream().map(Comparison::saved).toList();
         return new SourceScans.Progress(
                 all.stream().mapToLong(each -> Math.max(1, each.version >> Identifiers.VERSION_LOGICAL_BITS)).min()
                         .orElse(0),
@@ -653,6 +630,5 @@ public final class LocalMirror implements Mirror {
         comparisons.values().forEach(each -> each.labels.close());
         calls.close();
         recent.close();
-        identities.close();
     }
 }

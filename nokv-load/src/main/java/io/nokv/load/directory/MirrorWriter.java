@@ -1,6 +1,5 @@
 package io.nokv.load.directory;
 
-import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
@@ -84,7 +83,7 @@ final class MirrorWriter implements TreeSource {
 
     MirrorWriter(ImportOptions source, Mirror.Context context, LoadOptions options, LocalEntries entries,
             SourceCalls calls, MountPoints mounts, PathReader reader, Map<String, Comparison> comparisons,
-            Set<MovedLabels> unsettled, Owner owner, TemporarySpace scratch) {
+            Set<MovedLabels> unsettled, Owner owner) {
         this.source = source;
         this.context = context;
         this.options = options;
@@ -100,8 +99,7 @@ final class MirrorWriter implements TreeSource {
         this.missingMounts = new MissingMounts(context.namespace(), entries,
                 entry -> calls.call(call -> MissingMounts.isEmpty(call.at(BytePaths.of(entry.path)), entries, entry)));
         this.edits = new TreeEdits(context.namespace(), context.target(), options, this, counters);
-        this.identities = new IdentityMap(edits, context.scans() == null ? null : context.namespace().sources(),
-                scratch);
+        this.identities = new IdentityMap(edits, context.namespace().sources());
     }
 
     /** Attributes the following changes to a hint of this time. */

@@ -108,7 +108,7 @@ record Renames(TreeEdits edits, LocalEntries entries, Function<String, @Nullable
     }
 
     /** Returns whether an entry, or one below it, has a label. */
-    boolean hasLabels(Entry entry) {
+    private boolean hasLabels(Entry entry) {
         return !edits.labels(List.of(entry)).getFirst().isEmpty()
                 || (entry.attributes().isDirectory() && edits.hasLabelsBelow(entry.inode()));
     }

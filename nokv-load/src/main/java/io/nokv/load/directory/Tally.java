@@ -30,7 +30,6 @@ final class Tally {
     private long vanished;
     private long failed;
     private long unmounted;
-    private boolean keepsEntries;
     private final Set<SourceHealth.AccessTimes> fileSystems = EnumSet.noneOf(SourceHealth.AccessTimes.class);
     private final List<Warning> warnings = new ArrayList<>();
 
@@ -47,7 +46,6 @@ final class Tally {
         vanished = 0;
         failed = 0;
         unmounted = 0;
-        keepsEntries = false;
         warnings.clear();
     }
 
@@ -119,15 +117,6 @@ final class Tally {
     synchronized void unmounted(String message, boolean failsImport) {
         unmounted += failsImport ? 1 : 0;
         warn(WarningCode.UNREAD_SOURCE, message);
-    }
-
-    /** Returns false after a failure, and warns once that entries are kept for that reason. */
-    synchronized boolean confirmDeletion() {
-        if (failed > 0 && !keepsEntries) {
-            keepsEntries = true;
-            warn(WarningCode.UNREAD_SOURCE, "no more entries will be deleted after this failure");
-        }
-        return failed == 0;
     }
 
     synchronized boolean hasFailed() {

@@ -129,7 +129,7 @@ public final class TreeImport {
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
         try (Posix posix = opener.get();
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(namespace, options, tally, posix, target.scan());
+            DirectorySource source = new DirectorySource(namespace, options, tally, posix);
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, options, tally, opener);
                     MovedLabels labels = keepsLabels
@@ -161,7 +161,7 @@ public final class TreeImport {
                 }
                 labels.moveLabels(null);
                 labels.removeLog(!tally.hasFailed());
-                if (labels.keepsAny() && source.confirmDeletion()) {
+                if (labels.keepsAny()) {
                     labels.removeKept(edits::removeKeepingTimes);
                 }
                 labels.releaseRows(!tally.hasFailed());

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -122,7 +123,7 @@ public final class Follower implements Runnable {
         Mirror.Context context = new Mirror.Context(namespace, target,
                 settings.writing.withToken(claimed.lease().token()), hints, new Problems(hints::now),
                 claimed.lease().memo(),
-                claimed.scans(), hints.now());
+                Objects.requireNonNull(claimed.scans()), hints.now());
         try (SourceLease lease = new SourceLease(this::change, claimed, hints);
                 Mirror mirror = mirrors.apply(context)) {
             tell("following " + settings.address + " into " + settings.path + " of mount " + settings.mount);

@@ -8,7 +8,6 @@ import io.nokv.load.tree.LoadOptions;
 import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the present state of parts of a source into a directory, for one lease. It belongs to the follower's thread. A method that throws has lost no
@@ -20,11 +19,11 @@ public interface Mirror extends AutoCloseable {
      *
      * @param options has the token of the lease
      * @param memo the last {@link #memo} of this source; empty for a new one
-     * @param scans the stored queue at the start of the lease; null before data format 6
+     * @param scans the stored queue at the start of the lease
      * @param leaseStart a time of {@link Hints#now}
      */
     record Context(Namespace namespace, TargetDirectory target, LoadOptions options, Hints hints, Problems problems,
-            String memo, @Nullable SourceScans scans, long leaseStart) {}
+            String memo, SourceScans scans, long leaseStart) {}
 
     /**
      * A comparison.

@@ -87,7 +87,7 @@ final class Rounds {
         this.compareNanos = TimeUnit.MILLISECONDS.toNanos(settings.compareMillis());
         this.notices = notices;
         this.waits = new Waits(lease.source().requests().served(), mirror.comparesSubtrees());
-        this.progress = context.scans() == null ? SourceScans.Progress.NONE : context.scans().progress();
+        this.progress = context.scans().progress();
         this.inherited = lease.source().health();
         this.repaired = inherited.repairedEntries();
         this.rejectedBefore = hints.rejectedEvents();

@@ -5,9 +5,6 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.tree.BytePaths;
@@ -21,39 +18,31 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write-ahead log of the labelled entries whose paths other files take, for a database before format 8. It is stored in the namespace until their
- * labels have moved, so an interruption loses none. Each chunk of a log is an extended attribute of an empty directory
- * {@code .nokv-displaced/LOG.NUMBER}. The logs of release 0.7.0 can also have chunks in attributes of the top directory. A log without its first chunk is
- * obsolete. Thread-safe: the logs of a tree share their directory, so they all lock the tree's {@link TreeEdits}.
+ * The recovery of the write-ahead logs in which an import before format 8 recorded the labelled entries whose paths
+ * other files took. After an interruption, such a log is the only copy of those labels. Each chunk of a log is an
+ * extended attribute of an empty directory {@code .nokv-displaced/LOG.NUMBER}, or of the top directory. A log without
+ * its first chunk is obsolete. Thread-safe: the instances of a tree all lock its {@link TreeEdits}.
  */
 public final class DisplacedEntries {
     static final String PATH = ".nokv-displaced";
 
     private static final XattrName CHUNK = XattrName.of("nokv.displaced");
     private static final Pattern CHUNK_NAME = Pattern.compile("[-0-9a-f]{36}\\.\\d{10}");
-    private static final int CHUNK_BYTES = 60_000;
     private static final int REMOVALS_PER_TRANSACTION = 500;
-    /** The first byte of a chunk says whether it ends with a whole record. */
-    private static final int CONTINUED = 0;
+    /** The first byte of a chunk that ends with a whole record. */
     private static final int COMPLETE = 1;
 
     private final TreeEdits edits;
-    private final String id = UUID.randomUUID().toString();
-    /** The names of this log's chunks, and of those that it has taken over, in their order. */
+    /** The names of the chunks that this instance has taken over, in their order. */
     private final List<String> names = new ArrayList<>();
     /** Those of the names whose chunks are attributes of the top directory. */
     private final Set<String> onTop = new HashSet<>();
-    private ByteWriter optional = new ByteWriter();
-    private ByteWriter required = new ByteWriter();
-    private int chunks;
     private boolean usesDirectory;
 
     DisplacedEntries(TreeEdits edits) {
@@ -65,10 +54,10 @@ public final class DisplacedEntries {
         return path.equals(PATH) && stored.attributes().isDirectory() && stored.attributes().facts().inode() == 0;
     }
 
-    /** Returns the names of this log and of those that it has taken over. */
+    /** Returns the names of the logs that this instance has taken over. */
     List<String> ids() {
         synchronized (edits) {
-            return Stream.concat(Stream.of(id), names.stream().map(DisplacedEntries::logOf)).toList();
+            return names.stream().map(DisplacedEntries::logOf).toList();
         }
     }
 
@@ -132,118 +121,11 @@ public final class DisplacedEntries {
         return name.substring(0, name.indexOf('.'));
     }
 
-    /** Adds the record of an entry whose labels stay at its path. It is stored by the next {@link #flush}. */
-    void add(byte[] record) {
-        synchronized (edits) {
-            optional.bytes(record);
-            if (optional.size() >= CHUNK_BYTES) {
-                flush();
-            }
-        }
-    }
-
-    /** Stores the records of {@link #add}, or drops them if the directory has no room. An interruption then leaves their labels at their paths. */
-    void flush() {
-        synchronized (edits) {
-            if (optional.size() > 0) {
-                tryWriteToDirectory(optional);
-                optional = new ByteWriter();
-            }
-        }
-    }
-
-    /** Adds the record of an entry that is about to be deleted. It fails as {@link #flushRequired}, which must follow. */
-    void addRequired(byte[] record) {
-        synchronized (edits) {
-            required.bytes(record);
-            if (required.size() >= CHUNK_BYTES) {
-                flushRequired();
-            }
-        }
-    }
-
-    /**
-     * Stores all added records. After a failure, the caller must keep the entries of the required ones.
-     *
-     * @throws NamespaceException TOO_LARGE if they have no room
-     */
-    void flushRequired() {
-        synchronized (edits) {
-            ByteWriter records = required;
-            required = new ByteWriter();
-            flush();
-            if (records.size() > 0 && !tryWriteToDirectory(records)) {
-                throw new NamespaceException(Reason.TOO_LARGE,
-                        "cannot replace an entry, because the recovery log has no room for its custom attributes;"
-                                + " finalize the upgrade of the database, raise the full quota, or remove the source's own "
-                                + PATH + " from the source and from the mount");
-            }
-        }
-    }
-
-    private boolean tryWriteToDirectory(ByteWriter records) {
-        Entry directory = edits.find(List.of(PATH)).get(PATH);
-        if (directory != null && !isDirectory(PATH, directory)) {
-            return false;
-        }
-        try {
-            write(records, directory);
-            return true;
-        } catch (NamespaceException e) {
-            // A replacement needs no room in a quota, and may be the change that makes some.
-            if (e.reason() != Reason.QUOTA_EXCEEDED) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /** Returns records as the next chunks, by name. */
-    private Map<String, byte[]> chunksOf(ByteWriter records) {
-        Map<String, byte[]> values = new TreeMap<>();
-        for (int from = 0; from < records.size(); from += CHUNK_BYTES) {
-            int to = Math.min(records.size(), from + CHUNK_BYTES);
-            values.put(nameOf(id, chunks + values.size()), new ByteWriter()
-                    .u8(to == records.size() ? COMPLETE : CONTINUED).raw(Arrays.copyOfRange(records.array(), from, to))
-                    .toBytes());
-        }
-        return values;
-    }
-
-    private void write(ByteWriter records, @Nullable Entry directory) {
-        List<Mutation> steps = new ArrayList<>();
-        if (directory == null) {
-            steps.add(new Mutation.Create(edits.mount(), top(), FileName.of(PATH), NewInode.directory(0700)));
-            steps.add(edits.timesOfTop());
-        }
-        long parent = directory == null ? Mutation.resultOf(0) : directory.inode();
-        Map<String, byte[]> created = chunksOf(records);
-        created.forEach((name, value) -> {
-            steps.add(new Mutation.Create(edits.mount(), parent, FileName.of(name), NewInode.directory(0700)));
-            steps.add(new Mutation.SetXattr(edits.mount(), Mutation.resultOf(steps.size() - 1), CHUNK, value,
-                    Mutation.XattrMode.ANY));
-        });
-        try {
-            edits.commit(steps);
-        } catch (NamespaceException e) {
-            // After a lost response the chunks exist, but may lack the records that were added since.
-            if (e.reason() != Reason.ALREADY_EXISTS || directory == null) {
-                throw e;
-            }
-            names.add(nameOf(id, chunks++));
-            write(records, directory);
-            return;
-        }
-        usesDirectory = true;
-        chunks += created.size();
-        names.addAll(created.keySet());
-    }
-
     private long top() {
         return edits.directory(Map.of(), "");
     }
 
-    /** Deletes the log and those that it has taken over, and then the directory unless another log is in it. */
+    /** Deletes the logs that this instance has taken over, and then the directory unless another log is in it. */
     void remove() {
         synchronized (edits) {
             Entry directory = usesDirectory ? findDirectory() : null;

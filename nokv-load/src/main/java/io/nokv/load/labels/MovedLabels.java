@@ -7,8 +7,6 @@ import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.KeptAttributes;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.TreePage;
@@ -40,13 +38,11 @@ import org.jspecify.annotations.Nullable;
  * Carries labels across the moves that are not repeated as renames. It collects <em>departures</em>: the labelled entries whose paths are absent in the
  * source, or hold another file. At the end it finds the <em>arrivals</em>, which are the entries with the same {@link FileIdentity}, and moves the labels
  * there. Without an arrival, a path that still exists keeps its labels. An absent entry is kept until the end, and the other departures are
- * logged in {@link KeptLabels}, or before format 8 in {@link DisplacedEntries}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
+ * logged in {@link KeptLabels}, so a crash loses no label. Thread-safe, but the threads of a follower must add departures to one instance at a time.
  */
 public final class MovedLabels implements AutoCloseable {
     private static final int SORT_BYTES = 8 << 20;
     private static final int BATCH = 1_000;
-    /** The last byte of the key of an identified departure that has come from the log. */
-    private static final byte REPLAYED = 2;
     private static final int FILTER_BITS = 1 << 22;
     private static final FileIdentity[] IDENTITIES = FileIdentity.values();
 
@@ -61,8 +57,6 @@ public final class MovedLabels implements AutoCloseable {
     private final ExternalSorter wanted;
     private final @Nullable IdentityMap map;
     private boolean ignoresIdentities;
-    /** Whether a departure has not come from the log. */
-    private boolean hasNewDepartures;
     private final LabelChanges changes;
     private final InheritedLabels inherited = new InheritedLabels();
     private final MoveMatcher matcher;
@@ -74,8 +68,6 @@ public final class MovedLabels implements AutoCloseable {
     /** No entry that was created before this time can be the arrival of an unidentified departure. */
     private long earliestMillis = Long.MAX_VALUE;
 
-    /** Whether the database keeps the log, and the labels that find no arrival. */
-    private final boolean usesRows;
     private boolean keepsAny;
     /** Whether some labels are only in the log. */
     private boolean hasDeleted;
@@ -92,7 +84,6 @@ public final class MovedLabels implements AutoCloseable {
     public MovedLabels(TreeEdits edits, long version, TemporarySpace scratch, Set<MovedLabels> unsettled,
             @Nullable IdentityMap map) {
         this.map = map;
-        this.usesRows = edits.scan().isRecorded();
         this.wanted = new ExternalSorter(scratch, SORT_BYTES);
         this.edits = edits;
         this.displaced = new DisplacedEntries(edits);
@@ -160,22 +151,11 @@ public final class MovedLabels implements AutoCloseable {
 
     /** Writes a departure to the log. */
     private void log(String path, Attributes of, List<Xattr> labels, @Nullable Displacement how, long heir) {
-        if (usesRows) {
-            // An entry below a replaced directory gets its row when it is removed.
-            if (how != null) {
-                edits.scan().kept().add(new ScanStep.Departure(path, of.inode(), how.fate(),
-                        labels.stream().map(Xattr::name).toList(), heir, earliestArrival(of, how)));
-            }
-            return;
-        }
-        FileIdentity identity = FileIdentity.of(of);
-        byte[] record = logRecord(Candidate.keyOf(identity, of, Role.DEPARTURE, path).toBytes(),
-                Candidate.of(of, Role.DEPARTURE, how, earliestArrival(of, how), heir, path, labels));
-        if (how == null || how == Displacement.DELETED) {
-            hasDeleted = true;
-            displaced.addRequired(record);
-        } else {
-            displaced.add(record);
+        edits.scan().requireCanKeep(path);
+        // An entry below a replaced directory gets its row when it is removed.
+        if (how != null) {
+            edits.scan().kept().add(new ScanStep.Departure(path, of.inode(), how.fate(),
+                    labels.stream().map(Xattr::name).toList(), heir, earliestArrival(of, how)));
         }
     }
 
@@ -196,9 +176,6 @@ public final class MovedLabels implements AutoCloseable {
         long sourceInode = in.u64();
         long birthNs = in.u64();
         Candidate logged = Candidate.decode(in.bytes(), in);
-        if (identity != FileIdentity.ATTRIBUTES) {
-            logged.key()[FileIdentity.KEY_BYTES] = REPLAYED;
-        }
         long heir = logged.heir();
         if (heir == 0) {
             Entry successor = edits.find(List.of(logged.path())).get(logged.path());
@@ -222,10 +199,9 @@ public final class MovedLabels implements AutoCloseable {
         }
     }
 
-    /** Makes the log durable. Call it before each transaction that may overwrite or delete a displaced entry. */
+    /** Stores the start of the comparison. Call it before each transaction that may overwrite or delete a displaced entry. */
     public void flush() {
         start.store();
-        displaced.flush();
     }
 
     /** Records absent entries, and returns those that have no label on or below them. The others are kept for {@link #removeKept}. */
@@ -271,7 +247,6 @@ public final class MovedLabels implements AutoCloseable {
         if (how == Displacement.DELETED) {
             addDeparture(path, stored.attributes(), labels, how, stored.inode(), true);
             addBelow(path, stored, true);
-            displaced.flushRequired();
         } else if (how == Displacement.SEPARATED) {
             addDeparture(path, stored.attributes(), labels, how, stored.inode(), mayHaveMoved);
         } else if (heir != 0) {
@@ -334,7 +309,6 @@ public final class MovedLabels implements AutoCloseable {
         List<Xattr> labels = new ArrayList<>(stored);
         if (!labels.isEmpty()) {
             unsettled.forEach(instance -> labels.removeAll(instance.takeInherited(path, of, stored, how, heir)));
-            hasNewDepartures = true;
         }
         FileIdentity identity = identityOf(of);
         if (identity == FileIdentity.ATTRIBUTES) {
@@ -366,7 +340,6 @@ public final class MovedLabels implements AutoCloseable {
         List<Xattr> labels = inherited.of(of, stored);
         FileIdentity identity = FileIdentity.of(of);
         if (!labels.isEmpty() && !isEnding && identity != FileIdentity.ATTRIBUTES && inherited.contest(of.inode())) {
-            hasNewDepartures = true;
             add(identity, of, Role.SECOND_DEPARTURE, how, how == null ? 0 : startMillis, heir, path, labels);
             want(of.facts().inode(), of.facts().birthNs());
             identities.add(identity);
@@ -414,11 +387,6 @@ public final class MovedLabels implements AutoCloseable {
         int keyLength = key.size();
         Candidate.write(candidate, key);
         (identity == FileIdentity.ATTRIBUTES ? unidentified : identified).add(key.array(), keyLength, key.size());
-    }
-
-    /** Returns whether the database keeps the labels that find no arrival, so that their entries can always be deleted. */
-    public boolean usesRows() {
-        return usesRows;
     }
 
     /** Returns whether an absent entry is kept for its labels. */
@@ -470,48 +438,6 @@ public final class MovedLabels implements AutoCloseable {
                 }));
     }
 
-    /**
-     * Leaves the departures without an arrival in the log, because their files may be in a part of the source that was not read. Call it after
-     * {@link #moveLabels}, instead of {@link #removeLog}.
-     *
-     * @param keepsEarlier false if the whole source has been read since the logged departures, which then end
-     * @return false if the log has no room, so that the kept entries must stay
-     */
-    public synchronized boolean postpone(boolean keepsEarlier) {
-        if (usesRows) {
-            return true;
-        }
-        boolean[] isOutdated = {!keepsEarlier || hasNewDepartures || identities.isEmpty()};
-        matcher.forEachDeparture((departure, arrivals) -> isOutdated[0] |= matcher.isSettled(departure, arrivals));
-        if (!isOutdated[0]) {
-            return true;
-        }
-        DisplacedEntries next = new DisplacedEntries(edits);
-        try {
-            matcher.forEachDeparture((departure, arrivals) -> {
-                if (!matcher.isSettled(departure, arrivals)
-                        && (keepsEarlier || departure.key()[FileIdentity.KEY_BYTES] != REPLAYED)) {
-                    next.addRequired(logRecord(departure.key(), departure));
-                }
-            });
-            for (ExternalSorter.Cursor cursor = unidentified.cursor(); cursor.next();) {
-                Candidate candidate = Candidate.decode(cursor);
-                if (keepsEarlier && !candidate.labels().isEmpty()) {
-                    next.addRequired(logRecord(candidate.key(), candidate));
-                }
-            }
-            next.flushRequired();
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.TOO_LARGE) {
-                throw e;
-            }
-            next.remove();
-            return false;
-        }
-        displaced.remove();
-        return true;
-    }
-
     /** Passes the paths of the kept entries to {@code remove}, in batches. Call it after {@link #moveLabels}. It holds no lock meanwhile. */
     public void removeKept(Consumer<List<String>> remove) {
         List<String> paths = new ArrayList<>();
@@ -533,7 +459,7 @@ public final class MovedLabels implements AutoCloseable {
      * @param isComplete false if arrivals may be missing; labels that have stayed at their paths then keep their rows for the next comparison
      */
     public synchronized void releaseRows(boolean isComplete) {
-        if (!usesRows || identities.isEmpty()) {
+        if (!edits.scan().isRecorded() || identities.isEmpty()) {
             return;
         }
         List<KeptLabels.Settled> settled = new ArrayList<>();
@@ -561,7 +487,7 @@ public final class MovedLabels implements AutoCloseable {
     }
 
     /**
-     * Deletes the log. Call it after {@link #moveLabels}.
+     * Deletes the start of the comparison and the recovered {@link DisplacedEntries}. Call it after {@link #moveLabels}.
      *
      * @param isComplete false if arrivals may be missing; a log with the labels of deleted entries then stays for the next comparison
      */

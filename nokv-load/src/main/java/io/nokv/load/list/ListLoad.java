@@ -218,6 +218,7 @@ public final class ListLoad {
         if (options.sync()) {
             return TargetDirectory.existing(namespace, mount, path, options.dryRun());
         }
+        ScanRecord.requireSupport(namespace);
         TargetDirectory target = TargetDirectory.fresh(namespace, mount, path, "load " + list.fingerprint(),
                 options.dryRun());
         if (target.isResumed()) {

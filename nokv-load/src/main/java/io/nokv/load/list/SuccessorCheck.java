@@ -27,7 +27,7 @@ final class SuccessorCheck {
         this.edits = edits;
     }
 
-    /** Suspends the grants that a directory with a new inode number would inherit from another. Before format 8, it throws an {@link InputException}. */
+    /** Suspends the grants that a directory with a new inode number would inherit from another. An unrecorded scan fails instead. */
     synchronized void run(PathEntry successor, Entry stored) {
         Attributes former = stored.attributes();
         boolean hasOtherOwner = (int) successor.get(EntryField.UID, former.uid()) != former.uid();

@@ -28,10 +28,6 @@ public final class LoadCounters {
     public final LongAdder invalidAcls = new LongAdder();
     /** Unchanged entries whose newer access time or facts the database did not accept. */
     public final LongAdder unrefreshed = new LongAdder();
-    /** Whether the database has rejected a refresh as unknown. No further one is sent until this is reset. */
-    public volatile boolean refreshesUnsupported;
-    /** Whether the database has dropped the facts of format 6. They cause no further refresh until this is reset. */
-    public volatile boolean isBeforeFormat6;
     public final LongAdder transactions = new LongAdder();
 
     private final List<String> deletions = new ArrayList<>();
@@ -48,10 +44,7 @@ public final class LoadCounters {
         return unrefreshed.sum() == 0
                 ? ""
                 : "the access times, allocated bytes and owner names of " + unrefreshed.sum()
-                        + " unchanged entries were not stored, because "
-                        + (refreshesUnsupported
-                                ? "that requires release 0.5.0 or later on every node"
-                                : "the user does not own them");
+                        + " unchanged entries were not stored, because the user does not own them";
     }
 
     /** Counts an entry that the source lacks, and that stays because it is protected. */

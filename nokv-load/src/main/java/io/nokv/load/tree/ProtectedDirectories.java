@@ -1,26 +1,18 @@
 package io.nokv.load.tree;
 
-import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DirectoryAttachments;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
-import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Xattr;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +23,7 @@ import java.util.TreeMap;
 
 /**
  * The search of one tree for directories that are not {@linkplain Change#ifImplied implied}. One call returns what is attached to them. To compare
- * their attributes too, or with a server that lacks that call, the search tries conditional removals in transactions that always roll back.
+ * their attributes too, the search tries conditional removals in transactions that always roll back.
  */
 final class ProtectedDirectories {
     private static final int PAGE = 1_000;
@@ -45,13 +37,11 @@ final class ProtectedDirectories {
     private final Map<String, Entry> found = new HashMap<>();
     /** The found directories for which the server has not ruled out a grant. */
     private final Map<String, Entry> granted = new HashMap<>();
-    private boolean usesCall;
 
     private ProtectedDirectories(WriteContext context, long anchor, boolean onlyAttachments) {
         this.context = context;
         this.anchor = anchor;
         this.onlyAttachments = onlyAttachments;
-        this.usesCall = onlyAttachments;
     }
 
     /** Returns the {@link BytePaths} of the protected directories at or below {@code top}, and of their ancestors. */
@@ -80,8 +70,7 @@ final class ProtectedDirectories {
             check(List.copyOf(new TreeMap<>(directories).descendingMap().entrySet()));
         } catch (NamespaceException e) {
             // A dry run needs no write access.
-            if (EarlierReleases.lacks(context.namespace(), Capability.IMPLIED_DIRECTORIES, e)
-                    || (context.options().dryRun() && !NamespaceException.isRetryable(e))) {
+            if (context.options().dryRun() && !NamespaceException.isRetryable(e)) {
                 return Map.of();
             }
             throw e;
@@ -120,25 +109,16 @@ final class ProtectedDirectories {
                 .forEach(each -> found.put(each.getKey(), each.getValue()));
         for (int done = 0; done < directories.size();) {
             List<Map.Entry<String, Entry>> rest = directories.subList(done, directories.size());
-            done += usesCall
+            done += onlyAttachments
                     ? query(rest.subList(0, Math.min(rest.size(), DirectoryAttachments.MAX_DIRECTORIES)))
                     : checkFirst(rest.subList(0, Math.min(rest.size(), MAX_STEPS)));
         }
     }
 
-    /** Checks directories with one call, and returns their number. Returns 0 if the server lacks the call, as any node may during an upgrade. */
+    /** Checks directories with one call, and returns their number. */
     private int query(List<Map.Entry<String, Entry>> directories) {
-        DirectoryAttachments result;
-        try {
-            result = TreeWriter.RETRIES.call(context.namespace(), target -> target.attachments(context.mount(),
-                    directories.stream().map(each -> each.getValue().inode()).toList()));
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED) {
-                throw e;
-            }
-            usesCall = false;
-            return 0;
-        }
+        DirectoryAttachments result = TreeWriter.RETRIES.call(context.namespace(), target -> target
+                .attachments(context.mount(), directories.stream().map(each -> each.getValue().inode()).toList()));
         addNamed(directories, Set.copyOf(result.attached()), found);
         addNamed(directories, Set.copyOf(result.granted()), granted);
         return directories.size();
@@ -153,20 +133,10 @@ final class ProtectedDirectories {
     /** Checks directories up to the first one that the server rejects, and returns their number. */
     private int checkFirst(List<Map.Entry<String, Entry>> directories) {
         List<Operation> steps = new ArrayList<>();
-        List<Integer> directoryOfStep = new ArrayList<>();
-        Map<Long, List<Xattr>> xattrs = context.readXattrs(
-                onlyAttachments ? directories.stream().map(each -> each.getValue().inode()).toList() : List.of());
-        int count = 0;
-        for (; count < directories.size() && steps.size() < MAX_STEPS; count++) {
-            Entry stored = directories.get(count).getValue();
-            Attributes own = stored.attributes();
-            xattrs.getOrDefault(stored.inode(), List.of()).forEach(xattr -> steps
-                    .add(new MayFail(new Mutation.RemoveXattr(context.mount(), stored.inode(), xattr.name()))));
+        for (Map.Entry<String, Entry> directory : directories) {
+            Entry stored = directory.getValue();
             steps.add(Change.of(new Mutation.RemoveSubtree(context.mount(), stored.parent(), stored.name()))
-                    .ifImplied(onlyAttachments
-                            ? new NewInode(FileType.DIRECTORY, own.mode(), own.uid(), own.gid(), 0, 0, null, null)
-                            : EntryPlanner.IMPLIED_DIRECTORY));
-            directoryOfStep.addAll(Collections.nCopies(steps.size() - directoryOfStep.size(), count));
+                    .ifImplied(EntryPlanner.IMPLIED_DIRECTORY));
         }
         // No entry meets both conditions, even if another client removes it.
         for (Condition condition : List.of(Condition.absent(), Condition.exists())) {
@@ -181,16 +151,13 @@ final class ProtectedDirectories {
                             .contains(e.reason())) {
                 throw e;
             }
-            if (e.step() >= directoryOfStep.size()) {
-                return count;
+            if (e.step() >= directories.size()) {
+                return directories.size();
             }
-            int failed = directoryOfStep.get(e.step());
+            int failed = e.step();
             if (e.reason() == Reason.CONDITION_FAILED) {
                 Map.Entry<String, Entry> directory = directories.get(failed);
                 found.put(directory.getKey(), directory.getValue());
-                if (EarlierReleases.mayHaveGrant(e)) {
-                    granted.put(directory.getKey(), directory.getValue());
-                }
             }
             return failed + 1;
         }

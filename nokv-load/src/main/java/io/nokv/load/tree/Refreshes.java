@@ -1,10 +1,7 @@
 package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Capability;
-import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SourceFacts;
@@ -13,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores the access times and the facts of entries that are otherwise unchanged. It has its own transactions, so that a database that rejects
- * {@linkplain Mutation.SetAttrOption#REFRESH refreshes} still gets all other changes. It belongs to one thread.
+ * Stores the access times and the facts of entries that are otherwise unchanged. It has its own transactions, so that a rejected
+ * {@linkplain Mutation.SetAttrOption#REFRESH refresh} fails no other change. It belongs to one thread.
  */
 final class Refreshes {
     /** A smaller difference is not stored, so a file that is read all the time costs at most two writes a day. */
@@ -35,7 +32,7 @@ final class Refreshes {
             return;
         }
         SourceFacts facts = entry.factsOver(stored);
-        boolean hasNewFacts = !(context.counters().isBeforeFormat6 ? facts.inFormat5() : facts).equals(stored.facts());
+        boolean hasNewFacts = !facts.equals(stored.facts());
         if (isStale || hasNewFacts) {
             steps.add(Mutation.SetAttr.refresh(context.mount(), stored.inode(),
                     entry.has(EntryField.ATIME) ? atimeNs : null, hasNewFacts ? facts : null));
@@ -50,25 +47,10 @@ final class Refreshes {
     }
 
     private void commit(List<Mutation> batch) {
-        if (context.counters().refreshesUnsupported) {
-            context.counters().unrefreshed.add(batch.size());
-            return;
-        }
         try {
-            List<MutationResult> results = context.transact(batch);
-            if (!results.isEmpty() && batch.getFirst() instanceof Mutation.SetAttr first && first.facts() != null
-                    && first.facts().ctimeNs() != 0 && results.getFirst().entry().attributes().facts().ctimeNs() == 0) {
-                context.counters().isBeforeFormat6 = true;
-            }
+            context.transact(batch);
         } catch (NamespaceException e) {
-            switch (EarlierReleases.lacks(context.namespace(), Capability.REFRESHES, e)
-                    ? Reason.UNSUPPORTED
-                    : e.reason()) {
-                // An earlier release, or a cluster that is being upgraded.
-                case UNSUPPORTED -> {
-                    context.counters().refreshesUnsupported = true;
-                    commit(batch);
-                }
+            switch (e.reason()) {
                 // Another client has deleted the entry, or a user with a uid does not own it.
                 case NOT_FOUND, OPERATION_NOT_PERMITTED, PERMISSION_DENIED -> {
                     if (batch.size() > 1) {

@@ -54,7 +54,7 @@ final class Removal {
             if (absentFiles.size() >= context.options().batch()) {
                 flush();
             }
-        } else if (context.source().confirmDeletion()) {
+        } else {
             new ProtectedEntries(context).forEachDeletable(Map.of(pathOf(parent, stored), stored), parts -> {
                 Map<String, Entry> absent = new LinkedHashMap<>(context.source().deletable(parts));
                 if (context.source().impliesDirectories()) {
@@ -155,7 +155,7 @@ final class Removal {
     }
 
     void flush() {
-        if (!absentFiles.isEmpty() && context.source().confirmDeletion()) {
+        if (!absentFiles.isEmpty()) {
             new ProtectedEntries(context).forEachDeletable(absentFiles,
                     files -> removeAll(context.source().deletable(files)));
         }

@@ -3,7 +3,9 @@ package io.nokv.load.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
@@ -31,8 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts that one import, load or follower records in the database: its source, the coverage of each scan, and the suspension of grants. From data
- * format 8 on, each entry names the source that owns it. With an earlier format nothing is recorded, and only stored bytes are protected. Thread-safe.
+ * The facts that one import, load or follower records in the database: its source, the coverage of each scan, and the suspension of grants.
+ * Each entry names the source that owns it. Thread-safe.
  */
 public final class ScanRecord {
     /** The record of a writer that is no scan, such as a restore. It stores nothing and protects nothing. */
@@ -40,6 +42,8 @@ public final class ScanRecord {
             new Settings("", Import.Kind.LOAD, LoadOptions.DEFAULTS.withMirror(true), false, _ -> {}));
     /** The identity of a source without a top directory. */
     public static final Sources.Identity NO_TOP = new Sources.Identity(0, 0);
+    /** The first storage format that records scans. A server of release 0.8.0 can run in an earlier one. */
+    private static final int FIRST_FORMAT = 8;
 
     /**
      * The description of a scan.
@@ -57,7 +61,7 @@ public final class ScanRecord {
     private final KeptLabels kept = new KeptLabels(this);
     final RemovalGuard guard = new RemovalGuard();
     private final ScanCoverage coverage = new ScanCoverage();
-    /** Null before data format 8. */
+    /** Null until the scan begins, and in a dry run without a target directory. */
     private volatile ScanStatus.@Nullable Owners owners;
     private volatile boolean isRecorded;
     private volatile boolean ownsRow;
@@ -78,6 +82,20 @@ public final class ScanRecord {
                 + NameEscapes.escape(BytePaths.bytes((BytePaths.of(directory) + "/").replaceAll("/(\\.?/)+", "/")));
     }
 
+    /** Throws UNSUPPORTED if the database cannot record scans. Call it before the first change. */
+    public static void requireSupport(Namespace namespace) {
+        if (!namespace.capabilities().contains(Capability.RECORDED_SCANS)) {
+            throw new NamespaceException(Reason.UNSUPPORTED,
+                    Capability.RECORDED_SCANS.requirement() + "; upgrade the server, or use the command of its release");
+        }
+        int active = namespace.storageFormat().active();
+        if (active < FIRST_FORMAT) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "recording a scan requires storage format " + FIRST_FORMAT
+                    + ", but the database has format " + active + "; run nokv upgrade, or use the command of release "
+                    + StorageFormat.releaseOf(FIRST_FORMAT));
+        }
+    }
+
     /** Returns the name of this machine. */
     public static String hostName() {
         try {
@@ -87,7 +105,7 @@ public final class ScanRecord {
         }
     }
 
-    /** Starts a scan of the whole source. A follower calls it for each comparison, and so notices a finalized upgrade. */
+    /** Starts a scan of the whole source. A follower calls it for each comparison. */
     public void begin(Sources.Identity identity) {
         coverage.reset();
         if (top == 0) {
@@ -108,9 +126,7 @@ public final class ScanRecord {
             isRecorded = !options.dryRun();
             ownsRow = isRecorded;
         } catch (NamespaceException e) {
-            if (e.reason() == Reason.UNSUPPORTED) {
-                return;
-            } else if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.PERMISSION_DENIED) {
+            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.PERMISSION_DENIED) {
                 throw e;
             }
             // The user may only change parts of the directory.
@@ -122,14 +138,20 @@ public final class ScanRecord {
         kept.load();
     }
 
-    /** Returns whether the database keeps the custom attributes of removed entries, and suspends grants. */
+    /**
+     * Returns whether the database keeps the custom attributes of removed entries, and suspends grants. It does neither
+     * in a dry run, nor for a user whose grants cover only parts of the directory.
+     */
     public boolean isRecorded() {
         return isRecorded;
     }
 
-    /** Returns whether the database records scans. Unlike {@link #isRecorded}, it also holds in a dry run. */
-    public boolean hasOwners() {
-        return owners != null;
+    /** Throws NOT_PERMITTED if replacing the entry at a path would lose its custom attributes. */
+    public void requireCanKeep(String path) {
+        if (!isRecorded && !settings.options.dryRun()) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "cannot replace " + BytePaths.shown(path)
+                    + ", because keeping its custom attributes requires write access to the whole target directory");
+        }
     }
 
     public KeptLabels kept() {

@@ -16,7 +16,7 @@ final class SharedInodes {
     private final boolean restoresCtime;
     /** The claimed inodes, as one word of bits for each 64 consecutive numbers. */
     private final Map<Long, Long> claimed = new HashMap<>();
-    /** The ctimes of those whose stored facts lack one, as they do before data format 6. */
+    /** The ctimes of those whose stored facts lack one. */
     private final Map<Long, Long> ctimes = new HashMap<>();
     private final Map<Long, Long> unlinked = new TreeMap<>();
 

@@ -56,8 +56,14 @@ public final class TargetDirectory {
                 .map(name -> FileName.of(name.getBytes(ISO_8859_1))).toList();
     }
 
-    /** Returns the directory at {@code path}. It creates the mount, the directory and its parents where they are missing. */
+    /**
+     * Returns the directory at {@code path} for a scan. It creates the mount, the directory and its parents where they
+     * are missing.
+     *
+     * @throws NamespaceException UNSUPPORTED if the database cannot record scans
+     */
     public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun) {
+        ScanRecord.requireSupport(namespace);
         TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
         target.inode = target.makeDirectories(target.names);
         return target;

@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes single entries of a target directory, with the transactions and the deletions of a {@link TreeWriter}. Paths are {@link BytePaths}. */
 public final class TreeEdits {
     private static final int PAGE = 1_000;
-    /** The reasons for which an emptied directory stays. A server before release 0.6.0 rejects the condition itself. */
-    private static final Set<Reason> KEPT_DIRECTORY = Set.of(Reason.CONDITION_FAILED, Reason.NOT_EMPTY,
-            Reason.INVALID_ARGUMENT);
+    /** The reasons for which an emptied directory stays. */
+    private static final Set<Reason> KEPT_DIRECTORY = Set.of(Reason.CONDITION_FAILED, Reason.NOT_EMPTY);
 
     private final WriteContext context;
     private final long top;
@@ -141,7 +140,7 @@ public final class TreeEdits {
             return context.namespace().ownedObjects(mount(), stored.inode(), 0).stream()
                     .anyMatch(owned -> owned.kind() == OwnedKind.GRANT);
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED) {
+            if (e.reason() != Reason.NOT_PERMITTED) {
                 throw e;
             }
             return mayHaveOwnGrant(stored);

@@ -139,11 +139,6 @@ public interface TreeSource {
         return Deletion.PERMANENT;
     }
 
-    /** Returns whether the writer may delete entries that the source lacks. It is called just before each such deletion. */
-    default boolean confirmDeletion() {
-        return true;
-    }
-
     /** Handles a deletion that failed because another client has changed the entry. The writer continues unless this method throws. */
     default void deletionFailed(NamespaceException failure) {
         throw failure;

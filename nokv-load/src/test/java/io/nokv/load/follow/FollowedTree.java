@@ -25,7 +25,6 @@ import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.ImportReport;
@@ -59,7 +58,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** A real tree, a namespace in memory, and a follower between them that a test starts and stops. */
 final class FollowedTree implements AutoCloseable {
@@ -110,17 +108,6 @@ final class FollowedTree implements AutoCloseable {
         importer = namespace;
         top = Files.createDirectories(directory.resolve("source"));
         output = directory.resolve("output");
-    }
-
-    /** Opens a tree whose database cannot record scans, as before its upgrade is finalized. */
-    static FollowedTree beforeFormat8(Path directory, BooleanSupplier isFinalized) throws IOException {
-        return new FollowedTree(directory,
-                NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-                    @Override
-                    public @Nullable String pendingUpgrade(int format) {
-                        return (format < 8 || isFinalized.getAsBoolean()) ? null : "node 2 runs an earlier release";
-                    }
-                }));
     }
 
     private ImportOptions options() {

@@ -1,27 +1,26 @@
 package io.nokv.load.follow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.load.directory.LocalMirror.Watching;
+import io.nokv.load.labels.DisplacedLogs;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Labels end on their files, whichever transaction of a follower or an import is its last. */
@@ -29,13 +28,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InterruptedLabelsTest {
     @TempDir
     private Path directory;
-    private boolean isFinalized = true;
 
-    @Test
-    void beforeFormat8ALogInTheTreeCarriesTheLabels() throws IOException {
-        isFinalized = false;
-        interruptEverywhere(false, "touch f g", "mv f a; mkdir f; mv g b; touch g", List.of(),
-                Map.of("a", "f", "b", "g"));
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void theLogOfAnEarlierReleaseIsRecovered(boolean follows, boolean isOnTop) throws IOException {
+        try (FollowedTree tree = new FollowedTree(directory)) {
+            assumeTrue(!tree.shell("touch f g; stat -c %W .").strip().equals("0"),
+                    "the file system has no birth times");
+            tree.runImport();
+            tree.labelAll("f", "g");
+            tree.shell("mv f a; mkdir f");
+            DisplacedLogs.deleteAndLog(tree.database, "f", isOnTop);
+            assertEquals(Map.of("g", "g"), tree.labels());
+
+            compare(tree, follows);
+            assertEquals(Map.of("a", "f", "g", "g"), tree.labels());
+            assertEquals(Set.of("a", "f", "g"), tree.items().keySet());
+            assertEquals(List.of(), tree.namespace.listXattrs(FollowedTree.MOUNT, FollowedTree.ROOT, 0));
+        }
     }
 
     @ParameterizedTest
@@ -65,7 +75,7 @@ class InterruptedLabelsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFullQuotaHasNoRoomForTheDirectoryOfTheLog(boolean follows) throws IOException {
+    void aQuotaIsFull(boolean follows) throws IOException {
         interruptEverywhere(follows, "touch f g", "mv f g; ln -s target f", List.of("f", "g"), Map.of("g", "f"),
                 InterruptedLabelsTest::fillQuota);
     }
@@ -74,34 +84,6 @@ class InterruptedLabelsTest {
     @ValueSource(booleans = {true, false})
     void theSourceHasTheNameOfTheDirectoryOfTheLog(boolean follows) throws IOException {
         interruptEverywhere(follows, "touch .nokv-displaced f", "mv f g; mkdir f", List.of("f", "g"), Map.of("g", "f"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void beforeFormat8AnEntryWhoseLabelsCannotBeLoggedIsKept(boolean follows) throws IOException {
-        try (FollowedTree tree = FollowedTree.beforeFormat8(directory, () -> false)) {
-            tree.shell("mkdir d; touch .nokv-displaced other d/{1..20}");
-            tree.runImport();
-            IntStream.rangeClosed(1, 20).forEach(i -> tree.label("d/" + i, "x".repeat(60_000)));
-            tree.shell("mv d z; touch d; echo 1 > other");
-            String error;
-            if (follows) {
-                tree.start(Watching.NONE);
-                error = tree.obstacle(true);
-                tree.stop();
-                assertEquals(2, tree.stat("other").size());
-            } else {
-                error = assertThrows(NamespaceException.class, tree::runImport).getMessage();
-            }
-            assertTrue(error.contains("the recovery log has no room"), error);
-            assertEquals(20, tree.labels().keySet().stream().filter(path -> path.startsWith("d/")).count());
-
-            tree.shell("rm .nokv-displaced");
-            tree.database.unlink(FollowedTree.ROOT, ".nokv-displaced");
-            compare(tree, follows);
-            assertEquals(IntStream.rangeClosed(1, 20).mapToObj(i -> "z/" + i).sorted().toList(),
-                    List.copyOf(tree.labels().keySet()));
-        }
     }
 
     private static void fillQuota(FollowedTree tree) {
@@ -119,8 +101,7 @@ class InterruptedLabelsTest {
             Map<String, String> expected, Consumer<FollowedTree> beforeChange) throws IOException {
         boolean isInterrupted = true;
         for (int commits = 0; isInterrupted; commits++) {
-            try (FollowedTree tree = FollowedTree
-                    .beforeFormat8(Files.createDirectory(directory.resolve("run" + commits)), () -> isFinalized)) {
+            try (FollowedTree tree = new FollowedTree(Files.createDirectory(directory.resolve("run" + commits)))) {
                 assumeTrue(!tree.shell(setUp + "; stat -c %W .").strip().equals("0"),
                         "the file system has no birth times");
                 compare(tree, follows);

@@ -4,9 +4,9 @@ import static io.nokv.load.follow.FollowedTree.MOUNT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.LocalFile;
-import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.list.ListFiles;
 import io.nokv.load.list.ListLoad;
@@ -108,11 +108,8 @@ class MatchesByAttributesTest {
         assertEquals(Map.of("a", "kept", "b", "kept"), tree.labels());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLoadGivesNoGrantToAnotherDirectory(boolean isFinalized) throws IOException {
-        tree.close();
-        tree = FollowedTree.beforeFormat8(tree.top.getParent(), () -> isFinalized);
+    @Test
+    void aLoadGivesNoGrantToAnotherDirectory() {
         Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
         for (int bits = 0; bits < 16; bits++) {
             boolean isGranted = (bits & 1) != 0;
@@ -128,15 +125,9 @@ class MatchesByAttributesTest {
                     + "/secret,f,1,7,33\n"
                     + (hasMoved ? "old,d,1,7,11\n" : "");
             boolean isOther = isGranted && (hasOtherOwner || (hasOtherMtime && hasMoved));
-            boolean fails = isOther && !isFinalized;
-            if (fails) {
-                assertThrows(InputException.class, () -> load(next, format), next);
-            } else {
-                load(next, format);
-            }
-            assertEquals(!fails, tree.items().containsKey(path + "/secret"), next);
-            assertEquals(isGranted && (fails || !isOther),
-                    isGranted && tree.granted().contains(tree.stat(path).inode()), next);
+            load(next, format);
+            assertTrue(tree.items().containsKey(path + "/secret"), next);
+            assertEquals(isGranted && !isOther, isGranted && tree.granted().contains(tree.stat(path).inode()), next);
         }
     }
 

@@ -4,6 +4,7 @@ import static io.nokv.load.follow.FollowedTree.MOUNT;
 import static io.nokv.load.follow.FollowedTree.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
@@ -34,13 +36,11 @@ import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.follow.FollowedFactsTest.Way;
 import io.nokv.load.tree.ScanRecord;
-import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +63,7 @@ class RecordedScansTest {
     /** An ACL that lets uid 1001 read. */
     private static final byte[] ACL = HexFormat.of()
             .parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
+    private static final int MAX_RECORDING_CALLS = 5;
 
     @TempDir
     private Path directory;
@@ -372,66 +372,42 @@ class RecordedScansTest {
     }
 
     @Test
-    void aFollowerStartsToRecordOnceTheUpgradeIsFinalized() throws IOException {
-        AtomicBoolean isFinalized = new AtomicBoolean();
-        open(FollowedTree.beforeFormat8(directory, isFinalized::get));
-        tree.shell("mkdir out");
-        tree.follow(Watching.NONE);
-        tree.grant("out");
-        tree.shell("mv out ..; mkdir out; touch out/new");
-        assertTrue(tree.obstacle(true).contains("revoke"));
-        assertEquals(0, tree.stat("out").facts().source());
-        isFinalized.set(true);
-        Await.until("a complete comparison", () -> tree.obstacle(true) == null);
-        assertEquals(Set.of("out", "out/new"), tree.items().keySet());
-        assertEquals(Set.of(), tree.granted());
-    }
-
-    @Test
-    void beforeFormat8ALabelledEntryStaysUntilItsNewNameFitsAndStoredBytesStay() throws IOException {
-        open(FollowedTree.beforeFormat8(directory, () -> false));
-        tree.shell("mkdir small; head -c 60000 /dev/zero > big");
-        tree.follow(Watching.INOTIFY);
-        tree.push(ROOT, "pushed");
-        tree.labelAll("big");
-        tree.namespace.setQuota(MOUNT, tree.stat("small").inode(), 50_000, 0);
-        tree.shell("mv big small");
-        assertTrue(tree.obstacle(true).contains("quota"));
-        assertEquals(Map.of("big", "big"), tree.labels());
-        tree.namespace.setQuota(MOUNT, tree.stat("small").inode(), 100_000, 0);
-        tree.catchUp(false);
-        assertEquals(Map.of("small/big", "big"), tree.labels());
-        assertEquals(Set.of("pushed", "small", "small/big"), tree.items().keySet());
+    void anImportChangesNothingInADatabaseThatCannotRecordIt() throws IOException {
+        open(new FollowedTree(directory));
+        tree.shell("touch f");
+        tree.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
+                (_, method, _) -> switch (method.getName()) {
+                    case "capabilities" -> tree.namespace.capabilities();
+                    case "storageFormat" -> new FormatStatus(7, 8);
+                    default -> throw new AssertionError(method);
+                });
+        NamespaceException error = assertThrows(NamespaceException.class, tree::runImport);
+        assertEquals(Reason.UNSUPPORTED, error.reason());
+        assertTrue(error.getMessage().contains("has format 7; run nokv upgrade"), error::getMessage);
     }
 
     /** Recording costs a constant number of calls, and one byte for each entry. */
     @Test
-    void aRecordedImportCostsNoMoreThanAnUnrecordedOne() throws IOException {
-        List<List<Long>> costs = new ArrayList<>();
-        for (boolean isRecorded : new boolean[]{false, true}) {
-            try (FollowedTree each = FollowedTree.beforeFormat8(directory, () -> isRecorded)) {
-                each.shell("test -d big || { mkdir -p big d{1..20}; touch big/{1..500} d{1..20}/{1..25}; }");
-                AtomicLong calls = new AtomicLong();
-                each.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(),
-                        new Class<?>[]{Namespace.class}, (_, method, arguments) -> {
-                            calls.incrementAndGet();
-                            try {
-                                return method.invoke(each.namespace, arguments);
-                            } catch (InvocationTargetException e) {
-                                throw e.getCause();
-                            }
-                        });
-                costs.add(List.of(each.runImport(false).transactions(), calls.getAndSet(0),
-                        each.runImport(false).transactions(), calls.getAndSet(0),
-                        factBytes(each.stat("big/1").facts())));
-            }
-        }
-        System.out.println(
-                "transactions and calls of a first and a repeated import, and bytes of facts, unrecorded and recorded: "
-                        + costs);
-        List<Long> allowed = List.of(0L, 4L, 0L, 4L, 1L);
-        IntStream.range(0, allowed.size())
-                .forEach(i -> assertTrue(costs.get(1).get(i) <= costs.get(0).get(i) + allowed.get(i), costs::toString));
+    void recordingAnImportCostsLittle() throws IOException {
+        open(new FollowedTree(directory));
+        tree.shell("mkdir -p big d{1..20}; touch big/{1..500} d{1..20}/{1..25}");
+        AtomicLong calls = new AtomicLong();
+        tree.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
+                (_, method, arguments) -> {
+                    calls.addAndGet(method.getName().equals("sources") ? 1 : 0);
+                    try {
+                        return method.invoke(tree.namespace, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        tree.runImport(false);
+        assertTrue(calls.get() <= MAX_RECORDING_CALLS, calls::toString);
+        calls.set(0);
+        assertEquals(0, tree.runImport(false).transactions());
+        assertTrue(calls.get() <= MAX_RECORDING_CALLS, calls::toString);
+        SourceFacts facts = tree.stat("big/1").facts();
+        assertEquals(factBytes(facts.inFormat7()) + 1, factBytes(facts));
     }
 
     private static long factBytes(SourceFacts facts) {

@@ -3,11 +3,13 @@ package io.nokv.load.follow;
 import static io.nokv.load.follow.FollowedTree.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.load.directory.Exclusion;
@@ -53,11 +55,6 @@ class SharedRulesTest {
     @AfterEach
     void close() {
         tree.close();
-    }
-
-    private void useFormat7() throws IOException {
-        tree.close();
-        tree = FollowedTree.beforeFormat8(directory, () -> false);
     }
 
     private void index(Way way, String script) {
@@ -157,16 +154,6 @@ class SharedRulesTest {
         tree.runImport();
         assertEquals(Set.of("new", "new/f", "new/pushed"), tree.items().keySet());
         assertEquals(granted, tree.stat("new").inode());
-    }
-
-    @Test
-    void beforeFormat8AnImportThatMayNotDeleteLeavesAMovedGrantAlone() throws IOException {
-        useFormat7();
-        index(Way.IMPORT, "mkdir current");
-        tree.grant("current");
-        tree.shell(ARCHIVE);
-        assertTrue(tree.runImport(false).warnings().toString().contains("pass --delete"));
-        assertFalse(tree.items().containsKey("current/secret"));
     }
 
     @Test
@@ -324,17 +311,12 @@ class SharedRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"IMPORT, root, false", "IMPORT, writer, false", "IMPORT, posix, false", "COMPARISON, root, false",
-            "COMPARISON, writer, false",
-            "IMPORT, posix, true", "COMPARISON, writer, true"})
-    void aGrantDoesNotPassToANewDirectoryOfTheSameOwner(Way way, String user, boolean isFinalized) throws IOException {
-        if (!isFinalized) {
-            useFormat7();
-        }
+    @CsvSource({"IMPORT, root", "IMPORT, writer", "IMPORT, posix", "COMPARISON, root", "COMPARISON, writer"})
+    void aGrantDoesNotPassToANewDirectoryOfTheSameOwner(Way way, String user) {
         // The importer with a uid must own the entries.
         assumeTrue(tree.run("mkdir current limited; chown -R 4711:4711 .") == 0, "needs root");
         tree.runImport();
-        long granted = tree.grant("current");
+        tree.grant("current");
         tree.namespace.setQuota(MOUNT, tree.stat("limited").inode(), 0, 100);
         var users = tree.database.namespace().users();
         for (String name : List.of("writer", "posix")) {
@@ -347,16 +329,54 @@ class SharedRulesTest {
         change(way, "mv limited ..; mkdir limited; touch limited/f; chown -R 4711:4711 limited");
 
         tree.shell("mv current ..; mkdir current; touch current/secret; chown -R 4711:4711 current");
-        if (isFinalized) {
-            change(way, "true");
-            assertEquals(Set.of(), tree.granted());
-            return;
-        }
-        String failure = way == Way.IMPORT ? tree.runImport().warnings().toString() : tree.obstacle(true);
-        assertFalse(tree.items().containsKey("current/secret"));
-        assertTrue(String.valueOf(failure).contains("revoke"), failure);
-        users.grant("ada", MOUNT, granted, null);
         change(way, "true");
+        assertEquals(Set.of(), tree.granted());
+    }
+
+    /** Lets a user import who may change only the directory {@code part}, and so cannot record the scan. */
+    private void importAsUserOfAPart() {
+        var users = tree.database.namespace().users();
+        if (users.isEmpty()) {
+            users.create("root", null, true);
+        }
+        users.create("writer", null, false);
+        users.grant("writer", MOUNT, FollowedTree.ROOT, Privilege.READ);
+        users.grant("writer", MOUNT, tree.stat("part").inode(), Privilege.WRITE);
+        tree.importer = new AccessControl(tree.database.namespace(), false).as("writer");
+    }
+
+    @Test
+    void anUnrecordedImportStopsAtAReplacedGrant() {
+        index(Way.IMPORT, "mkdir -p part/current");
+        long granted = tree.grant("part/current");
+        importAsUserOfAPart();
+        tree.shell("mv part/current ..; mkdir part/current; touch part/current/secret");
+        String warnings = tree.runImport().warnings().toString();
+        assertTrue(warnings.contains("revoke"), warnings);
+        assertFalse(tree.items().containsKey("part/current/secret"));
+        tree.database.namespace().users().grant("ada", MOUNT, granted, null);
+        change(Way.IMPORT, "true");
+    }
+
+    @Test
+    void anUnrecordedImportThatMayNotDeleteLeavesAMovedGrantAlone() {
+        index(Way.IMPORT, "mkdir -p part/current");
+        tree.grant("part/current");
+        importAsUserOfAPart();
+        tree.shell("cd part; " + ARCHIVE);
+        assertTrue(tree.runImport(false).warnings().toString().contains("pass --delete"));
+        assertFalse(tree.items().containsKey("part/current/secret"));
+    }
+
+    @Test
+    void anUnrecordedImportReplacesNoLabelledEntry() {
+        index(Way.IMPORT, "mkdir part; touch part/f");
+        tree.labelAll("part/f");
+        importAsUserOfAPart();
+        tree.shell("cd part; mv f g; mkdir f");
+        NamespaceException error = assertThrows(NamespaceException.class, tree::runImport);
+        assertTrue(error.getMessage().contains("requires write access to the whole target"), error::getMessage);
+        assertEquals(Map.of("part/f", "part/f"), tree.labels());
     }
 
     @ParameterizedTest

@@ -23,11 +23,9 @@ import io.nokv.fsmeta.api.SourceFacts.ScanState;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
-import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.SourceRecord;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.list.ListFiles;
@@ -40,13 +38,11 @@ import io.nokv.load.tree.LoadOptions;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -197,16 +193,7 @@ class StoredIdentitiesTest {
 
     /** An entry that keeps its version causes no row in the journal. */
     @Test
-    void aSourceOfFormat5WorksAndUpgradesWithoutChanges() throws IOException {
-        AtomicInteger active = new AtomicInteger(5);
-        tree.close();
-        tree = new FollowedTree(Files.createDirectory(directory.resolve("old")),
-                NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return format > active.get() ? "node 2 runs 0.5.0" : null;
-                    }
-                }));
+    void theFactsOfFormat5AreCompletedWithoutChanges() {
         tree.shell("mkdir a c; touch a/f{1..200} c/f; cp -al a b");
         tree.follow(Watching.NONE);
         tree.labelAll("a", "c/f");
@@ -214,10 +201,11 @@ class StoredIdentitiesTest {
         assertNull(tree.obstacle("c", true));
         assertTotalsEqual();
         tree.stop();
+        tree.items().values().stream().map(item -> item.entry().attributes()).forEach(stored -> tree.database
+                .apply(Mutation.SetAttr.refresh(MOUNT, stored.inode(), null, stored.facts().inFormat5())));
+        tree.database.apply(Mutation.SetAttr.refresh(MOUNT, ROOT, null, tree.stat("").facts().inFormat5()));
         assertEquals(0, mapRows());
-        assertNull(tree.state().scans());
         long version = tree.namespace.readVersion();
-        active.set(6);
         tree.shell("mv c/g c/h");
         tree.follow(Watching.NONE);
         assertEquals(Map.of("a", "a", "c/h", "c/f"), tree.labels());

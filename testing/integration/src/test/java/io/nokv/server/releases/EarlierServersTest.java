@@ -18,6 +18,7 @@ import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,6 +26,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,24 +43,53 @@ final class EarlierServersTest {
 
     @Test
     void theCommandsWorkWithThePreviousRelease() throws Exception {
-        try (ReleasedServer server = new ReleasedServer(Release.of("0.7.0"), directory)) {
+        try (ReleasedServer server = new ReleasedServer(Release.of("0.8.0"), directory)) {
+            runCurrent(prepareSession(server.endpoints(), "0\\.[1-8]\\.0"));
+        }
+    }
+
+    @Test
+    void onlyTheScansNeedALaterServerThanRelease7() throws Exception {
+        Release release = Release.of("0.7.0");
+        try (ReleasedServer server = new ReleasedServer(release, directory)) {
             Endpoints at = server.endpoints();
-            Files.writeString(Files.createDirectories(directory.resolve("source/sub")).resolve("a.txt"), "hello");
-            CapturedRun.of("backup", directory.resolve("backups").toString(), "--addr", at.grpc()).expect(0);
-            List<String> lines = Release.lines(Release.RECORDS.resolve("command-session.txt")).stream()
-                    .filter(line -> line.matches("0\\.[1-7]\\.0 .*"))
-                    .map(line -> line.replace("GRPC", at.grpc()).replace("HTTP", at.http())
-                            .replace("DIRECTORY", directory.toString())
-                            .replace("URL", "jdbc:nokv://" + at.jdbc() + "/data"))
-                    .toList();
-            assertEquals(lines,
-                    Release.output(
-                            ClassArchive.nokv().withMain(ReleasedCommands.class).command(lines)
-                                    .directory(directory.toFile())));
+            List<String> session = prepareSession(at, "0\\.[1-7]\\.0");
+            String error = CapturedRun
+                    .of("import", directory.resolve("source").toString(), "--mount", "rejected", "--addr", at.grpc())
+                    .expect(1).err();
+            assertTrue(error.contains("requires a server of release 0.8.0"), error);
+            assertFalse(CapturedRun.of("mount", "list", "--addr", at.grpc()).expect(0).out().contains("rejected"));
+
+            int first = 0;
+            for (int i = 0; i < session.size(); i++) {
+                if (session.get(i).matches("\\S+ \\| (import|load) .*")) {
+                    runCurrent(session.subList(first, i));
+                    ReleasedCommandsTest.run(release, directory, List.of(session.get(i)));
+                    first = i + 1;
+                }
+            }
+            runCurrent(session.subList(first, session.size()));
             assertFalse(CapturedRun.of("status", "--addr", at.grpc()).expect(0).out().contains("upgrade:"));
             assertCapabilities(at, Capability.SESSION_DIRECTORIES);
             assertSetsApplicationName(at);
         }
+    }
+
+    /** Creates the files of the recorded session of commands, and returns its lines for the matching releases. */
+    private List<String> prepareSession(Endpoints at, String releases) throws IOException {
+        Files.writeString(Files.createDirectories(directory.resolve("source/sub")).resolve("a.txt"), "hello");
+        CapturedRun.of("backup", directory.resolve("backups").toString(), "--addr", at.grpc()).expect(0);
+        return Release.lines(Release.RECORDS.resolve("command-session.txt")).stream()
+                .filter(line -> line.matches(releases + " .*"))
+                .map(line -> line.replace("GRPC", at.grpc()).replace("HTTP", at.http())
+                        .replace("DIRECTORY", directory.toString())
+                        .replace("URL", "jdbc:nokv://" + at.jdbc() + "/data"))
+                .toList();
+    }
+
+    private void runCurrent(List<String> lines) throws IOException, InterruptedException {
+        assertEquals(lines, Release.output(
+                ClassArchive.nokv().withMain(ReleasedCommands.class).command(lines).directory(directory.toFile())));
     }
 
     private static void assertSetsApplicationName(Endpoints server) throws SQLException {
@@ -76,17 +107,18 @@ final class EarlierServersTest {
 
     @Test
     void anImportOfEitherReleaseMirrorsATreeOnTheOtherServer() throws Exception {
-        Release release = Release.of("0.7.0");
+        Release release = Release.of("0.8.0");
         Path source = Files.createDirectory(directory.resolve("source"));
         Files.writeString(Files.createDirectory(source.resolve("sub")).resolve("stays"), "a");
         try (ReleasedServer earlier = new ReleasedServer(release, directory);
                 LocalServer current = LocalServer.start(directory.resolve("current"))) {
-            for (String address : List.of(earlier.endpoints().grpc(), current.grpcAddress())) {
-                String[] command = {"import", source.toString(), "--delete", "--addr", address};
+            for (Map.Entry<Release, String> pair : List.of(Map.entry(release, earlier.endpoints().grpc()),
+                    Map.entry(release, current.grpcAddress()), Map.entry(Release.of("0.7.0"), current.grpcAddress()))) {
+                String[] command = {"import", source.toString(), "--delete", "--addr", pair.getValue()};
                 Path first = Files.writeString(source.resolve("first"), "b");
                 CapturedRun.of(command).expect(0);
                 Path second = Files.move(first, source.resolve("sub/second"));
-                String summary = Release.output(release.command(List.of(command))).toString();
+                String summary = Release.output(pair.getKey().command(List.of(command))).toString();
                 assertTrue(summary.contains("1 created") && summary.contains("1 deleted"), summary);
                 Files.delete(second);
                 summary = CapturedRun.of(command).expect(0).out();
