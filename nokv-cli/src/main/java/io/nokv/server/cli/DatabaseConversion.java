@@ -103,15 +103,10 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
         if (section.defaults().equals(withStorage)) {
             return steps;
         }
-        if (namespace.storageFormat().active() >= section.defaults().feature().format()) {
-            steps.add(new Step("New mounts get serveBlobs = " + section.serveBlobs() + ", posixDefaults = "
-                    + section.posixDefaults() + " and rootOwner = " + section.rootOwner()
-                    + ". Existing mounts keep their options and owners.",
-                    () -> namespace.setMountDefaults(section.defaults())));
-        } else {
-            terminal.out().println(
-                    "To give new mounts the options of a project, run nokv upgrade and then nokv init --convert.");
-        }
+        steps.add(new Step("New mounts get serveBlobs = " + section.serveBlobs() + ", posixDefaults = "
+                + section.posixDefaults() + " and rootOwner = " + section.rootOwner()
+                + ". Existing mounts keep their options and owners.",
+                () -> namespace.setMountDefaults(section.defaults())));
         return steps;
     }
 }

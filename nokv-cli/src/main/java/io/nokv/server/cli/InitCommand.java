@@ -1,7 +1,6 @@
 package io.nokv.server.cli;
 
 import io.nokv.base.error.WarningCode;
-import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
@@ -176,12 +175,7 @@ final class InitCommand implements Callable<Integer> {
         if (!isNew) {
             new DatabaseConversion(terminal, data, config).run(convert, Project.isMarked(project.directory()));
         }
-        boolean isUpgradePending = DataDirectory.holdsDatabase(data)
-                && DataDirectory.formatOf(data) < StorageFormat.NEWEST;
-        if (ProjectFiles.configure(project, storage, isUpgradePending) && isUpgradePending) {
-            terminal.out().println("Backups do not include the blobs. To include them, run nokv upgrade, and set"
-                    + " \"backup.blobs\" to true in " + ConfigFile.DEFAULT_NAME + ".");
-        }
+        ProjectFiles.configure(project, storage);
         if (isNew) {
             terminal.err().println("nokv: " + ConfigArguments.creationNotice(data, true));
             Database.open(data, DatabaseOptions.of(config)).close();

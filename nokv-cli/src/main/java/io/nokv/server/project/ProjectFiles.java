@@ -24,26 +24,18 @@ public final class ProjectFiles {
         create(project.directory().resolve(Project.FILE), project.text());
     }
 
-    /**
-     * Writes the configuration, unless there is one. Returns whether it was written.
-     *
-     * @param isUpgradePending whether the previous release can still open the database; it rejects a configuration with later fields
-     */
-    public static boolean configure(Project project, NewMountsSection storage, boolean isUpgradePending)
-            throws IOException {
+    /** Writes the configuration, unless there is one. */
+    public static void configure(Project project, NewMountsSection storage) throws IOException {
         if (ConfigFile.path(null, project.directory()) != null) {
-            return false;
+            return;
         }
         ObjectNode config = JsonNodeFactory.instance.objectNode();
-        if (!isUpgradePending) {
-            config.putObject("backup").put("blobs", true);
-        }
+        config.putObject("backup").put("blobs", true);
         config.putObject("postgres").put("mode", true);
         config.putObject("newMounts").put("inlineBytes", storage.inlineBytes()).put("blobStores", storage.blobStores())
                 .put("endpoint", storage.endpoint()).put("region", storage.region())
                 .removeIf(value -> value.asText().isEmpty());
         create(project.directory().resolve(ConfigFile.DEFAULT_NAME), config.toPrettyString() + "\n");
-        return true;
     }
 
     /** Adds the data directory, its blobs and the local state of folders to {@code .gitignore}. Returns whether that was necessary. */

@@ -68,7 +68,7 @@ public record PartialRestore(BackupMount source, RestoreTarget target, String in
     }
 
     private List<StoredTable> typesOf(StoredTable table, TableReader reader) {
-        return !DefinitionCodec.needsFormat6(table.definition())
+        return !DefinitionCodec.hasSections(table.definition())
                 ? List.of()
                 : TypeUses.of(DefinitionCodec.decode(source.name(), table)).stream().map(reader::find)
                         .filter(Objects::nonNull).toList();

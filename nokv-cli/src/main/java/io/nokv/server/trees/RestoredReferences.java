@@ -39,7 +39,7 @@ final class RestoredReferences {
     }
 
     private static References references(StoredTable table) {
-        return DefinitionCodec.needsFormat6(table.definition())
+        return DefinitionCodec.hasSections(table.definition())
                 ? DefinitionCodec.decode("", table).references()
                 : References.NONE;
     }

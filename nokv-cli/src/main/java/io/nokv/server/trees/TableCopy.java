@@ -34,8 +34,6 @@ final class TableCopy {
     private final boolean isOfMount;
     private final List<StoredTable> tables;
     private final TableRestore.Finish finish;
-    /** Whether the target supports {@link MountRestore}. Release 0.5.0 takes tables only into a mount that has never had any. */
-    private boolean reservesIds = true;
 
     /** @param isOfMount whether the mount's limit and the users who may create tables are copied too */
     TableCopy(BackupMount source, TableReader from, RestoreTarget target, List<StoredTable> tables,
@@ -68,16 +66,8 @@ final class TableCopy {
                         .names());
             }
         } catch (NamespaceException e) {
-            reservesIds = e.reason() != Reason.UNSUPPORTED;
-            if (reservesIds && e.reason() != Reason.MOUNT_NOT_FOUND) {
+            if (e.reason() != Reason.MOUNT_NOT_FOUND) {
                 throw e;
-            }
-        }
-        for (StoredTable table : tables) {
-            if (!reservesIds && DefinitionCodec.needsFormat6(table.definition())) {
-                throw new NamespaceException(Reason.UNSUPPORTED,
-                        "nothing was restored, because the definition of table " + table.name()
-                                + " requires release 0.6.0 or later on every node");
             }
         }
         if (tables.removeIf(table -> copied.contains(table.name()))) {
@@ -92,10 +82,7 @@ final class TableCopy {
             return 0;
         }
         long count = tables.stream().mapToLong(table -> 2L + table.spaces().size() + table.sequences().size()).sum();
-        long first = reservesIds ? target.send(new MountRestore.ReserveTableIds(count)) : 1;
-        if (!reservesIds) {
-            target.send(new TableRestore.Begin(first + count));
-        }
+        long first = target.send(new MountRestore.ReserveTableIds(count));
         Iterator<Long> ids = LongStream.range(first, first + count).iterator();
         try {
             tables.forEach(table -> copy(table, ids, withGrants));
@@ -110,7 +97,7 @@ final class TableCopy {
     /** Deletes the entries of an incomplete table, unless another restore has taken over. */
     private void abandon(NamespaceException failure) {
         try {
-            if (reservesIds && failure.reason() != Reason.INVALID_ARGUMENT) {
+            if (failure.reason() != Reason.INVALID_ARGUMENT) {
                 target.send(NO_SETTINGS);
             }
         } catch (NamespaceException e) {
@@ -136,7 +123,7 @@ final class TableCopy {
         Map<String, Integer> grants = new TreeMap<>();
         // An old snapshot must not undo a revocation that the backup has.
         StoredTable latest = from.latest(table);
-        boolean isType = DefinitionCodec.needsFormat6(table.definition())
+        boolean isType = DefinitionCodec.hasSections(table.definition())
                 && DefinitionCodec.decode(source.name(), table).kind() == TableDefinition.Kind.TYPE;
         if (latest == null) {
             latest = withGrants ? table : copy;

@@ -68,31 +68,13 @@ final class MountOptionsTest {
     }
 
     @Test
-    void format7NeedsAnUpgrade() throws IOException {
+    void aMountOfFormat7GetsThemOnlyOnRequest() throws IOException {
         UserShell project = home.cd("p");
         DataDirectoryRecipe.unpack("nokv-7", project.cd("nokv-data").directory());
-        project.fails(1, "nokv upgrade", "mount set-storage default --serve-blobs");
-        assertTrue(project.ok("init --convert").out().contains("nokv upgrade"));
-        project.ok("upgrade");
-        assertEquals(List.of(), options(project, "default"));
-        project.ok("mount set-storage default --serve-blobs");
-    }
-
-    /** Release 0.7.0 rejects a configuration with a field that it does not know. */
-    @Test
-    void aConversionBeforeTheUpgradeWritesOnlyFieldsOfThePreviousRelease() throws IOException {
-        UserShell project = home.cd("p");
-        DataDirectoryRecipe.unpack("nokv-7", project.cd("nokv-data").directory());
-        String output = project.ok("init --convert").out();
-        assertEquals("""
-                {"postgres":{"mode":true},"newMounts":{"inlineBytes":4096,"blobStores":"local"}}""",
-                Files.readString(project.file("nokv.json")).replaceAll("\\s", ""));
-        assertTrue(output.contains("set \"backup.blobs\""), output);
-
-        project.ok("upgrade");
-        Files.delete(project.file("nokv.json"));
         project.ok("init --convert");
         assertTrue(Files.readString(project.file("nokv.json")).contains("\"blobs\" : true"));
+        assertEquals(List.of(), options(project, "default"));
+        project.ok("mount set-storage default --serve-blobs");
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * answer  = u8:0 body | u8:1 text:code text:message [u8:1]
  * </pre>
  *
- * <p>The optional last byte marks a {@link RegionUnavailable}. Nodes of release 0.3.0 neither write nor read it.
+ * <p>The optional last byte marks a {@link RegionUnavailable}.
  */
 public final class Rpc {
     private static final System.Logger LOG = System.getLogger(Rpc.class.getName());

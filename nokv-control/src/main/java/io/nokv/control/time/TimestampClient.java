@@ -113,7 +113,7 @@ public final class TimestampClient {
         return now(false, patience);
     }
 
-    /** Works like {@link #now(Patience)}. With {@code wantsPosition}, which needs format 8, it also requests the {@link RootPositions position}. */
+    /** Works like {@link #now(Patience)}. With {@code wantsPosition}, it also requests the {@link RootPositions position}. */
     public Timestamp now(boolean wantsPosition, Patience patience) {
         Timestamp version = localVersion();
         return version != null ? version : await(List.of(), true, wantsPosition, patience).version;
@@ -301,8 +301,7 @@ public final class TimestampClient {
             if (answer.spare().last() > lastSpare) {
                 lastSpare = answer.spare().last();
                 nextSpare = lastSpare - answer.spare().count() + 1;
-                // A root of an earlier release issues the start timestamps before those of the commits.
-                delivered = lastSpare == answer.through().value() ? new Timestamp(nextSpare - 1) : answer.through();
+                delivered = new Timestamp(nextSpare - 1);
                 deliveredNanos = requestedNanos;
             }
         } finally {

@@ -19,7 +19,7 @@ final class TimestampMessages {
      * @param spare how many start timestamps the node would like
      * @param plain how many timestamps the commits take that announce nothing
      * @param announcing the other commits, which the root checks itself
-     * @param wantsPosition whether the node would read its own replica of the root; needs format 8
+     * @param wantsPosition whether the node would read its own replica of the root
      */
     record Request(Timestamp known, boolean present, int spare, int plain, List<Stamp.Request> announcing,
             boolean wantsPosition) {}

@@ -15,11 +15,11 @@ import java.util.TreeMap;
  */
 public record Topics(List<Long> announced, Map<Long, Timestamp> required) {
     public static final Topics NONE = new Topics(List.of(), Map.of());
-    /** A required topic that stands for all topics. A node before format 5 would take it for one that never changes. */
+    /** A required topic that stands for all topics. */
     public static final long ANY = Long.MIN_VALUE;
     /**
      * A required topic that changes with every commit which requires or announces a topic, and in a cluster with every commit. Only a commit that announces
-     * a topic may require it, because the others are validated without the timestamp service. Needs format 7.
+     * a topic may require it, because the others are validated without the timestamp service.
      */
     public static final long COMMITS = Long.MIN_VALUE + 1;
 

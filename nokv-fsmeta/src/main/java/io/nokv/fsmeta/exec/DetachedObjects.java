@@ -42,7 +42,7 @@ record DetachedObjects(TxnRunner runner, Attempts attempts, Users users, Quotas 
             }
         });
         for (OwnedKind kind : List.of(OwnedKind.QUOTA, OwnedKind.SOURCE)) {
-            new RecordedPaths(runner, reads, kind).ended()
+            new RecordedPaths(reads, kind).ended()
                     .forEach((directory, record) -> detached.put(new Id(kind, directory, ""), record.details()));
         }
         return detached.entrySet().stream().map(one -> describe(reads, one.getKey(), one.getValue(), stored.keySet()))
@@ -83,7 +83,7 @@ record DetachedObjects(TxnRunner runner, Attempts attempts, Users users, Quotas 
     }
 
     private DetachedObject describe(NamespaceReads reads, Id id, String details, Set<Id> stored) {
-        List<String> paths = new RecordedPaths(runner, reads, id.kind).paths(id.directory, id.name);
+        List<String> paths = new RecordedPaths(reads, id.kind).paths(id.directory, id.name);
         for (String path : paths) {
             long now = RecordedPaths.directoryAt(reads, path);
             if (now != 0 && !stored.contains(new Id(id.kind, now, id.name))) {

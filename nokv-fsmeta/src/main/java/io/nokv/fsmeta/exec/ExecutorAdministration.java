@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.ColumnIndexes;
@@ -63,7 +62,6 @@ interface ExecutorAdministration extends ExecutorCalls {
     @Override
     default void enablePostgresMode() {
         gate().change(() -> {
-            parts().runner.require(FormatFeature.POSTGRES_MODE);
             return parts().attempts.run(txn -> {
                 txn.put(Keys.postgresMode(), MarkerRecord.encode(RowKind.POSTGRES_MODE));
                 return true;

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
@@ -178,7 +177,6 @@ final class ExecutorContents implements Contents {
     @Override
     public BlobOwnership shareBlobs(String mount, String owner) {
         return changing.pass(() -> {
-            parts.runner.require(FormatFeature.SHARED_BLOBS);
             return parts.attempts.run(txn -> BlobOwners.share(txn, parts.mounts.reads(txn, mount), owner)).value();
         });
     }
@@ -194,7 +192,6 @@ final class ExecutorContents implements Contents {
             return reading.pass(() -> BlobMoves.of(parts.mounts.reads(parts.runner.latest(), mount)));
         }
         return changing.pass(() -> {
-            parts.runner.require(FormatFeature.BLOB_MOVES);
             return parts.attempts
                     .run(txn -> BlobMoves.advance(txn, parts.mounts.reads(txn, mount), phase, sequence, target))
                     .value();

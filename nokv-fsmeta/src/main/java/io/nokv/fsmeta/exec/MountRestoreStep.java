@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -35,7 +34,6 @@ final class MountRestoreStep {
     }
 
     MountRestore.Result run(MountRestore step) {
-        parts.runner.require(FormatFeature.MOUNT_RESTORES);
         TableRestores tables = new TableRestores(parts.runner, parts.attempts, parts.mounts, parts.users);
         KeptNumbers numbers = new KeptNumbers(parts.attempts, parts.mounts, parts.numbers, parts.policies.numbering(),
                 parts.ports.entropy());
@@ -67,7 +65,7 @@ final class MountRestoreStep {
         }
         return (parts.migration.read(latest).usesRe2() ? MountRestore.Describe.RE2 : 0)
                 | (latest.get(Keys.postgresMode()) == null ? 0 : MountRestore.Describe.POSTGRES_MODE)
-                | (parts.runner.isActive(FormatFeature.BOUND_VIEWS) ? MountRestore.Describe.BOUND_VIEWS : 0);
+                | MountRestore.Describe.BOUND_VIEWS;
     }
 
     private void add(MountRestore.AddView view) {

@@ -21,7 +21,7 @@ public final class PassedCalls implements AutoCloseable {
 
     private PassedCalls(ForwardedOperations operations, LongSupplier readVersion, GrpcServerOptions options,
             ServerMemory memory) {
-        // Nodes of earlier releases declare no limit, and receive as much as the Java client.
+        // Nodes receive as much as the Java client.
         GrpcServerOptions forNodes = options.toBuilder().maxResponseBytes(GrpcServerOptions.MAX_RESPONSE_BYTES).build();
         threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes(), memory.requests()));
         RpcMetrics metrics = new RpcMetrics(new SystemClock());

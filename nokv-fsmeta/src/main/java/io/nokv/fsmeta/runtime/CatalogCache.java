@@ -26,7 +26,7 @@ final class CatalogCache {
     /** Returns the row that {@code stored} has for a definition in a mount, or null. The caller owns the result. */
     View.@Nullable Versioned read(View stored, long mount, byte[] key) {
         long version = stored.version();
-        if (!kv.hasMarksOfShortStatements(version)) {
+        if (!kv.hasCompleteMarks(version)) {
             return stored.getVersioned(key);
         }
         kv.requireOpen();

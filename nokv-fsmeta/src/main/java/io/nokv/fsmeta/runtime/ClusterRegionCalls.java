@@ -118,11 +118,6 @@ record ClusterRegionCalls(ClusterKv kv, LeaderCalls calls) implements RegionCall
     }
 
     @Override
-    public boolean supportsShortStatements() {
-        return kv.supportsShortStatements();
-    }
-
-    @Override
     public List<LastChange> lastChanges(List<byte[]> keys, long atLeast) {
         return calls.lastChanges(keys, new Timestamp(atLeast)).stream()
                 .map(change -> new LastChange(change.version().value(), change.exists())).toList();

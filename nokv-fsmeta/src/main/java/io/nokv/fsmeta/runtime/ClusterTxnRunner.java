@@ -2,7 +2,6 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.control.regions.Boundary;
 import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
@@ -107,7 +106,7 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
 
     @Override
     public @Nullable RowErasure rowErasure() {
-        return readOnly || !isActive(FormatFeature.ROW_ERASURE) ? null : new KvRowErasure(kv.versions(), kv::erase);
+        return readOnly ? null : new KvRowErasure(kv.versions(), kv::erase);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
@@ -113,7 +112,6 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
 
     @Override
     public List<byte[]> sampleKeys(Span span, int count) {
-        require(FormatFeature.TABLE_RANGES);
         return kv.sampleKeys(span.from(), span.to(), count);
     }
 

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/** The means to run work at the leaders of a cluster's regions. Nodes of release 0.3.0 do not support these calls. Thread-safe. */
+/** The means to run work at the leaders of a cluster's regions. Thread-safe. */
 public interface RegionCalls {
     /** One leadership of a region by this node. It is equal only to itself. */
     interface Region {
@@ -70,9 +70,6 @@ public interface RegionCalls {
          */
         void around(Region region, byte[] request, LongSupplier commit);
     }
-
-    /** Returns whether every node is known to serve {@link #lastChanges}, relays and batches of locks. Does not wait. */
-    boolean supportsShortStatements();
 
     /** Returns the last change of each key, as of a version that includes {@code atLeast} and every commit that was acknowledged before the call. */
     List<LastChange> lastChanges(List<byte[]> keys, long atLeast);

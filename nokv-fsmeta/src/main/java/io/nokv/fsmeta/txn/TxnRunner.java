@@ -137,7 +137,7 @@ public interface TxnRunner extends FormatGate, AutoCloseable {
 
     /**
      * Returns a topic that changes with every commit which changes the namespace, if the store orders all commits in one place. Only a transaction that
-     * announces a topic may require it. Needs format 7.
+     * announces a topic may require it.
      */
     default OptionalLong topicOfAllChanges() {
         return OptionalLong.empty();

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -9,6 +10,7 @@ import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.CommitOutcome;
@@ -19,26 +21,20 @@ import io.nokv.fsmeta.txn.ReferenceTxnRunner;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The list of anchors while a cluster activates the format that moves it to the root region. */
+/** The list of anchors, which format 3 stored in group 0. */
 class AnchorsTest {
     private static final long MOUNT = 1;
 
     @AutoClose
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
-    private @Nullable String pendingUpgrade = "node 2 runs 0.3.0";
 
     /** Returns a store in which every key starts a region. */
     private TxnRunner store(Ports ports) {
         return new ForwardingTxnRunner(new ReferenceTxnRunner(ports)) {
-            @Override
-            public @Nullable String pendingUpgrade(int format) {
-                return pendingUpgrade;
-            }
-
             @Override
             public Leadership leadership() {
                 return new Leadership() {
@@ -70,17 +66,20 @@ class AnchorsTest {
     }
 
     @Test
-    void aWriterThatCachedTheOldListConflictsWithTheRemovalOfItsAnchor() {
+    void aWriterListsAnOldAnchorInTheRootAndConflictsWithItsRemoval() {
         TxnRunner runner = store(new Ports(new ManualClock(), new SeededEntropy(1), scheduler, null));
         Anchors anchors = new Anchors(runner);
-        // The first write lists the anchor in group 0, and the second caches that row.
+        try (Txn old = runner.begin()) {
+            old.put(Keys.anchor(MOUNT, 7), MarkerRecord.encode(RowKind.ANCHOR));
+            commit(old);
+        }
+        assertEquals(List.of(Keys.MOUNT_GROUP, 7L), Anchors.all(runner.latest(), MOUNT));
+        // The first write lists the anchor in the root region, and the second caches that row.
         commit(prepareWrite(runner, anchors, 7));
         commit(prepareWrite(runner, anchors, 7));
-        pendingUpgrade = null;
-        commit(prepareWrite(runner, anchors, 9));
 
         try (Txn writer = prepareWrite(runner, anchors, 7); Txn cleaner = runner.begin()) {
-            cleaner.put(Keys.anchor(MOUNT, 7), NumberRecord.encode(RowKind.ANCHOR, 0));
+            cleaner.put(Keys.rootAnchor(MOUNT, 7), NumberRecord.encode(RowKind.ANCHOR, 0));
             Topic.ANCHORS.announce(cleaner, MOUNT);
             commit(cleaner);
             assertFalse(writer.commit() instanceof CommitOutcome.Committed);

@@ -3,8 +3,10 @@ package io.nokv.fsmeta.exec;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
@@ -15,6 +17,11 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.record.ContentKeys;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.ValueHeader;
+import io.nokv.fsmeta.record.blob.BlobHoldersRecord;
+import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -41,15 +48,9 @@ class BlobCollectionCostTest {
     private static final class CountingStore extends ForwardingTxnRunner {
         final AtomicLong rowsRead = new AtomicLong();
         final AtomicLong bytesWritten = new AtomicLong();
-        volatile int format = Integer.MAX_VALUE;
 
         CountingStore(Ports ports) {
             super(TestStore.KV.open(ports));
-        }
-
-        @Override
-        public String pendingUpgrade(int wanted) {
-            return wanted <= format ? null : "a node runs an earlier release";
         }
 
         @Override
@@ -81,12 +82,13 @@ class BlobCollectionCostTest {
         final NamespaceUnderTest fs = NamespaceUnderTest.open(CountingStore::new);
         final CountingStore store = (CountingStore) fs.runner;
         final List<SnapshotInfo> snapshots = new ArrayList<>();
+        final List<BlobId> uploaded = new ArrayList<>();
 
-        Scenario(int snapshotsOfEach, int format) {
-            store.format = format;
+        Scenario(int snapshotsOfEach) {
             List<Long> directories = Stream.of("a", "b", "c").map(name -> fs.mkdir(ROOT, name)).toList();
             for (long directory : directories) {
                 List<BlobId> blobs = fs.namespace().contents().beginUploads(MOUNT, 0, FILES, 0).blobs();
+                uploaded.addAll(blobs);
                 for (int i = 0; i < FILES; i++) {
                     fs.apply(new Mutation.WriteContent(MOUNT, fs.file(directory, "f" + i), new ContentChange.Replace(
                             Content.ofExtents(10, List.of(new Extent(0, 10, blobs.get(i), 0))))));
@@ -102,6 +104,34 @@ class BlobCollectionCostTest {
             store.bytesWritten.set(0);
             fs.clock.passMillis(KvOptions.defaults().retentionMillis() + 1);
             assertEquals(FILES, collect());
+        }
+
+        /** Rewrites the holders of each blob as format 5 stored them, with one entry for each snapshot. */
+        void storeListsOfFormat5() {
+            try (Txn txn = fs.runner.begin()) {
+                for (BlobId blob : uploaded) {
+                    byte[] key = ContentKeys.blobHolders(1, blob);
+                    byte[] row = txn.get(key);
+                    if (row != null) {
+                        txn.put(key, asList(BlobHoldersRecord.decode(row)));
+                    }
+                }
+                assertInstanceOf(CommitOutcome.Committed.class, txn.commit());
+            }
+        }
+
+        private byte[] asList(BlobHoldersRecord holders) {
+            List<Long> versions = snapshots.stream()
+                    .filter(one -> holders.trees().stream().anyMatch(range -> range.root() == one.rootInode()))
+                    .map(SnapshotInfo::readVersion).toList();
+            ByteWriter out = ValueHeader.write(RowKind.BLOB).varint(holders.size()).varint(holders.waitsFor())
+                    .varint(versions.size());
+            long last = 0;
+            for (long version : versions) {
+                out.varint(version - last);
+                last = version;
+            }
+            return out.toBytes();
         }
 
         /** Returns the number of released blobs. */
@@ -138,7 +168,7 @@ class BlobCollectionCostTest {
 
     @Test
     void manySnapshotsCostAtMostThreeTimesAsMuchAsOne() {
-        try (Scenario one = new Scenario(1, 6); Scenario many = new Scenario(Tier.size(100, 500), 6)) {
+        try (Scenario one = new Scenario(1); Scenario many = new Scenario(Tier.size(100, 500))) {
             assertEquals(FILES, one.retire(1));
             assertEquals(0, many.retire(1));
             String costs = "rows read: " + one.store.rowsRead + " and " + many.store.rowsRead + "; bytes written: "
@@ -152,11 +182,9 @@ class BlobCollectionCostTest {
 
     @Test
     void theListsOfFormat5BecomeRanges() {
-        try (Scenario old = new Scenario(200, 5)) {
-            old.store.bytesWritten.set(0);
-            assertEquals(0, old.retire(1));
+        try (Scenario old = new Scenario(200)) {
+            old.storeListsOfFormat5();
             assertTrue(old.store.bytesWritten.getAndSet(0) > 200L * FILES, "format 5 lists each snapshot");
-            old.store.format = 6;
             old.fs.reopen();
             assertEquals(0, old.retire(1));
             assertTrue(old.store.bytesWritten.get() < 200L * FILES, old.store.bytesWritten::toString);

@@ -5,19 +5,14 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ChangeClaim;
-import io.nokv.fsmeta.api.ChangeFailure;
 import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalConsumer;
-import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.Journals;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,32 +94,6 @@ class ConsumerSelectionTest {
         fs.clock.passMillis(51_000);
         fs.resize(log, 1);
         assertEquals(List.of("CREATE /log"), work("c"));
-    }
-
-    @Test
-    void nothingNewIsStoredBeforeAllNodesAreUpgraded() {
-        try (NamespaceUnderTest mixed = NamespaceUnderTest
-                .open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return format == 5 ? "node 2 runs 0.4.0" : null;
-                    }
-                })) {
-            Journals old = mixed.namespace().journals();
-            old.set(MOUNT, 0, 0);
-            old.createConsumer(MOUNT, "c", ROOT, 0, false);
-            CallContext.current().withOnBehalfOf("ada").call(() -> mixed.file(ROOT, "f", 5));
-            JournalEntry change = old.claim(MOUNT, "c", ChangeClaim.of(1)).changes().getFirst();
-            assertEquals(Arrays.asList("", null), Arrays.asList(change.principal(), change.sizeDelta()));
-            ConsumerOptions options = new ConsumerOptions(1, 0, 0);
-            for (Runnable call : List.<Runnable>of(() -> old.alterConsumer(MOUNT, "c", options),
-                    () -> old.createConsumer(MOUNT, "d", ROOT, 0, false, "", options),
-                    () -> old.createConsumer(MOUNT, "d", ROOT, 0, false, "/a", ConsumerOptions.NONE),
-                    () -> old.fail(MOUNT, "c",
-                            new ChangeFailure(List.of(change.id()), "", "no", ChangeFailure.Effect.SET_ASIDE)))) {
-                assertEquals(Reason.UNSUPPORTED, refusal(call));
-            }
-        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.BlobId;
@@ -23,7 +22,6 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
@@ -31,7 +29,6 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.testing.Tier;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -136,22 +133,6 @@ class FileContentTest {
         namespace.purgeMount("other");
         assertEquals(storage, namespace.mount("other").storage());
         assertEquals(MountStorage.NONE, namespace.mount(MOUNT).storage());
-    }
-
-    @Test
-    void aMountGetsNoStorageWhileANodeRunsTheLastRelease() {
-        try (NamespaceUnderTest mixed = NamespaceUnderTest
-                .open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return "node 2 runs release 0.3.0";
-                    }
-                })) {
-            assertTrue(assertThrows(NamespaceException.class,
-                    () -> mixed.namespace().contents().setStorage(MOUNT, MountStorage.NONE.withBlobStore("/blobs")))
-                    .toString().contains("node 2"));
-            assertEquals(MountStorage.NONE, mixed.namespace().mount(MOUNT).storage());
-        }
     }
 
     @Test

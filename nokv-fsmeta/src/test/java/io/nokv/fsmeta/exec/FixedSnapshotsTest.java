@@ -250,22 +250,6 @@ class FixedSnapshotsTest {
     }
 
     @Test
-    void aClusterThatIsBeingUpgradedHasNoFixedSnapshots() {
-        try (NamespaceUnderTest old = NamespaceUnderTest
-                .open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return format < 5 ? null : "node 2 runs an earlier release";
-                    }
-                })) {
-            assertEquals(Reason.UNSUPPORTED,
-                    refusal(() -> old.namespace().createFixedSnapshot(MOUNT, ROOT, "v1", "", "", false)));
-            assertEquals(old.namespace().snapshotSubtree(MOUNT, ROOT, "v1").readVersion(),
-                    resolve(old.namespace(), "v1", "/f"));
-        }
-    }
-
-    @Test
     @Tag(Tier.SYSTEM)
     void theJavaClientResolvesLabelsItselfForAnEarlierServer() {
         long v1 = plain(train, "v1");

@@ -20,12 +20,10 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
 import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -116,26 +114,6 @@ class SnapshotRetentionTest {
         store.collect(fs);
         assertEquals(1, size(file, taken.readVersion()));
         assertEquals(Reason.VERSION_TOO_OLD, refusal(() -> size(file, between)));
-    }
-
-    @Test
-    void nothingChangesUntilEveryNodeIsUpgraded() {
-        AtomicReference<String> pending = new AtomicReference<>("node 2 runs an earlier release");
-        try (NamespaceUnderTest mixed = NamespaceUnderTest
-                .open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return pending.get();
-                    }
-                })) {
-            SnapshotInfo taken = mixed.namespace().snapshotSubtree(MOUNT, ROOT, "");
-            SnapshotRetention retention = mixed.namespace().retention();
-            assertTrue(taken.keepsHistory());
-            assertEquals(Reason.UNSUPPORTED, refusal(() -> retention.narrow(MOUNT, ROOT, taken.readVersion())));
-            assertEquals(Reason.UNSUPPORTED, refusal(() -> retention.setKeepsHistory(false)));
-            pending.set(null);
-            assertFalse(retention.narrow(MOUNT, ROOT, taken.readVersion()).keepsHistory());
-        }
     }
 
     @Test

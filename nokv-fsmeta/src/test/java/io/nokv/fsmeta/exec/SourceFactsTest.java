@@ -5,7 +5,6 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord.Delta;
@@ -31,7 +30,6 @@ import io.nokv.fsmeta.exec.support.TotalsOptions;
 import io.nokv.fsmeta.fsck.Finding;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.inode.DirectoryState;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.TestSeed;
 import io.nokv.testing.Tier;
@@ -281,25 +279,6 @@ class SourceFactsTest {
         assertEquals(List.of(Finding.Kind.CHARGE), WalkedTotals.findings(fs.runner));
         fs.namespace().checkUsage(MOUNT, true, _ -> {});
         assertEquals(FACTS.allocatedBytes(), fs.namespace().du(MOUNT, ROOT, 0).allocatedBytes());
-    }
-
-    @Test
-    void noFactIsStoredBeforeAllNodesAreUpgraded() {
-        try (NamespaceUnderTest mixed = NamespaceUnderTest
-                .open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return format == 5 ? "node 2 runs 0.4.0" : null;
-                    }
-                })) {
-            long file = mixed
-                    .apply(new Mutation.Create(MOUNT, ROOT, FileName.of("f"), NewInode.file(0).withFacts(FACTS)))
-                    .entry().inode();
-            mixed.apply(new Mutation.SetAttr(MOUNT, file, 0600, null, null, null, null, null, null).withFacts(FACTS));
-            assertEquals(Reason.UNSUPPORTED,
-                    refusal(() -> mixed.apply(Mutation.SetAttr.refresh(MOUNT, file, 1L, FACTS))));
-            assertNull(mixed.stat(file).facts().knownAllocatedBytes());
-        }
     }
 
     /** A snapshot keeps one old row for each refreshed file,  which is its directory entry. */

@@ -19,8 +19,6 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.settings.UserRecord;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
-import io.nokv.fsmeta.txn.ReferenceTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
 import java.util.Set;
@@ -95,24 +93,6 @@ class UserTableTest {
         }
         refused(Reason.TOO_LARGE, () -> reopened.addAccessKey("ada", id, verifier));
         assertEquals(AccessKey.MAX_PER_USER - 1, reopened.dropAccessKey("ada", id + 7).accessKeys().size());
-    }
-
-    @Test
-    void anAccessKeyWaitsForTheUpgradeOfAllNodes() {
-        try (NamespaceUnderTest mixed = NamespaceUnderTest
-                .open(ports -> new ForwardingTxnRunner(new ReferenceTxnRunner(ports)) {
-                    @Override
-                    public String pendingUpgrade(int format) {
-                        return "node 2 runs 0.3.0";
-                    }
-                })) {
-            Users users = mixed.namespace().users();
-            users.create("root", PASSWORD, true);
-            assertTrue(assertThrows(RuntimeException.class,
-                    () -> users.addAccessKey("root", "NK00000000000001", AccessKey.verifierOf("token"))).getMessage()
-                    .contains("node 2"));
-            assertEquals(List.of(), users.find("root").accessKeys());
-        }
     }
 
     @Test

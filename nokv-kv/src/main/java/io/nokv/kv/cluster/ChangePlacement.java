@@ -3,7 +3,6 @@ package io.nokv.kv.cluster;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
@@ -41,7 +40,6 @@ final class ChangePlacement {
     /** A larger annotation is not copied, so that copies add little to the batch of a region. */
     private static final int MAX_COPIED_BYTES = 1 << 20;
     private static final long RETRY_NANOS = 100_000_000L;
-    private static final long UPGRADE_NANOS = 1_000_000_000L;
     private static final Call<Boolean, Timestamp> SINCE = new Call<>(33, "placed changes", Codec.BOOLEAN,
             Wire.TIMESTAMP);
 
@@ -90,21 +88,16 @@ final class ChangePlacement {
     }
 
     private void learnSince() {
-        long pause = UPGRADE_NANOS;
         try {
-            if (!closed && host.isActive(FormatFeature.REGIONAL_CHANGE_LOG)) {
+            if (!closed) {
                 since = root.call(Bytes.EMPTY, true, regions.clientPatience());
-                return;
             }
         } catch (NokvException _) {
-            pause = RETRY_NANOS;
-        }
-        if (!closed) {
-            regions.ports().scheduler().after(pause, "placed-changes", this::learnSince);
+            regions.ports().scheduler().after(RETRY_NANOS, "placed-changes", this::learnSince);
         }
     }
 
-    /** Runs on the root's leader, after the upgrade. Concurrent calls may store different versions, and each of them is valid. */
+    /** Runs on the root's leader. Concurrent calls may store different versions, and each of them is valid. */
     private Timestamp storedSince(LedRegion region) {
         EngineFence fence = new EngineFence(region.engine(), FenceKey.PLACED_CHANGES);
         Timestamp stored = new Timestamp(fence.load());

@@ -1,6 +1,5 @@
 package io.nokv.kv.cluster;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
@@ -135,10 +134,9 @@ final class Claims {
         Promise<Void> collected = region.countersCollected();
         if (!collected.isDone()) {
             WaitFree.refuse();
-            boolean mayTakeOver = host.isActive(FormatFeature.COUNTER_TAKEOVER);
             if (region.beginCollectingCounters()) {
                 try {
-                    if (!mayTakeOver || !takeOver(region)) {
+                    if (!takeOver(region)) {
                         collect(region);
                     }
                 } finally {

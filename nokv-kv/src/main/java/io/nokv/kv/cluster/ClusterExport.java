@@ -41,15 +41,12 @@ public final class ClusterExport implements RowExport {
     private final Set<Long> decliningNodes = ConcurrentHashMap.newKeySet();
     private final GarbageCollection.Pin pin;
     private final ExportHeader header;
-    /** Whether the safe point may pass the export. It must stand still while a node of an earlier release may take part. */
-    private final boolean isExact;
     /** How much each region sends of its change log. It adapts so that all regions together fill about one page. */
     private volatile int changeBytes = 4 * MIN_CHANGE_BYTES;
 
     private ClusterExport(Regions regions, RegionExports exports, GarbageCollection.Pin pin, ExportHeader header,
-            boolean isExact, @Nullable SliceWriters writers) {
+            @Nullable SliceWriters writers) {
         this.writers = writers;
-        this.isExact = isExact;
         this.regions = regions;
         this.exports = exports;
         this.pin = pin;
@@ -73,12 +70,9 @@ public final class ClusterExport implements RowExport {
             List<byte[]> boundaries = IntStream.iterate(step, i -> i < routes.size(), i -> i + step)
                     .mapToObj(i -> routes.get(i).region().range().from()).toList();
             SafePoints safePoints = new SafePoints(pin.readable(), later);
-            boolean isExact = safePoints.keepsVersions() || garbage.keepsVersions();
-            if (isExact) {
-                pin.hold().narrowTo(version);
-            }
+            pin.hold().narrowTo(version);
             return new ClusterExport(regions, exports, pin, new ExportHeader(version, safePoints, ahead, boundaries),
-                    isExact, isExact && writers.hasDestination() ? writers : null);
+                    writers.hasDestination() ? writers : null);
         } catch (RuntimeException | Error e) {
             pin.hold().close();
             throw e;
@@ -116,15 +110,10 @@ public final class ClusterExport implements RowExport {
 
     private Page versions(PageRequest request) {
         Patience patience = regions.patience(PATIENCE_NANOS);
-        SafePoints wanted = header.safePoints();
-        RegionExports.VersionPage page = regions.router().retry(request.range().from(), patience,
-                route -> exports.versions(route,
-                        new RegionExports.Versions(request, wanted, isExact, header.version()), patience));
-        if (!isExact && page.safePoint().isAfter(wanted.least())
-                && wanted.later().stream().noneMatch(range -> range.version().equals(page.safePoint()))) {
-            throw RegionExports.collectedMeanwhile(page.safePoint());
-        }
-        return page.page();
+        RegionExports.Versions wanted = new RegionExports.Versions(request, header.safePoints(), true,
+                header.version());
+        return regions.router()
+                .retry(request.range().from(), patience, route -> exports.versions(route, wanted, patience)).page();
     }
 
     /** Merges the change logs of all regions. */

@@ -3,7 +3,6 @@ package io.nokv.kv.cluster;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.StatementScope;
 import io.nokv.base.port.TimeLimit;
@@ -72,11 +71,10 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     private final RegionSamples samples;
     private final Speculation speculation;
     private final RangeErasure erasure;
-    private final PolledCondition shortStatements;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
-    /** A version that was issued after the activation of {@link FormatFeature#SHORT_STATEMENTS}. */
-    private volatile Timestamp shortStatementsSince = Timestamp.MAX;
+    /** The latest version at the first check of the marks. Older commits may lack topics that were added later. */
+    private volatile Timestamp marksSince = Timestamp.ZERO;
     private volatile Consumer<byte[]> leadershipListener = _ -> {};
     private volatile boolean closed;
 
@@ -105,28 +103,17 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         this.batches = new RangeBatches(regions, reads);
         this.estimates = new SpaceEstimates(regions);
         this.samples = new RegionSamples(regions);
-        this.speculation = new Speculation(regions, timestamps, reads, host);
+        this.speculation = new Speculation(regions, timestamps, reads);
         this.erasure = new RangeErasure(regions);
-        this.shortStatements = new PolledCondition(regions.ports(), this::checkShortStatements);
     }
 
-    private boolean checkShortStatements() {
-        if (!host.isActive(FormatFeature.SHORT_STATEMENTS)) {
-            return false;
+    /** Returns whether the marks are complete up to a version, and all later commits announce their topics. */
+    public boolean hasCompleteMarks(long version) {
+        Timestamp latest = timestamps.latest();
+        if (marksSince.equals(Timestamp.ZERO)) {
+            marksSince = latest;
         }
-        shortStatementsSince = timestamps.now(regions.clientPatience());
-        return true;
-    }
-
-    /** Returns whether {@link FormatFeature#SHORT_STATEMENTS} is known to be active. Does not wait. */
-    public boolean supportsShortStatements() {
-        return shortStatements.holds();
-    }
-
-    /** Returns whether the marks are complete up to {@code version}, and every later commit announces the topics of format 8. Does not wait. */
-    public boolean hasMarksOfShortStatements(long version) {
-        return shortStatements.holds() && version >= shortStatementsSince.value()
-                && version <= timestamps.latest().value();
+        return version >= marksSince.value() && version <= latest.value();
     }
 
     @Override
@@ -153,7 +140,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         if (statement == null) {
             return timestamps.now(regions.clientPatience());
         }
-        Route root = supportsShortStatements() ? regions.router().routes().get(Bytes.EMPTY) : null;
+        Route root = regions.router().routes().get(Bytes.EMPTY);
         Timestamp version = timestamps.now(root != null && reads.hasReplica(root), regions.clientPatience());
         statement.record(version.value());
         return version;
@@ -255,8 +242,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     @Override
     public RowReader readerAtReadVersion(Timestamp version) {
         requireOpen();
-        return new ClusterReader(regions, reads, version,
-                version.value() == StatementScope.currentVersion() && supportsShortStatements());
+        return new ClusterReader(regions, reads, version, version.value() == StatementScope.currentVersion());
     }
 
     /**
@@ -268,7 +254,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         return speculation.reader();
     }
 
-    /** Removes all versions of a range of keys that no readable version uses and that is never written again. Needs format 5. */
+    /** Removes all versions of a range of keys that no readable version uses and that is never written again. */
     public void erase(byte[] from, byte[] to) {
         requireOpen();
         erasure.erase(new KeyRange(from, to), safePoint.readable());
@@ -337,7 +323,6 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         estimates.addTo(estimate);
     }
 
-    /** Needs format 6. */
     @Override
     public List<byte[]> sampleKeys(byte[] from, byte[] to, int count) {
         requireOpen();

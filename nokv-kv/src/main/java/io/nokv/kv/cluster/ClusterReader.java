@@ -23,7 +23,7 @@ final class ClusterReader implements RowReader {
         this(regions, reads, at, false);
     }
 
-    /** @param ofStatement whether a SQL statement has just requested the version, so that its reads prefer the local replicas; needs format 8 */
+    /** @param ofStatement whether a SQL statement has just requested the version, so that its reads prefer the local replicas */
     ClusterReader(Regions regions, RegionReads reads, Timestamp at, boolean ofStatement) {
         this.received = ofStatement ? new ReceivedRows() : null;
         this.regions = regions;

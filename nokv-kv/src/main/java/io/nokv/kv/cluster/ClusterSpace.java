@@ -2,7 +2,6 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
-import io.nokv.control.heartbeat.ControlCalls;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.RouteCache;
 import io.nokv.control.rpc.Call;
@@ -107,9 +106,7 @@ final class ClusterSpace {
         List<Long> members = host.members().stream().filter(id -> id != host.id()).toList();
         Announcement announcement = new Announcement(host.id(), space, List.copyOf(silent));
         for (long member : members) {
-            // A node of release 0.3.0 rejects the announcement, but responds to the probe.
-            rpc.send(member, ANNOUNCE, announcement, CALL_NANOS);
-            rpc.send(member, ControlCalls.PROBE, true, CALL_NANOS).whenDone((_, failure) -> {
+            rpc.send(member, ANNOUNCE, announcement, CALL_NANOS).whenDone((_, failure) -> {
                 if (failure == null) {
                     silent.remove(member);
                 } else {

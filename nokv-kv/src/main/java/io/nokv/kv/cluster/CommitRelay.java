@@ -3,7 +3,7 @@ package io.nokv.kv.cluster;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
 
-/** A transaction's request for the leader of its row locks, which forwards the commit to the home. Needs format 8. Used by one task. */
+/** A transaction's request for the leader of its row locks, which forwards the commit to the home. Used by one task. */
 public interface CommitRelay {
     /** Returns one key of each region that has locks of the transaction. */
     List<byte[]> keys();

@@ -4,7 +4,6 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.control.route.Router;
@@ -30,9 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The readable versions of the cluster. Nodes report their holds to the root's leader. It keeps the safe point below every transaction and every lock,
- * and keeps the versions of readers and snapshots below it. Each leader then drops the rest of the history of its regions.
- *
- * <p>Until the cluster has activated format 4, the safe point stays below all these versions, and the messages are those of earlier releases. Thread-safe.
+ * and keeps the versions of readers and snapshots below it. Each leader then drops the rest of the history of its regions. Thread-safe.
  */
 final class GarbageCollection {
     /** A node that has not reported for so long holds nothing back any more. */
@@ -175,27 +172,10 @@ final class GarbageCollection {
         return holding(reporting, () -> {
             Published response = call.call(Bytes.EMPTY, new Report(host.id(),
                     received.isEmpty() ? null : received.digest(),
-                    supported(holds.held().union(ReadableVersions.from(ceiling)), received)), patience);
+                    holds.held().union(ReadableVersions.from(ceiling))), patience);
             received = response.isKnown ? received : response.readable.kept();
             return new ReadableVersions(response.readable.safePoint(), received);
         });
-    }
-
-    /**
-     * Returns {@code needed} if the cluster can keep versions below its safe point, and otherwise all versions from the oldest needed one on.
-     *
-     * @param kept the versions that the cluster keeps already
-     */
-    private ReadableVersions supported(ReadableVersions needed, VersionRanges kept) {
-        // Within the retention window both are the same, and the coordinator need not be asked.
-        return needed.kept().isEmpty() || !kept.isEmpty() || (needed.oldest().isBefore(retained()) && keepsVersions())
-                ? needed
-                : ReadableVersions.from(needed.oldest());
-    }
-
-    /** Returns whether every node supports kept versions. May wait. */
-    boolean keepsVersions() {
-        return host.isActive(FormatFeature.KEPT_VERSIONS);
     }
 
     /** Keeps the cluster's readable versions, until the hold is closed or this node's lease expires. Waits for a round that is in flight. */
@@ -254,7 +234,7 @@ final class GarbageCollection {
         for (Timestamp lock : oldestLock.ask(Timestamp.MAX, true, patience).byStore()) {
             needed = needed.union(ReadableVersions.from(lock.previous()));
         }
-        ReadableVersions next = now.published.intersect(supported(needed, now.published.kept()));
+        ReadableVersions next = now.published.intersect(needed);
         if (!next.equals(now.published)) {
             save(now.root, next);
             now.published = next;

@@ -133,7 +133,7 @@ final class HomeCommits {
         region.waitingWriters().letPass(request.mutations(), patience);
         try (WaitingWriters.Writer writer = region.waitingWriters().writer()) {
             while (true) {
-                switch (region.writes().prewrite(request, resolver.mayShareLocks())) {
+                switch (region.writes().prewrite(request)) {
                     case Prewrite.Outcome.Prewritten _ -> {
                         counters.prewrites.increment();
                         return List.of();

@@ -1,7 +1,6 @@
 package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
@@ -120,8 +119,6 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private volatile @Nullable RaftStore store;
     private volatile @Nullable TimestampService service;
     private int scanRounds;
-    /** Whether {@link Host#pendingUpgrade} has returned null. */
-    private volatile boolean isFormatActive;
     private volatile boolean closed;
 
     /**
@@ -142,10 +139,10 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.replicas = new Replicas(engine, () -> store, this::lifetimeMillis, ports);
         this.timestamps = new TimestampClient(router, ports, () -> service,
                 new RootReplica(regions, replicas, this::led));
-        this.resolver = new LockResolver(regions, counters, () -> isFormatActive);
+        this.resolver = new LockResolver(regions, counters);
         StoreQueries stores = new StoreQueries(regions, activity, () -> store);
         ReplicaCatchUp catchUp = new ReplicaCatchUp(() -> store, replicas,
-                new LogSurveys(regions, replicas, stores, resolver, timestamps, options, host), ports.clock());
+                new LogSurveys(regions, replicas, stores, resolver, timestamps, options), ports.clock());
         this.garbage = new GarbageCollection(regions, stores, timestamps, options, host);
         this.upgrade = new Upgrade(regions);
         RegionExports exports = new RegionExports(regions, resolver);
@@ -186,7 +183,6 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             opened.regions().stream().filter(status -> status.region() != null)
                     .forEach(status -> routes.learn(Route.of(status, opened.storeId())));
             leaderships.start(opened);
-            awaitFormat(0);
             repeat("progress", ProgressWatch.PERIOD_NANOS, ProgressWatch.PERIOD_NANOS, () -> progress.check(opened));
         }
         long collectNanos = options.safePointIntervalMillis() * 1_000_000L;
@@ -214,18 +210,6 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             repeat("disk-space", 0, ClusterSpace.ANNOUNCE_NANOS, space::announce);
             spaceRecovery.start();
         }
-    }
-
-    /** Polls until format 4 is active, so that commits need not wait for the answer. */
-    private void awaitFormat(long delayNanos) {
-        ports.scheduler().after(delayNanos, "format", () -> {
-            if (!closed) {
-                attempt("format", () -> isFormatActive = host.isActive(FormatFeature.SHARED_LOCKS));
-                if (!isFormatActive) {
-                    awaitFormat(REPORT_NANOS);
-                }
-            }
-        });
     }
 
     void collectGarbage() {

@@ -154,7 +154,7 @@ public final class LeaderCalls {
 
     /**
      * Returns the last change of each key. The result includes every commit up to {@code atLeast}, and every commit that was acknowledged before
-     * this call. Needs format 8.
+     * this call.
      */
     public List<LastChange> lastChanges(List<byte[]> keys, Timestamp atLeast) {
         return lastChanges.of(keys, atLeast);

@@ -14,7 +14,6 @@ import io.nokv.kv.percolator.CheckTxnStatus;
 import io.nokv.kv.percolator.ResolveLock;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +53,11 @@ final class LockResolver {
 
     private final Regions regions;
     private final KvCounters counters;
-    private final BooleanSupplier isFormatActive;
     private final Router.Endpoint<Question, CheckTxnStatus.Outcome> status;
     private final Router.Endpoint<Questions, List<CheckTxnStatus.Outcome>> statuses;
     private final Router.Endpoint<ResolveLock.Request, Long> resolve;
 
-    /** @param isFormatActive whether format 4 is known to be active; must not wait */
-    LockResolver(Regions regions, KvCounters counters, BooleanSupplier isFormatActive) {
-        this.isFormatActive = isFormatActive;
+    LockResolver(Regions regions, KvCounters counters) {
         this.regions = regions;
         this.counters = counters;
         this.status = regions.endpoint(STATUS,
@@ -69,11 +65,6 @@ final class LockResolver {
         this.statuses = regions.endpoint(STATUSES, (region, asked) -> asked.transactions.stream()
                 .map(txn -> region.writes().status(txn.primary, txn.startTs, asked.readTs)).toList());
         this.resolve = regions.endpoint(RESOLVE, (region, request) -> (long) resolveHere(region, request));
-    }
-
-    /** Returns whether every node can read shared locks. */
-    boolean mayShareLocks() {
-        return isFormatActive.getAsBoolean();
     }
 
     private int resolveHere(LedRegion region, ResolveLock.Request request) {
@@ -112,7 +103,7 @@ final class LockResolver {
     /** Returns what a reader at {@code at} does with the locks of {@code region}. */
     LedRegion.LockHandler forReader(LedRegion region, Timestamp at) {
         return locks -> {
-            if (locks.size() > 1 && isFormatActive.getAsBoolean()) {
+            if (locks.size() > 1) {
                 clearAll(region, locks, at);
             } else {
                 locks.forEach(lock -> clear(region, lock, at, regions.clientPatience()));

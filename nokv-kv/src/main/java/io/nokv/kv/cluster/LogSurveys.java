@@ -5,10 +5,8 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
-import io.nokv.base.port.TimeLimit;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -28,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The source of the log positions at which replicas are complete up to one version. The root's leader queries every store once, which is a
- * <i>survey</i>, and shares the result among all nodes. It repeats a survey only after it has issued a commit timestamp, or after some seconds. Until
- * the cluster has activated format 4, each node runs its own surveys. Thread-safe.
+ * <i>survey</i>, and shares the result among all nodes. It repeats a survey only after it has issued a commit timestamp, or after some seconds.
+ * Thread-safe.
  */
 final class LogSurveys {
     /** The longest reuse of a survey while nothing is committed. */
@@ -96,7 +94,6 @@ final class LogSurveys {
 
     private final Regions regions;
     private final TimestampClient timestamps;
-    private final KvNode.Host host;
     private final Clock clock;
     private final long retentionMillis;
     private final StoreQueries.Endpoint<Timestamp, List<Mark>> leaders;
@@ -112,10 +109,9 @@ final class LogSurveys {
     private Map<Long, List<Entry>> byNode = Map.of();
 
     LogSurveys(Regions regions, Replicas replicas, StoreQueries stores, LockResolver resolver,
-            TimestampClient timestamps, KvOptions options, KvNode.Host host) {
+            TimestampClient timestamps, KvOptions options) {
         this.regions = regions;
         this.timestamps = timestamps;
-        this.host = host;
         this.clock = regions.ports().clock();
         this.retentionMillis = options.retentionMillis();
         this.leaders = stores.endpoint(MARKS,
@@ -145,9 +141,7 @@ final class LogSurveys {
      */
     Result fetch(Request request, Patience patience) {
         while (true) {
-            boolean isShared = TimeLimit.within(patience::leftNanos,
-                    () -> host.isActive(FormatFeature.REGIONAL_CHANGE_LOG));
-            Response response = isShared ? root.call(Bytes.EMPTY, request, patience) : serve(request);
+            Response response = root.call(Bytes.EMPTY, request, patience);
             Result result = response.result;
             if (result != null) {
                 if (result.version.isAfter(timestamps.latest())) {

@@ -37,7 +37,10 @@ final class RegionExports {
     /** Precedes the versions that a request wants the region to verify. No timestamp is negative. */
     private static final long VERIFIED = -2;
 
-    /** @param isVerified whether the region checks that it has the wanted versions; one of an earlier release cannot */
+    /**
+     * @param isVerified whether the region checks that it has the wanted versions. A node of release 0.8.0 checks that
+     *        itself until it has learned the active format
+     */
     record Versions(PageRequest page, SafePoints wanted, boolean isVerified, Timestamp version) {
         private void write(ByteWriter out) {
             PageRequest.CODEC.write(out, page);
@@ -157,7 +160,7 @@ final class RegionExports {
         }
     }
 
-    static NokvException collectedMeanwhile(Timestamp safePoint) {
+    private static NokvException collectedMeanwhile(Timestamp safePoint) {
         return new NokvException(FailureCode.VERSION_TOO_OLD, "the backup failed: versions before " + safePoint.value()
                 + " were garbage-collected while this node was disconnected; repeat the backup");
     }

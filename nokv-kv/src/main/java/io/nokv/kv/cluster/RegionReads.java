@@ -31,7 +31,7 @@ final class RegionReads {
     private static final long REPLICA_NANOS = 1_000_000_000L;
     private static final int PAGE_KEYS = 4_096;
 
-    /** @param awaitsCommit whether the caller would read on from its replica, which then needs the commit index; needs format 8 */
+    /** @param awaitsCommit whether the caller would read on from its replica, which then needs the commit index */
     private record Get(List<byte[]> keys, Timestamp at, boolean awaitsCommit) {}
 
     private record Got(List<StoredRow> rows, Position position) {}

@@ -12,7 +12,7 @@ import io.nokv.lsm.Range;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
 
-/** The {@link KeySample} of a range that may span regions, from their leaders. Requires format 6. Thread-safe. */
+/** The {@link KeySample} of a range that may span regions, from their leaders. Thread-safe. */
 final class RegionSamples {
     private static final int MIN_REGION_KEYS = 4;
     /** A response with this many of the longest keys has 16 MiB. */

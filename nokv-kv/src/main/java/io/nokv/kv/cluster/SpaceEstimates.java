@@ -11,7 +11,7 @@ import io.nokv.lsm.Range;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
 
-/** Estimates {@link HeldBytes} from a sample of each region, at its leader. The result is for one replica. Requires format 4. Thread-safe. */
+/** Estimates {@link HeldBytes} from a sample of each region, at its leader. The result is for one replica. Thread-safe. */
 final class SpaceEstimates {
     private record Request(int maxBytes, HeldBytes holds) {}
 

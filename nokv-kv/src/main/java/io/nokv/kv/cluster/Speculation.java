@@ -1,6 +1,5 @@
 package io.nokv.kv.cluster;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampClient;
 import io.nokv.control.time.Topics;
@@ -17,22 +16,18 @@ final class Speculation {
     private final Regions regions;
     private final TimestampClient timestamps;
     private final RegionReads reads;
-    /** Whether every node checks {@link Topics#ANY}. */
-    private final PolledCondition isSupported;
 
-    Speculation(Regions regions, TimestampClient timestamps, RegionReads reads, KvNode.Host host) {
+    Speculation(Regions regions, TimestampClient timestamps, RegionReads reads) {
         this.regions = regions;
         this.timestamps = timestamps;
         this.reads = reads;
-        this.isSupported = new PolledCondition(regions.ports(), () -> host.isActive(FormatFeature.WILDCARD_TOPIC));
     }
 
     /** Returns a {@link SpeculativeReader}, or null if the caller should request a new version. Does not wait. */
     @Nullable
     RowReader reader() {
         Timestamp version = timestamps.lastKnown(MAX_AGE_NANOS);
-        if (version == null || !isSupported.holds()
-                || version.millis() - timestamps.marks().last(Topics.ANY).millis() < QUIET_MILLIS) {
+        if (version == null || version.millis() - timestamps.marks().last(Topics.ANY).millis() < QUIET_MILLIS) {
             return null;
         }
         return new SpeculativeReader(regions, new ClusterReader(regions, reads, version));

@@ -1,6 +1,5 @@
 package io.nokv.kv.cluster;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Rpc;
@@ -43,7 +42,7 @@ final class SurvivingReplicas {
     byte @Nullable [] read(RegionDescriptor region, byte[] key) {
         for (Peer peer : region.peers()) {
             long node = peer.storeId();
-            if (node == host.id() || (!host.isUnreachable(node) && host.isActive(FormatFeature.REPLICA_READS))) {
+            if (node == host.id() || !host.isUnreachable(node)) {
                 List<byte[]> found = node == host.id() ? readOwn(key) : rpc.send(node, READ, key, CALL_NANOS).await();
                 if (!found.isEmpty()) {
                     return found.getFirst();

@@ -72,7 +72,7 @@ public record SafePoints(ReadableVersions readable, List<OfRange> later) {
         return out.toBytes();
     }
 
-    /** Returns whether the encoding needs format 4. */
+    /** Returns whether any version below a safe point is kept. */
     public boolean keepsVersions() {
         return !readable.kept().isEmpty() || later.stream().anyMatch(one -> !one.readable.kept().isEmpty());
     }

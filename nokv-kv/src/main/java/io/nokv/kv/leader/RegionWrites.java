@@ -153,7 +153,7 @@ public final class RegionWrites {
     }
 
     /** Locks keys for a transaction whose home is another region. The locks are durable on return. See {@link Prewrite#evaluate}. */
-    public Prewrite.Outcome prewrite(Prewrite.Request request, boolean mayShare) {
+    public Prewrite.Outcome prewrite(Prewrite.Request request) {
         List<byte[]> keys = Mutation.keysOf(request.mutations());
         Evaluation<Prewrite.Outcome> evaluation;
         WriteTicket ticket;
@@ -163,7 +163,7 @@ public final class RegionWrites {
             if (locked != null) {
                 return locked;
             }
-            evaluation = Prewrite.evaluate(request, latestState(request.mutations()), mayShare);
+            evaluation = Prewrite.evaluate(request, latestState(request.mutations()));
             safePoint.ofRows().checkHistory(request.readTs(), keys);
             ticket = append(evaluation.writes(), false);
         } finally {

@@ -30,14 +30,10 @@ public final class Prewrite {
 
     private Prewrite() {}
 
-    /** @param mayShare whether every node can read shared locks */
-    public static Evaluation<Outcome> evaluate(Request request, KeyState state, boolean mayShare) {
+    public static Evaluation<Outcome> evaluate(Request request, KeyState state) {
         WriteBatch batch = new WriteBatch();
         for (Mutation mutation : request.mutations) {
-            List<LockRecord> locks = state.locks(mutation.key());
-            LockRecord lock = mayShare || locks.isEmpty()
-                    ? SharedLocks.blocker(mutation, request.startTs, state)
-                    : locks.getFirst();
+            LockRecord lock = SharedLocks.blocker(mutation, request.startTs, state);
             if (lock != null) {
                 return Evaluation.nothing(new Outcome.Locked(mutation.key(), lock));
             }
@@ -46,7 +42,7 @@ public final class Prewrite {
                     return Evaluation.nothing(new Outcome.Refused(why));
                 }
                 case Verdict.Fine(PendingWrite write) -> {
-                    LockRecord shared = mayShare ? SharedLocks.lockFor(mutation, write, request) : null;
+                    LockRecord shared = SharedLocks.lockFor(mutation, write, request);
                     if (shared == null) {
                         write.lock(request.primary, request.startTs, request.age, batch);
                     } else {

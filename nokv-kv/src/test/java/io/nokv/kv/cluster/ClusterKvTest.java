@@ -239,7 +239,7 @@ class ClusterKvTest {
         start(KvOptions.defaults());
         Timestamp start = commit(1, put("b", "1")).previous();
         LedRegion region = cluster.leaderOf(key("z")).led(key("z"));
-        region.writes().prewrite(new Prewrite.Request(key("a"), start, start, start, List.of(put("z", "never"))), true);
+        region.writes().prewrite(new Prewrite.Request(key("a"), start, start, start, List.of(put("z", "never"))));
 
         Await.until("the sweep", () -> region.locks().on(key("z")).isEmpty());
         assertEquals(new Decision.RolledBack(), cluster.leaderOf(key("a")).led(key("a")).writes()

@@ -78,11 +78,8 @@ class ClusterRetentionTest {
         last = commit(store, put("a", "3"), new Mutation.Delete(key("z")));
     }
 
-    private void start(String pendingUpgrade) {
-        cluster = new MemoryCluster(3, SHORT, prepared -> {
-            prepared.pendingUpgrade = pendingUpgrade;
-            prepared.snapshot = Timestamp.ZERO;
-        });
+    private void start() {
+        cluster = new MemoryCluster(3, SHORT, prepared -> prepared.snapshot = Timestamp.ZERO);
         cluster.split(key("m"));
         write(kv(), cluster);
         cluster.snapshot = Timestamp.MAX;
@@ -113,7 +110,7 @@ class ClusterRetentionTest {
 
     @Test
     void aHoldThatComesTooLateIsNotConfirmed() {
-        start(null);
+        start();
         awaitCollected();
         MemoryNode root = cluster.leaderOf(key("a"));
         MemoryNode other = cluster.node(root.id() % 3 + 1);
@@ -132,13 +129,8 @@ class ClusterRetentionTest {
     }
 
     @Test
-    void aSnapshotHoldsTheSafePointUntilEveryNodeIsUpgraded() {
-        start("node 3 runs an earlier release");
-        Await.until("the safe point to reach the snapshot", () -> kv().safePoint().equals(snapshot));
-        assertEquals(List.of("a=2", "z=2"), rows(kv().readerAt(between), false));
-        assertTrue(kv().versions().readable().kept().isEmpty());
-
-        cluster.pendingUpgrade = null;
+    void theSafePointPassesASnapshotAndKeepsOnlyItsVersion() {
+        start();
         awaitCollected();
         requireOnlyTheSnapshot(kv());
         assertTooOld(
@@ -172,7 +164,7 @@ class ClusterRetentionTest {
 
     @Test
     void aRunningBackupKeepsItsVersionsWhileTheSafePointPassesIt() {
-        start(null);
+        start();
         awaitCollected();
         IncrementalBackup backup;
         try (ClusterExport export = kv().export()) {
@@ -199,7 +191,7 @@ class ClusterRetentionTest {
 
     @Test
     void aBackupThatHasLostItsHoldFails() {
-        start(null);
+        start();
         awaitCollected();
         ClusterExport export = kv().export();
         export.close();

@@ -14,7 +14,6 @@ import io.nokv.kv.KvOptions;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.store.Annotation;
-import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.testing.Await;
@@ -76,11 +75,8 @@ class FilteredChangeLogTest {
         }
     }
 
-    private static MemoryCluster start(String pendingUpgrade) {
-        MemoryCluster cluster = new MemoryCluster(3, KvOptions.defaults(),
-                prepared -> prepared.pendingUpgrade = pendingUpgrade);
+    private static void useFormat(MemoryCluster cluster) {
         cluster.nodes().forEach(node -> node.kv().store().useChangeFormat(new Format()));
-        return cluster;
     }
 
     private static Timestamp commit(ClusterKv kv, String row, String concerned) {
@@ -101,18 +97,14 @@ class FilteredChangeLogTest {
     }
 
     @Test
-    void commitsAreCopiedOnlyAfterTheUpgradeAndNoneIsMissed() {
-        try (MemoryCluster cluster = start("node 3 runs an earlier release")) {
+    void noCommitFromBeforeThePlacementIsMissed() {
+        try (MemoryCluster cluster = new MemoryCluster(3, KvOptions.defaults())) {
             cluster.split(key("f"));
             cluster.split(key("t"));
             ClusterKv kv = cluster.node(1).kv().store();
             Timestamp start = kv.readVersion();
             List<Timestamp> committed = new ArrayList<>(List.of(commit(kv, "m", "z")));
-            LedRegion root = Await.value("the root", () -> cluster.leaderOf(key("a")).led(key("a")),
-                    led -> led != null);
-            assertTrue(!ChangeLog.last(root.engine()).isBefore(committed.getFirst()), "the root is the home");
-
-            cluster.pendingUpgrade = null;
+            useFormat(cluster);
             Await.until("a commit to be copied", () -> {
                 committed.add(commit(kv, "m", "z"));
                 return hasCopy(cluster, committed.getFirst());
@@ -130,7 +122,8 @@ class FilteredChangeLogTest {
 
     @Test
     void allStoresSumUpToTheSameVersion() {
-        try (MemoryCluster cluster = start(null)) {
+        try (MemoryCluster cluster = new MemoryCluster(3, KvOptions.defaults())) {
+            useFormat(cluster);
             ClusterKv kv = cluster.node(1).kv().store();
             ChangeFormat.Query query = new ChangeFormat.Query(COUNT, List.of(key("m"), key("z")));
             Await.until("the stores to sum", () -> {

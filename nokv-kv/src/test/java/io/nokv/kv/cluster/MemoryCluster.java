@@ -41,8 +41,6 @@ public final class MemoryCluster implements Net, AutoCloseable {
     final AtomicInteger journalQueries = new AtomicInteger();
     /** The versions of the snapshots that keep only their own. */
     final Set<Long> exact = ConcurrentHashMap.newKeySet();
-    /** The reason why format 4 is not active, or null. */
-    volatile String pendingUpgrade;
 
     public MemoryCluster(int size, KvOptions options) {
         this(size, options, _ -> {});

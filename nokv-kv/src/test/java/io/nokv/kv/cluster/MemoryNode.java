@@ -173,11 +173,6 @@ public final class MemoryNode implements KvNode.Host {
     }
 
     @Override
-    public String pendingUpgrade(int format) {
-        return cluster.pendingUpgrade;
-    }
-
-    @Override
     public AutoCloseable leadRoot(LedRegion root) {
         return () -> {};
     }

@@ -10,9 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.codec.CounterRecord.Delta;
-import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Family;
-import java.util.Arrays;
+import io.nokv.lsm.WriteBatch;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,11 +104,11 @@ class SharedLocksTest {
     }
 
     @Test
-    void locksAreExclusiveUntilEveryNodeCanReadSharedOnes() {
-        Evaluation<Prewrite.Outcome> first = Prewrite.evaluate(
-                new Prewrite.Request(key("a"), ts(10), ts(10), ts(10), List.of(add("n", 1, 9))), table, false);
-        assertTrue(Arrays.equals(VersionedKey.prefix(key("n")), first.writes().ops().getFirst().key()));
-        table.run(first);
+    void anExclusiveLockOfAnAdditionBlocksOthersAndCommits() {
+        WriteBatch batch = new WriteBatch();
+        assertInstanceOf(Verdict.Fine.class, Verdict.of(add("n", 1, 9), ts(10), table)).write().lock(key("a"), ts(10),
+                ts(10), batch);
+        table.run(new Evaluation<>(batch, new Prewrite.Outcome.Prewritten()));
 
         assertFalse(table.locks(key("n")).getFirst().isShared() || locks(add("n", 1, 9), 11));
         table.resolve("n", 10, ts(20));

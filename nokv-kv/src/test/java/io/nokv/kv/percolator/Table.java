@@ -75,8 +75,7 @@ final class Table implements KeyState {
 
     Prewrite.Outcome prewrite(Mutation mutation, String primary, long startTs) {
         return run(Prewrite.evaluate(
-                new Prewrite.Request(key(primary), ts(startTs), ts(startTs), ts(startTs), List.of(mutation)), this,
-                true));
+                new Prewrite.Request(key(primary), ts(startTs), ts(startTs), ts(startTs), List.of(mutation)), this));
     }
 
     Prewrite.Outcome prewritePut(String key, String value, String primary, long startTs) {

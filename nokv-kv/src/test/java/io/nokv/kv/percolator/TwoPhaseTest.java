@@ -53,7 +53,7 @@ class TwoPhaseTest {
         table.mustPutCounter("n", 1, 5, 6);
         assertInstanceOf(Prewrite.Outcome.Refused.class,
                 table.run(Prewrite.evaluate(new Prewrite.Request(key("a"), ts(13), ts(13),
-                        ts(10), List.of(add("n", 1, 100), new Mutation.Delete(key("z")))), table, true)));
+                        ts(10), List.of(add("n", 1, 100), new Mutation.Delete(key("z")))), table)));
         assertEquals(0, table.count(Family.LOCK));
     }
 

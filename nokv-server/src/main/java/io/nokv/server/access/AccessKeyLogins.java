@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,22 +25,15 @@ public final class AccessKeyLogins implements Authenticator {
             .encodeToString(AccessKey.LOGIN_PREFIX.substring(0, AccessKey.LOGIN_PREFIX.length() / 3 * 3)
                     .getBytes(StandardCharsets.US_ASCII));
 
-    private record Login(String id, String token, boolean isOfPipeline) {}
+    private record Login(String id, String token) {}
 
     private final Authenticator others;
     private final Users users;
     /** The name of the user with whom each key was last found. */
     private final Map<String, String> owners = new ConcurrentHashMap<>();
 
-    private final BooleanSupplier isUpgraded;
-    private volatile boolean allowsPipelines;
-
-    /**
-     * @param others checks the callers that present no access key
-     * @param isUpgraded tests whether all servers of the database know {@link AccessKey#PIPELINE_SUFFIX}. It may block
-     */
-    public AccessKeyLogins(Authenticator others, Users users, BooleanSupplier isUpgraded) {
-        this.isUpgraded = isUpgraded;
+    /** @param others checks the callers that present no access key */
+    public AccessKeyLogins(Authenticator others, Users users) {
         this.others = others;
         this.users = users;
     }
@@ -54,9 +46,7 @@ public final class AccessKeyLogins implements Authenticator {
         }
         String owner = owners.get(login.id);
         User user = owner != null && users.areHere() ? users.find(owner) : null;
-        return user != null && accepts(user, login) && (allowsPipelines || !login.isOfPipeline)
-                ? Principals.ofAccessKey(user, login.id)
-                : null;
+        return user != null && accepts(user, login) ? Principals.ofAccessKey(user, login.id) : null;
     }
 
     @Override
@@ -72,13 +62,6 @@ public final class AccessKeyLogins implements Authenticator {
         if (user == null) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
                     "the access key does not exist, or its user may not log in");
-        }
-        if (login.isOfPipeline && !allowsPipelines) {
-            if (!isUpgraded.getAsBoolean()) {
-                throw new NamespaceException(Reason.NOT_AUTHENTICATED,
-                        "a pipeline with an access key needs release 0.6.0 on all nodes; use unary calls");
-            }
-            allowsPipelines = true;
         }
         owners.put(login.id, user.name());
         return Principals.ofAccessKey(user, login.id);
@@ -115,7 +98,7 @@ public final class AccessKeyLogins implements Authenticator {
         String name = text.substring(AccessKey.LOGIN_PREFIX.length(), colon);
         boolean isOfPipeline = name.endsWith(AccessKey.PIPELINE_SUFFIX);
         return new Login(isOfPipeline ? name.substring(0, name.length() - AccessKey.PIPELINE_SUFFIX.length()) : name,
-                text.substring(colon + 1), isOfPipeline);
+                text.substring(colon + 1));
     }
 
     @Override

@@ -1,13 +1,10 @@
 package io.nokv.server.cluster;
 
 import com.google.protobuf.ByteString;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.cluster.member.Membership;
 import io.nokv.control.regions.Boundary;
 import io.nokv.control.route.Route;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.forward.HomeKeys;
 import io.nokv.fsmeta.grpc.LeaderHints;
 import io.nokv.fsmeta.record.Inodes;
@@ -86,11 +83,6 @@ final class NodeHints implements LeaderHints {
 
     @Override
     public GetRoutesResponse routes(String name, long inode) {
-        String pending = kv.store().pendingUpgrade(FormatFeature.CLIENT_ROUTES.format());
-        if (pending != null) {
-            throw new NamespaceException(Reason.UNSUPPORTED,
-                    "routing to leaders requires release 0.4.0 or later on every node, but " + pending);
-        }
         GetRoutesResponse.Builder response = GetRoutesResponse.newBuilder();
         if (membership.isGateway()) {
             // A gateway exists to keep its clients away from the stores.

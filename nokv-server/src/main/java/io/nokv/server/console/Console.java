@@ -423,9 +423,7 @@ public final class Console implements Pages, AutoCloseable {
         }
         LocalNamespace namespace = visitor.namespace();
         String mount = MountChoice.of(namespace, query.get("mount"), host.config().mount()).mount();
-        Supplier<Coverage> read = () -> Coverage.of(namespace, mount, query.get("path"), version);
-        // Without recorded scans, the coverage needs a scan of the tree.
-        return VisibleSource.areScansRecorded(namespace) ? read.get() : summing(read);
+        return Coverage.of(namespace, mount, query.get("path"), version);
     }
 
     private LargestFiles.Page files(Map<String, String> query, LocalNamespace namespace) {

@@ -1,17 +1,12 @@
 package io.nokv.server.console;
 
-import io.nokv.fsmeta.api.EntryBlock;
-import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.api.Rows;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessTimes) {
     private static final int MAX_UNREAD = 2_000;
-    private static final long MAX_SEARCH_NANOS = 2_000_000_000L;
 
     /** The ways in which totals can differ from their source. */
     enum Kind {
@@ -33,9 +27,7 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
         /** No scan of the source has finished. */
         UNFINISHED,
         /** The source no longer has some entries. */
-        STALE,
-        /** The search for unread directories has not finished. */
-        UNCHECKED
+        STALE
     }
 
     /** A cause of wrong totals. {@code count} is the number of stale entries, and otherwise 0. */
@@ -60,10 +52,6 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
                     addGaps(source, top, gaps);
                 }
             }
-            if (!VisibleSource.areScansRecorded(namespace)) {
-                Set<Long> granted = wanted == null ? view.grantedDirectories(mount) : null;
-                search(view, mount, granted == null ? List.of(directory) : granted, top, gaps);
-            }
             return new Coverage(wanted == null ? null : top, gaps.stream().distinct().toList(), times);
         }
     }
@@ -81,28 +69,6 @@ record Coverage(@Nullable String path, List<Gap> gaps, List<AccessTimes> accessT
         }
         if (scan.staleEntries() > 0) {
             gaps.add(new Gap(Kind.STALE, source.path(), scan.staleEntries()));
-        }
-    }
-
-    /** Finds the unread directories by their own facts, in a database whose format has no list of them. */
-    private static void search(NamespaceView view, String mount, Collection<Long> directories, String top,
-            List<Gap> gaps) {
-        long start = System.nanoTime();
-        try (Rows<EntryBlock> blocks = view.scanBelow(mount, directories, Set.of(Field.INODE, Field.UNREAD))) {
-            for (EntryBlock block = blocks.next(); block != null; block = blocks.next()) {
-                if (System.nanoTime() - start > MAX_SEARCH_NANOS || gaps.size() > MAX_UNREAD) {
-                    gaps.add(new Gap(Kind.UNCHECKED, top, 0));
-                    return;
-                }
-                for (int i = 0; i < block.count(); i++) {
-                    String path = block.number(Field.UNREAD, i) == 0
-                            ? null
-                            : EscapedPaths.of(view, mount, block.number(Field.INODE, i));
-                    if (path != null) {
-                        gaps.add(new Gap(Kind.UNREAD, path, 0));
-                    }
-                }
-            }
         }
     }
 }

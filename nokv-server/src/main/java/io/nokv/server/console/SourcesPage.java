@@ -12,12 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The sources of all mounts, as far as the user sees them. A null number is unknown or hidden.
  *
  * @param disabled why this browser gets no data pages, and so no sources; null if it gets them
- * @param recordsImports false until the upgrade to the format with recorded scans is finalized
  * @param mounts the number of mounts that the user sees
  * @param more whether there are more sources than are listed
  */
-record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMillis, int mounts, List<Card> sources,
-        boolean more) {
+record SourcesPage(@Nullable String disabled, long nowMillis, int mounts, List<Card> sources, boolean more) {
     private static final int MAX_SOURCES = 200;
     private static final int MAX_UNREAD = 10;
 
@@ -37,7 +35,7 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
     record Follower(boolean active, @Nullable Long caughtUpMillis, int problems) {}
 
     static SourcesPage disabled(String reason) {
-        return new SourcesPage(reason, false, System.currentTimeMillis(), 0, List.of(), false);
+        return new SourcesPage(reason, System.currentTimeMillis(), 0, List.of(), false);
     }
 
     static SourcesPage of(LocalNamespace namespace) {
@@ -50,7 +48,7 @@ record SourcesPage(@Nullable String disabled, boolean recordsImports, long nowMi
                             .forEach(one -> cards.add(card(mount.name(), one)));
                 }
             }
-            return new SourcesPage(null, VisibleSource.areScansRecorded(namespace), System.currentTimeMillis(),
+            return new SourcesPage(null, System.currentTimeMillis(),
                     mounts.size(), cards.stream().limit(MAX_SOURCES).toList(), cards.size() > MAX_SOURCES);
         }
     }

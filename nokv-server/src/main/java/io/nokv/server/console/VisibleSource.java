@@ -1,6 +1,5 @@
 package io.nokv.server.console;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -33,10 +32,6 @@ record VisibleSource(String path, Import scans, @Nullable Source follower) {
         }
         visible.sort(Comparator.comparing(VisibleSource::path));
         return visible;
-    }
-
-    static boolean areScansRecorded(LocalNamespace namespace) {
-        return namespace.storageFormat().active() >= FormatFeature.RECORDED_SCANS.format();
     }
 
     /** Returns the absolute paths of the unread directories that the source lists. */

@@ -1,6 +1,5 @@
 package io.nokv.server.database;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.cluster.member.FormatMark;
@@ -16,7 +15,7 @@ public final class MigrationFile {
 
     /** Returns whether a directory or a backup with this layout has format 6 or earlier. */
     public static boolean isEarlier(String layout) {
-        return DataDirectory.parseLayout(layout).format() < FormatFeature.BOUND_VIEWS.format();
+        return DataDirectory.parseLayout(layout).format() < 7;
     }
 
     /** Returns whether a directory has or had such a format. */

@@ -4,7 +4,6 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerBuilder;
 import io.nokv.base.error.Closer;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.login.FailedLogins;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.TimeLimit;
@@ -156,10 +155,7 @@ public final class ClientServers {
                 .maxCallsPerConnection(config.grpc().maxCallsPerConnection()).build();
         blobs = new BlobServer(database.namespace(), access, database.ports().memory().requests());
         grpc = FsmetaGrpcServer.start(access::as, quotas::of,
-                logged("gRPC",
-                        new AccessKeyLogins(logins, database.namespace().users(),
-                                () -> database.store().isActive(FormatFeature.ACCESS_KEY_PIPELINES)),
-                        true),
+                logged("gRPC", new AccessKeyLogins(logins, database.namespace().users()), true),
                 grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls(),
                 () -> readiness.reasonNotReady() == null, database.ports().memory(), database.leaderHints(),

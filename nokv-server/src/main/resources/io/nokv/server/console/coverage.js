@@ -27,7 +27,6 @@ function sentence({ kind, path, count: number }) {
     UNFINISHED: ['No scan of ', name(path), ' has finished yet.'],
     UNLISTED: ['The source of ', name(path), ' has more unreadable directories than are listed. Any total below it may miss entries.'],
     STALE: [`${count(number, 'entry', 'entries')} below `, name(path), ` no longer ${number === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.'],
-    UNCHECKED: ['The console has run out of time to search ', name(path), ' for unreadable directories.'],
   }[kind];
 }
 
@@ -39,7 +38,7 @@ export class Coverage {
 
   /** Returns the mark for the total of a directory, or null. `scan` is the state of the directory itself. */
   mark(path, scan = 'READ') {
-    const isIncomplete = scan !== 'READ' || this.gaps.some((gap) => gap.kind !== 'STALE' && gap.kind !== 'UNCHECKED' && isWithin(gap.path, path));
+    const isIncomplete = scan !== 'READ' || this.gaps.some((gap) => gap.kind !== 'STALE' && isWithin(gap.path, path));
     return isIncomplete ? incompleteMark() : null;
   }
 

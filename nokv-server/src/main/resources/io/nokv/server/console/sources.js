@@ -80,7 +80,6 @@ export async function sources(page, _, signal) {
   }
   const cards = answer.sources.map((source) => card(source, answer));
   page.append(el('h1', {}, 'Sources'),
-    answer.records_imports ? '' : notice('note', 'Only followers are listed.', el('p', {}, 'Imports and loads are recorded after an administrator has run nokv upgrade.')),
     answer.more ? notice('warning', `Only the first ${cards.length} sources are shown. The table nokv.imports has all of them.`) : '',
     cards.length > 0 ? el('div', { class: 'sources' }, ...cards.map(({ element }) => element))
       : el('p', { class: 'card' }, 'You can see no source. ', el('code', {}, 'nokv import'), ' indexes a file tree or a bucket, and ', el('code', {}, 'nokv load'), ' a listing.'));

@@ -40,8 +40,8 @@ public final class DefinitionCodec {
 
     private DefinitionCodec() {}
 
-    /** Returns whether release 0.5.0 cannot read an encoded definition. */
-    public static boolean needsFormat6(byte[] definition) {
+    /** Returns whether an encoded definition has tagged sections. */
+    public static boolean hasSections(byte[] definition) {
         return new Input(ByteBuffer.wrap(definition)).number() != VERSION;
     }
 

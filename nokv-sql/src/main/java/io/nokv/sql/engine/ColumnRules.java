@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
@@ -44,26 +43,16 @@ record ColumnRules(SessionContext context) {
         return context.rules().isPostgresMode();
     }
 
-    /** Returns whether a new CHAR(n) column has that type. Otherwise it becomes VARCHAR(n), as in earlier releases. */
-    boolean keepsChar(boolean isTemporary) {
-        if (isPostgresMode() && !hasExactTypes(isTemporary)) {
-            context.state().warn(
-                    "char(n) becomes varchar(n) until all nodes are upgraded; convert the column afterwards with ALTER COLUMN ... TYPE");
-            return false;
-        }
+    /** Returns whether a new CHAR(n) column has that type. Otherwise it becomes VARCHAR(n). */
+    boolean keepsChar() {
         return isPostgresMode();
-    }
-
-    private boolean hasExactTypes(boolean isTemporary) {
-        return isTemporary || context.transaction.begin().tables(context.options().mount())
-                .isActive(FormatFeature.EXACT_COLUMN_TYPES);
     }
 
     /**
      * Returns the {@linkplain TableColumn#hasPackedModifier packed modifier} of an interval, or of a NUMERIC whose scale is negative or exceeds its precision.
      * Returns nothing for other types, and with a warning if the table cannot apply the modifier.
      */
-    OptionalInt roundingModifier(String column, Column.Type id, String declared, boolean isTemporary) {
+    OptionalInt roundingModifier(String column, Column.Type id, String declared) {
         if (declared.isEmpty()) {
             return OptionalInt.empty();
         }
@@ -75,7 +64,7 @@ record ColumnRules(SessionContext context) {
                     ? IntervalModifier.ofDigits(Math.max(-1, numbers.getFirst()))
                     : Assignments.modifierOf(type.fields());
             if (modifier.isStandard() && id.array() == Column.Type.INTERVAL_ARRAY
-                    && isPostgresMode() && hasExactTypes(isTemporary)) {
+                    && isPostgresMode()) {
                 return OptionalInt.of(modifier.pack());
             }
             context.state().warn("column \"" + column
@@ -83,7 +72,7 @@ record ColumnRules(SessionContext context) {
                     + declared);
         } else if (type.name().equals("numeric") && numbers.size() == 2
                 && (numbers.getLast() < 0 || numbers.getLast() > numbers.getFirst())) {
-            if (isPostgresMode() && hasExactTypes(isTemporary)) {
+            if (isPostgresMode()) {
                 return OptionalInt
                         .of(PostgresType.modifier(Column.Type.DECIMAL, numbers.getFirst(), numbers.getLast()));
             }

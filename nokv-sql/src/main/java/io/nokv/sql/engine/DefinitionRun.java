@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
@@ -191,11 +190,6 @@ final class DefinitionRun {
                         : SearchPath.SHARED,
                 txn().tables(mount).forConstraints(),
                 name -> txn().storedViews().forDependencies(mount).find(mount, name));
-    }
-
-    /** Returns whether all nodes can read the binding of a view. */
-    boolean storesBindings() {
-        return txn().tables(context.options().mount()).isActive(FormatFeature.BOUND_VIEWS);
     }
 
     /** Waits for the transactions that have written to a table or locked it, and keeps later ones waiting until this one ends. The caller checks the privileges. */

@@ -45,9 +45,6 @@ final class DependentViews {
         /** Returns the words for a view in a message to the session's user. */
         String describe(String name);
 
-        /** Returns whether a view can follow a renamed table. */
-        boolean followsRenames();
-
         /** Returns whether a view prevents the conversion of a column that it reads. */
         boolean blocksConversions();
     }
@@ -152,8 +149,7 @@ final class DependentViews {
     /** Returns a source as it is after the statement, or null if the statement has removed its relation or one of its columns. */
     private @Nullable ViewSource follow(ViewSource source, RelationShape.Lookup lookup, String view) {
         String renamed = change.renames().get(source.current());
-        boolean isRenamed = renamed != null && store.followsRenames()
-                && lookup.find(source.current(), source.isTemporary(), "") == null;
+        boolean isRenamed = renamed != null && lookup.find(source.current(), source.isTemporary(), "") == null;
         ViewSource.Match match = (isRenamed ? source.renamed(Objects.requireNonNull(renamed)) : source).resolve(lookup);
         if (match == null) {
             return null;

@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.sql.api.Column;
@@ -13,8 +12,6 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.parse.syntax.StoredText;
-import io.nokv.sql.pgcatalog.ParsedText;
 import io.nokv.sql.relation.MountRelations;
 import io.nokv.sql.relation.OpenDialects;
 import java.util.Iterator;
@@ -64,7 +61,6 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
         }
         if (!isOn) {
             run.atomically(() -> {
-                run.txn().tables(context.options().mount()).require(FormatFeature.POSTGRES_MODE);
                 mounts.forEach(mount -> bind(context, run, mount));
                 return 0;
             });
@@ -100,15 +96,9 @@ record EnablePostgresMode(String sql, boolean isPreview) implements PreparedSql 
         MountRelations relations = run.allRelations(name);
         for (StoredView stored : run.txn().storedViews().list(name)) {
             ViewDefinition view = relations.bind(stored, context.namespace.users());
-            if (OpenDialects.has(view)) {
-                run.txn().tables(name).require(FormatFeature.BOUND_VIEWS, "keeping the dialect of view " + view.name());
-            }
             if (view.dialect() == null) {
                 run.views().store().setQuery(name, view.name(),
-                        run.storesBindings()
-                                ? ViewCodec.encode(view.withDialect(context.rules().dialect()))
-                                : StoredText.ofQuery(view.query()).print(view, relations.lookup(),
-                                        new ParsedText.Schemas(true, false)));
+                        ViewCodec.encode(view.withDialect(context.rules().dialect())));
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.StoredTable;
@@ -167,13 +166,9 @@ final class SessionPlans {
         return context.read(view -> (view.tables(stored.mount()).privileges(stored.table()) & StoredTable.INSERT) != 0);
     }
 
-    /** Returns the dialect to record with a new check or default, or null while the stored format has no place for it. */
-    @Nullable
-    Dialect recordedDialect(boolean isTemporary) {
-        return isTemporary
-                || context.transaction.begin().tables(unbound.mount()).isActive(FormatFeature.DEFINITION_SECTIONS)
-                        ? context.rules().dialect()
-                        : null;
+    /** Returns the dialect to record with a new check or default. */
+    Dialect recordedDialect() {
+        return context.rules().dialect();
     }
 
     /** Plans a query without parameters in a dialect, or in the session's if that is null. */

@@ -47,7 +47,7 @@ record StoredViewStore(SessionContext context, DefinitionRun run) implements Dep
 
     @Override
     public void update(ViewDefinition view) {
-        String query = ViewCodec.encode(run.storesBindings() ? view : run.allRelations(mount()).unbound(view));
+        String query = ViewCodec.encode(view);
         try {
             if (!query.equals(require(view.name()).query())) {
                 run.views().store().forDependencies(mount()).setQuery(mount(), view.name(), query);
@@ -66,12 +66,6 @@ record StoredViewStore(SessionContext context, DefinitionRun run) implements Dep
     @Override
     public String describe(String name) {
         return run.txn().storedViews().find(mount(), name) == null ? "another user's view" : "view " + name;
-    }
-
-    @Override
-    public boolean followsRenames() {
-        // A plain text could not return to a table that takes the old name.
-        return run.storesBindings();
     }
 
     @Override

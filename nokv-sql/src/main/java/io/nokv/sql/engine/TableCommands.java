@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
@@ -10,7 +9,6 @@ import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.StoredTables;
-import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
@@ -145,12 +143,6 @@ final class TableCommands {
         table.fields().stream().filter(field -> field.sequence() != null)
                 .forEach(field -> counters.add(kept.computeIfAbsent(field.id(), _ -> writer.newId())));
         byte[] definition = DefinitionCodec.encode(table);
-        if (DefinitionCodec.needsFormat6(definition)) {
-            writer.require(FormatFeature.DEFINITION_SECTIONS, "the definition of table " + table.name());
-        }
-        if (table.columns().stream().anyMatch(TableColumn::isChar)) {
-            writer.require(FormatFeature.EXACT_COLUMN_TYPES);
-        }
         EnumCommands.dependOnTypes(writer, table, id);
         // The storage sets the version, the owner and the grants.
         return new StoredTable(id, table.name(), 0, Principals.NO_ID, List.of(), spaces, counters, table.otherNames(),

@@ -273,11 +273,11 @@ final class TableDraft {
     }
 
     private void setType(Field field, Column type, String declared) {
-        int scale = plans.columnRules().roundingModifier(field.label, type.type(), declared, temporary)
+        int scale = plans.columnRules().roundingModifier(field.label, type.type(), declared)
                 .orElseGet(() -> plans.columnRules().scale(type.type(), type.scale(), declared));
         boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
         field.setColumn(ColumnRules.storable(type), bounded ? type.precision() : 0, scale, field.column.nullable());
-        field.column = field.column.withChar(isChar(declared) && plans.columnRules().keepsChar(temporary));
+        field.column = field.column.withChar(isChar(declared) && plans.columnRules().keepsChar());
         EnumType labels = type.enumName().isEmpty() ? null : plans.enumType(type.enumName());
         if (labels != null && type.type().element() != null) {
             throw SqlState.NOT_SUPPORTED.failure("a table cannot store an array of enum " + labels.name())
@@ -352,7 +352,7 @@ final class TableDraft {
                 plans.constantsOfDefault(ExpressionText.withConstants(expression, List.of()), field.column, null));
         field.dialect = StoredText.ofExpression(field.initial).isPlainLiteral()
                 ? null
-                : plans.recordedDialect(temporary);
+                : plans.recordedDialect();
     }
 
     /** A line break ends a comment in the expression. */
@@ -685,6 +685,6 @@ final class TableDraft {
     private TableDefinition.Check pinned(TableDefinition.Check check, TableDefinition table) {
         return new TableDefinition.Check(check.name(),
                 plans.columnRules().pinnedCheck(plans.constantsOfCheck(check, table)),
-                check.columns(), plans.recordedDialect(temporary));
+                check.columns(), plans.recordedDialect());
     }
 }

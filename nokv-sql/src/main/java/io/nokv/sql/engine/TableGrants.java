@@ -1,6 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -39,7 +38,7 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         // Only an owner may learn which users exist.
         tables.forEach(table -> reader.require(table, StoredTable.OWN));
         for (StoredTable table : tables) {
-            change(mount, table, grantees(statement.users()), storable(statement, mount), statement.grant());
+            change(mount, table, grantees(statement.users()), statement.privileges(), statement.grant());
         }
         if (statement.names().isEmpty() && (statement.privileges() & StoredTable.SELECT) != 0
                 && context.rules().isPostgresMode()) {
@@ -58,21 +57,6 @@ record TableGrants(SessionContext context, DefinitionRun run) {
             }
             context.state().warn(
                     "the privileges on view " + view.name() + " are unchanged, because it belongs to another user");
-        }
-    }
-
-    /** Returns the privileges of a statement. A node of release 0.5.0 could not revoke REFERENCES, so ALL omits it during an upgrade. */
-    private int storable(RelationStatement.Grant statement, String mount) {
-        try {
-            if (statement.grant() && (statement.privileges() & StoredTable.REFERENCES) != 0) {
-                run.txn().tables(mount).require(FormatFeature.REFERENCES_PRIVILEGE);
-            }
-            return statement.privileges();
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.UNSUPPORTED || statement.privileges() != StoredTable.ALL) {
-                throw e;
-            }
-            return StoredTable.ALL & ~StoredTable.REFERENCES;
         }
     }
 

@@ -39,11 +39,6 @@ record TempViewStore(TempTables temporary, SessionPlans plans, SessionChanges ch
     }
 
     @Override
-    public boolean followsRenames() {
-        return true;
-    }
-
-    @Override
     public boolean blocksConversions() {
         // The statement may have committed already.
         return false;

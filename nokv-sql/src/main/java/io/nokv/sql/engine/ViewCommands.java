@@ -42,11 +42,7 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         try {
             ViewDefinition bound = plans.viewDefiner().define(view, old);
             lockSources(bound);
-            views.put(
-                    run.storesBindings()
-                            ? bound
-                            : plans.viewDefiner().withFixedColumns(run.allRelations(views.mount()).unbound(bound)),
-                    view.orReplace());
+            views.put(bound, view.orReplace());
         } catch (NamespaceException e) {
             throw e.reason() == Reason.ALREADY_EXISTS ? SqlState.DUPLICATE_TABLE.failure(e.getMessage(), e) : e;
         }

@@ -1,19 +1,16 @@
 package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.ViewBinder;
 import io.nokv.sql.relation.StatementRelations;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,26 +65,5 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
                             + "; drop the view first");
         }
         return Stream.concat(old.columns().stream(), columns.stream().skip(kept)).toList();
-    }
-
-    /** Names the columns that {@code *} has now in a view without a binding, because a node of an earlier release may add others to its tables. */
-    ViewDefinition withFixedColumns(ViewDefinition view) {
-        Prepared query = plans.prepareView(view.query(), false, null);
-        if (!query.tables().hasTable() || !StatementRelations.selectsAllColumns(view.query())) {
-            return view;
-        }
-        String fixed = query.columns().stream().map(column -> CopyStatement.quoted(column.label()))
-                .collect(Collectors.joining(", ", "SELECT ", " FROM (" + view.query() + ") AS fixed"));
-        try {
-            plans.prepareView(fixed, false, null);
-            return view.withQuery(fixed);
-        } catch (SqlFailure e) {
-            if (!e.sqlState().startsWith("42")) {
-                throw e;
-            }
-            throw SqlState.INVALID_TABLE_DEFINITION
-                    .failure("a view with * on a permanent table needs a distinct name for each column of its query", e)
-                    .withHint("add aliases, or list the columns");
-        }
     }
 }

@@ -7,7 +7,6 @@ import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -21,13 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class StatementFragments {
     /** The input of the planner. */
     public record Text(String sql, List<Column.Type> declared, Dialect dialect) {
-        /** Release 0.3.0 knows only the base dialects, and declines a fragment in any other. Most statements need no other. */
-        public Text {
-            if (dialect != dialect.base() && !sql.contains("~~") && !sql.toUpperCase(Locale.ROOT).contains("LIKE")) {
-                dialect = dialect.base();
-            }
-        }
-
         public void write(ByteWriter out) {
             ValueCodec.writeText(out, sql);
             ValueCodec.writeRow(out, declared.stream().map(Column.Type::name).toArray());

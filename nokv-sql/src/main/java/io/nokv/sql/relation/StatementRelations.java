@@ -133,22 +133,6 @@ public final class StatementRelations implements RelationResolver {
         });
     }
 
-    /** Returns whether a query selects all columns of a table anywhere. */
-    public static boolean selectsAllColumns(String query) {
-        List<SqlCall> found = new ArrayList<>();
-        ((ParsedStatement.Planned) StatementParser.parse(query)).tree().accept(new SqlBasicVisitor<@Nullable Void>() {
-            @Override
-            public @Nullable Void visit(SqlCall call) {
-                if (call instanceof SqlSelect select && select.getSelectList().stream()
-                        .anyMatch(item -> item instanceof SqlIdentifier name && name.isStar())) {
-                    found.add(call);
-                }
-                return super.visit(call);
-            }
-        });
-        return !found.isEmpty();
-    }
-
     /**
      * Checks an expression of a table's definition. It runs with the privileges of the user who writes a row, so it must neither act for that user nor
      * read other data.

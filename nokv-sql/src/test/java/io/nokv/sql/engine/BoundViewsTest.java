@@ -1,12 +1,14 @@
 package io.nokv.sql.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,23 +25,23 @@ final class BoundViewsTest extends DefinitionFixture {
                 "CREATE TABLE u (k int, b int)", "INSERT INTO u VALUES (1, 7)");
     }
 
-    /** The view is created in one format, and its table is altered in the other. */
     @ParameterizedTest
-    @CsvSource({"7, 7", "6, 7", "6, 6"})
-    void aViewFollowsRenamedColumnsAndIgnoresNewOnes(int created, int altered) {
-        activeFormat = created;
+    @ValueSource(booleans = {true, false})
+    void aViewFollowsRenamedColumnsAndIgnoresNewOnes(boolean isBound) {
         execute("INSERT INTO files (path) VALUES ('/good'), ('/bad')",
-                "CREATE TABLE rejected AS SELECT '/bad'::text AS path",
-                "CREATE VIEW doomed AS SELECT path FROM files WHERE path IN (SELECT path FROM rejected)",
-                "CREATE VIEW joined AS SELECT k, a, b FROM t NATURAL JOIN u");
-        activeFormat = altered;
+                "CREATE TABLE rejected AS SELECT '/bad'::text AS path");
+        BiConsumer<String, String> create = isBound
+                ? (name, query) -> execute("CREATE VIEW " + name + " AS " + query)
+                : this::createUnboundView;
+        create.accept("doomed", "SELECT path FROM files WHERE path IN (SELECT path FROM rejected)");
+        create.accept("joined", "SELECT k, a, b FROM t NATURAL JOIN u");
         execute("ALTER TABLE rejected RENAME path TO image", "ALTER TABLE u ADD a int",
                 "DELETE FROM files WHERE path IN (SELECT path FROM doomed)");
         check("/good", "SELECT path FROM files");
         check("1|10|7", "TABLE joined");
         String printed = "SELECT path FROM files WHERE path IN (SELECT path FROM (SELECT image AS path FROM rejected) AS rejected)";
         assertEquals(printed, rows("SELECT pg_get_viewdef('doomed'::regclass)").replace("\"", ""));
-        assertEquals(altered == 6, sql.fs.namespace().storedViews().find("m", "doomed").query().startsWith("SELECT"));
+        assertFalse(sql.fs.namespace().storedViews().find("m", "doomed").query().startsWith("SELECT"));
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
@@ -15,20 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
-/** A database for the tests of stored definitions. It can write the formats of earlier releases, as a cluster does during an upgrade. */
+/** A database for the tests of stored definitions. It can also store them as earlier releases did. */
 abstract class DefinitionFixture {
-    /** The newest format that all nodes can read. */
-    int activeFormat = Integer.MAX_VALUE;
-    final SqlUnderTest sql = SqlUnderTest.earlier(
-            NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.KV.open(ports)) {
-                @Override
-                public @Nullable String pendingUpgrade(int format) {
-                    return format <= activeFormat ? null : "node 2 runs an earlier release";
-                }
-            }));
+    final SqlUnderTest sql = SqlUnderTest.earlier(TestStore.KV.namespace());
     final List<String> notices = new ArrayList<>();
     SqlSession session = sql.session;
 
@@ -58,6 +48,12 @@ abstract class DefinitionFixture {
 
     void execute(String... statements) {
         Stream.of(statements).forEach(statement -> sql.run(session, statement).close());
+    }
+
+    /** Creates a view as releases before 0.7.0 stored it: as text, without a binding or a dialect. */
+    void createUnboundView(String name, String query) {
+        execute("CREATE VIEW " + name + " AS " + query);
+        sql.fs.namespace().storedViews().setQuery(NamespaceUnderTest.MOUNT, name, query);
     }
 
     String rows(String query) {

@@ -1,6 +1,11 @@
 package io.nokv.sql.engine;
 
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.sql.catalog.DefinitionCodec;
+import io.nokv.sql.catalog.TableDefinition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -11,13 +16,27 @@ final class EarlierDefinitionsTest extends DefinitionFixture {
 
     @BeforeEach
     void defineInFormat5() {
-        activeFormat = 5;
         execute("INSERT INTO files (path, mtime) VALUES ('/index', '2026-01-01'), ('/b', '2026-02-01')",
-                "CREATE VIEW odd AS SELECT name FROM files WHERE name LIKE '%\\x%'",
-                "CREATE VIEW quarters AS SELECT count(*) FROM files GROUP BY (extract(month FROM mtime) + 2) / 3",
-                "CREATE VIEW plain AS SELECT name FROM files WHERE size > 1",
                 "CREATE TABLE t (k serial CHECK (k > 0), s text CHECK (s NOT LIKE 'a\\_b'), d text DEFAULT 5::float8::text)");
-        activeFormat = 7;
+        createUnboundView("odd", "SELECT name FROM files WHERE name LIKE '%\\x%'");
+        createUnboundView("quarters", "SELECT count(*) FROM files GROUP BY (extract(month FROM mtime) + 2) / 3");
+        createUnboundView("plain", "SELECT name FROM files WHERE size > 1");
+        removeDialectsOfTable();
+    }
+
+    private void removeDialectsOfTable() {
+        try (NamespaceTxn txn = sql.fs.namespace().begin()) {
+            TableWriter tables = txn.tables(NamespaceUnderTest.MOUNT);
+            StoredTable stored = tables.find("t");
+            TableDefinition table = DefinitionCodec.decode(NamespaceUnderTest.MOUNT, stored);
+            tables.alter(DefinitionCodec.replace(stored, table.with(table.columns(),
+                    table.fields().stream().map(field -> field.withDefault(field.initial(), null)).toList(),
+                    table.checks().stream()
+                            .map(check -> new TableDefinition.Check(check.name(), check.expression(), check.columns(),
+                                    null))
+                            .toList())));
+            txn.commit();
+        }
     }
 
     @Test
@@ -50,15 +69,6 @@ final class EarlierDefinitionsTest extends DefinitionFixture {
         check("index", "TABLE odd");
         execute("SET nokv.dialect = nokv");
         check("", "TABLE odd");
-    }
-
-    @Test
-    void enablingWaitsUntilAllNodesCanKeepTheDialect() {
-        activeFormat = 6;
-        fails("0A000", PostgresModeTest.ENABLE);
-        execute("DROP VIEW odd, quarters");
-        enable();
-        check("5.0", INSERT);
     }
 
     @Test

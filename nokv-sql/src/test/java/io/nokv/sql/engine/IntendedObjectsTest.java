@@ -22,9 +22,7 @@ final class IntendedObjectsTest extends DefinitionFixture {
             enable();
         }
         createUsers();
-        activeFormat = 6;
-        execute("CREATE VIEW audit AS SELECT count(*) FROM changes WHERE operation = 'FORGED'");
-        activeFormat = 7;
+        createUnboundView("audit", "SELECT count(*) FROM changes WHERE operation = 'FORGED'");
         String forged = "SELECT count(*) FROM %s WHERE operation = 'FORGED'";
         login("ada");
         execute("CREATE VIEW changes AS SELECT 'FORGED' AS operation", "GRANT SELECT ON changes TO PUBLIC");

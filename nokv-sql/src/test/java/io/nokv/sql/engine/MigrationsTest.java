@@ -118,12 +118,6 @@ final class MigrationsTest extends DefinitionFixture {
         noticed("its own sequence");
         execute("INSERT INTO u TABLE t", "INSERT INTO u (n) VALUES (2)");
         check("2", "SELECT count(DISTINCT k) FROM u");
-        activeFormat = 6;
-        execute("CREATE TABLE m (v interval day)", "INSERT INTO m VALUES ('3')");
-        noticed("is not rounded");
-        activeFormat = 7;
-        execute("UPDATE m SET v = v + '1'");
-        check("00:00:04", "SELECT v::text FROM m");
     }
 
     @Test

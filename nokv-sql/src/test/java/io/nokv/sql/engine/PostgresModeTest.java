@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.nokv.fsmeta.access.AccessControl;
-import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
-import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import java.time.ZoneOffset;
@@ -16,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,20 +75,6 @@ final class PostgresModeTest {
         check("8", "SELECT tons FROM imports");
         check("8", "SELECT tons FROM heavy");
         check("0", "SELECT count(address) FROM nokv.imports");
-    }
-
-    @Test
-    void itWaitsForTheUpgradeOfAllNodes() {
-        try (SqlUnderTest mixed = SqlUnderTest.earlier(
-                NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
-                    @Override
-                    public @Nullable String pendingUpgrade(int format) {
-                        return format < 6 ? null : "node 2 runs an earlier release";
-                    }
-                }))) {
-            assertEquals("0A000", mixed.state(ENABLE));
-            assertFalse(mixed.fs.namespace().isPostgresMode());
-        }
     }
 
     @Test
@@ -341,24 +324,6 @@ final class PostgresModeTest {
                 "t WHERE c BETWEEN '77' AND '78'", "earlier e JOIN t ON t.c = e.d")) {
             String plan = run(session, "EXPLAIN ANALYZE SELECT t.c FROM " + source);
             assertFalse(plan.contains("rows=2000"), plan);
-        }
-    }
-
-    @Test
-    void charStaysVarcharUntilAllNodesAreUpgraded() {
-        try (SqlUnderTest mixed = SqlUnderTest.earlier(
-                NamespaceUnderTest.open(ports -> new ForwardingTxnRunner(TestStore.REFERENCE.open(ports)) {
-                    @Override
-                    public @Nullable String pendingUpgrade(int format) {
-                        return format < 7 ? null : "node 2 runs an earlier release";
-                    }
-                }))) {
-            mixed.update(ENABLE);
-            try (SqlSession inMode = mixed.openSession()) {
-                mixed.update(inMode, "CREATE TABLE t (c char(3))");
-                assertEquals("character varying",
-                        run(inMode, "SELECT data_type FROM information_schema.columns WHERE table_name = 't'"));
-            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.auth;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.FormerDirectory;
@@ -233,7 +232,6 @@ public final class GrantStates {
                 .allMatch(grant -> grant.mount() != latest.mount || rule.apply(latest, grant).equals(grant))) {
             return List.of();
         }
-        runner.require(FormatFeature.GRANT_STATES);
         List<Transition> transitions = new ArrayList<>();
         changeUsers.accept(txn -> {
             transitions.clear();
@@ -272,7 +270,7 @@ public final class GrantStates {
             RecordedPaths.delete(txn, reads.mount, OwnedKind.GRANT, held.grant.directory(), held.grantee);
         }
         if (after.suspension() == null) {
-            new RecordedPaths(runner, reads, OwnedKind.GRANT).attach(txn, after.directory(), held.grantee);
+            new RecordedPaths(reads, OwnedKind.GRANT).attach(txn, after.directory(), held.grantee);
         }
     }
 }

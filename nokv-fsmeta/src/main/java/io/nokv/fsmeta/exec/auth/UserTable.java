@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.auth;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.AccessKey;
@@ -292,7 +291,6 @@ public final class UserTable implements Users {
                     "invalid access key: its id must have 16 to 128 characters from A-Z 0-9, and its verifier 64 "
                             + "hexadecimal digits; create keys with nokv user create-key");
         }
-        runner.require(FormatFeature.ACCESS_KEYS);
         return update(name, (users, record) -> {
             if (users.values().stream().flatMap(user -> user.accessKeys().stream())
                     .anyMatch(key -> key.id().equals(id))) {
@@ -403,7 +401,6 @@ public final class UserTable implements Users {
 
     @Override
     public User grantPath(String name, String mount, long directory, Privilege privilege, String path) {
-        runner.require(FormatFeature.GRANT_STATES);
         return grant(name, mount, directory, Objects.requireNonNull(privilege), 0,
                 directory == Namespace.ROOT_INODE ? "" : path);
     }
@@ -436,7 +433,7 @@ public final class UserTable implements Users {
             if (privilege != null && !isHeld) {
                 NamespaceReads reads = new NamespaceReads(version == 0 ? txn : runner.viewAt(version), number, mount);
                 reads.requireDirectory(directory);
-                new RecordedPaths(runner, reads, OwnedKind.GRANT).attach(txn, directory, name);
+                new RecordedPaths(reads, OwnedKind.GRANT).attach(txn, directory, name);
             }
             put(txn, name, record -> {
                 List<Granted> grants = new ArrayList<>();

@@ -132,7 +132,7 @@ public final class CreatePrimitive {
         long kept = c.inode().number();
         MountRestoreRecord restore = kept == 0 ? null : m.keepInode(directory, kept);
         long inode = restore == null ? m.newInode(directory, c.parent(), parent.state()) : kept;
-        InodeBody body = body(n, m.nowNs(), m.storable(n.facts()));
+        InodeBody body = body(n, m.nowNs(), n.facts());
         IndexEntries.factsChanged(m, inode, SourceFacts.NONE, body.facts());
         if (content != null) {
             body = body.withContent(ContentPrimitive.create(m, inode, content));

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.change;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
@@ -12,7 +11,6 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -217,17 +215,6 @@ public final class MountChanges {
         return body.withCtime(present(body.ctimeNs()));
     }
 
-    /** Returns those of the facts that every node can read. */
-    SourceFacts storable(SourceFacts facts) {
-        if (facts.isEmpty() || !changes.shared.runner.isActive(FormatFeature.SOURCE_FACTS)) {
-            return SourceFacts.NONE;
-        }
-        if (facts.source() != 0 && !changes.shared.runner.isActive(FormatFeature.RECORDED_SCANS)) {
-            return storable(facts.inFormat7());
-        }
-        return changes.shared.runner.isActive(FormatFeature.EXTENDED_SOURCE_FACTS) ? facts : facts.inFormat5();
-    }
-
     /** The present for a time that was {@code before}. */
     long present(long before) {
         return isFuture(before) ? nowNs() : Math.max(nowNs(), before);
@@ -311,7 +298,7 @@ public final class MountChanges {
             if (state.record().purged()) {
                 RecordedPaths.delete(txn, mount, OwnedKind.QUOTA, directory, "");
             } else {
-                new RecordedPaths(changes.shared.runner, reads, OwnedKind.QUOTA).end(txn, directory,
+                new RecordedPaths(reads, OwnedKind.QUOTA).end(txn, directory,
                         quotas().quotas.get(directory).describe());
             }
             changes.quotaEnded(Keys.quota(mount, directory));
@@ -363,7 +350,7 @@ public final class MountChanges {
                 state.record().retiredIndexes()) + 1;
     }
 
-    /** Makes all later indexes take higher numbers. Needs format 5. */
+    /** Makes all later indexes take higher numbers. */
     public void retireIndexNumber(long number) {
         putMountRow(state.record().withRetiredIndexes(Math.max(number, state.record().retiredIndexes())));
     }

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.change;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -32,7 +31,6 @@ final class SetAttrPrimitive {
 
     /** Stores the atime and the facts. No column index has them, so the row is written past those. */
     private static MutationResult refresh(MountChanges m, Mutation.SetAttr s) {
-        m.changes.shared.runner.require(FormatFeature.SOURCE_FACTS, "refreshing access times");
         FoundInode found = m.reads.inode(s.inode());
         if (found == null) {
             throw m.reads.noInode(s.inode());
@@ -59,7 +57,7 @@ final class SetAttrPrimitive {
     }
 
     private static InodeBody refreshed(MountChanges m, Mutation.SetAttr s, InodeBody b, long rowVersion) {
-        SourceFacts facts = s.facts() == null ? b.facts() : replacing(m, b.facts(), s.facts());
+        SourceFacts facts = s.facts() == null ? b.facts() : replacing(b.facts(), s.facts());
         IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
         return b.refreshed(s.atimeNs() == null ? b.atimeNs() : s.atimeNs(), facts, b.version(rowVersion));
     }
@@ -165,7 +163,7 @@ final class SetAttrPrimitive {
             XattrPrimitive.followMode(m, s.inode(), s.mode());
         }
         SourceFacts facts = s.facts() != null
-                ? replacing(m, b.facts(), s.facts())
+                ? replacing(b.facts(), s.facts())
                 : b.facts().after(size != b.size(), s.uid() != null && s.uid() != b.uid(),
                         s.gid() != null && s.gid() != b.gid());
         IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
@@ -189,7 +187,7 @@ final class SetAttrPrimitive {
     }
 
     /** Returns the facts to store. The entry keeps its source unless they name one, which the commands of earlier releases never do. */
-    private static SourceFacts replacing(MountChanges m, SourceFacts stored, SourceFacts given) {
-        return m.storable(given.source() == 0 ? given.withSource(stored.source(), stored.isShared()) : given);
+    private static SourceFacts replacing(SourceFacts stored, SourceFacts given) {
+        return given.source() == 0 ? given.withSource(stored.source(), stored.isShared()) : given;
     }
 }

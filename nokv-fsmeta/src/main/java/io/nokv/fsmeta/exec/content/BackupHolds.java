@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.content;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -126,7 +125,6 @@ public final class BackupHolds {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the TTL of a hold must be between 1 ms and 100 years, not " + ttlMillis + " ms");
         }
-        runner.require(FormatFeature.BACKUP_HOLDS);
         return attempts.runContended(txn -> {
             Rows before = rows(txn);
             List<HoldRecord> others = live(txn);

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.content;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.mount.Anchors;
@@ -110,10 +109,7 @@ public final class BlobCollector {
         if (before == null) {
             return BackgroundRounds.NEVER;
         }
-        // A node of release 0.3.0 would not collect for the regions that it leads.
-        List<Long> anchors = regionWorker != null && runner.isActive(FormatFeature.REGIONAL_CLEANUP)
-                ? List.of()
-                : Anchors.all(view, mount);
+        List<Long> anchors = regionWorker != null ? List.of() : Anchors.all(view, mount);
         long retained = Math.max(before.horizon(), runner.history().retainedFrom());
         List<Long> due = anchors.stream().filter(anchor -> DropBatch.hasDue(view, mount, anchor, retained)).toList();
         if (!due.isEmpty() || !before.pinned().isEmpty() || !before.trees().isEmpty()) {
@@ -144,9 +140,6 @@ public final class BlobCollector {
         HorizonRecord horizon = horizons.find(view, mount).orElse(null);
         if (horizon == null) {
             return BackgroundRounds.NEVER;
-        }
-        if (!runner.isActive(FormatFeature.REGIONAL_CLEANUP)) {
-            return POLL_NANOS;
         }
         Visits own = visits.computeIfAbsent(mount, _ -> new Visits(runner, mount));
         // The view is taken first, so a region that is missed here has no new commit up to its version.

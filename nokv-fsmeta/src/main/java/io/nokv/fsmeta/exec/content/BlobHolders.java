@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.content;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.ContentKeys;
@@ -31,15 +30,11 @@ final class BlobHolders {
 
     /** The rows in one read. In format 5, each has a few bytes for every tree. */
     private static final int READ_ROWS = 128;
-    /** The versions that the rows of one transaction should list in format 5. */
-    private static final int MAX_LISTED_VERSIONS = 500_000;
 
     private final TxnRunner runner;
     private final Txn txn;
     private final Mounts.Registered mount;
-    private final HorizonRecord kept;
     private final TreeIndex index;
-    private final boolean writesRanges;
     private Map<BlobId, BlobHoldersRecord> stored = Map.of();
     private final Map<BlobId, Long> sizes = new HashMap<>();
     private final Map<BlobId, List<PinRange>> trees = new HashMap<>();
@@ -48,9 +43,7 @@ final class BlobHolders {
         this.runner = runner;
         this.txn = txn;
         this.mount = mount;
-        this.kept = kept;
         this.index = new TreeIndex(kept);
-        this.writesRanges = !kept.trees().isEmpty() && runner.isActive(FormatFeature.BLOB_HOLDER_RANGES);
     }
 
     /** Reads the rows of blobs, with compacted ranges. Blobs without a row are left out. */
@@ -62,11 +55,6 @@ final class BlobHolders {
                     return new BlobHoldersRecord(record.size(), record.waitsFor(), index.compact(record.trees()));
                 })));
         return records;
-    }
-
-    /** Returns the number of blobs at which the rows of this transaction become too large. */
-    int maxBlobs() {
-        return writesRanges ? Integer.MAX_VALUE : 1 + MAX_LISTED_VERSIONS / (1 + kept.trees().size());
     }
 
     /** Reads the rows of the blobs, and adds the pinned trees that need the dropped references. */
@@ -105,14 +93,10 @@ final class BlobHolders {
     /** Writes the row of a blob that is not released. {@code waitsFor} is 0 if the blob still has references. */
     void keep(BlobId blob, long waitsFor) {
         BlobHoldersRecord record = new BlobHoldersRecord(sizes.getOrDefault(blob, 0L), waitsFor, treesOf(blob));
-        if (record.trees().isEmpty()
-                && (waitsFor == 0
-                        || (HeldRanges.isMarker(waitsFor) && !runner.isActive(FormatFeature.BLOB_HOLDER_RANGES)))) {
+        if (record.trees().isEmpty() && waitsFor == 0) {
             delete(blob);
-        } else if (!record.equals(stored.get(blob))
-                && (!kept.trees().isEmpty() || runner.isActive(FormatFeature.FIXED_SNAPSHOTS))) {
-            txn.put(ContentKeys.blobHolders(mount.mount(), blob),
-                    writesRanges ? record.encode() : record.encodeAsList(index.expand(record.trees())));
+        } else if (!record.equals(stored.get(blob))) {
+            txn.put(ContentKeys.blobHolders(mount.mount(), blob), record.encode());
         }
     }
 

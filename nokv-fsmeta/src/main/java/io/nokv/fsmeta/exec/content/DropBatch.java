@@ -45,7 +45,6 @@ final class DropBatch {
     private final SharedBlobs shared;
     private final List<BlobHolders.Dropped> dropped = new ArrayList<>();
     private final Map<BlobId, Loss> losses = new TreeMap<>();
-    private final int size;
     private int work;
 
     /**
@@ -54,7 +53,6 @@ final class DropBatch {
      */
     DropBatch(Txn txn, long mount, HorizonRecord kept, HeldRanges held, BlobHolders holders) {
         this.holders = holders;
-        this.size = Math.min(MAX_SIZE, holders.maxBlobs());
         this.txn = txn;
         this.mount = mount;
         this.kept = kept;
@@ -90,8 +88,8 @@ final class DropBatch {
 
     /** Subtracts the drops of an anchor that the horizon has passed. Returns whether there were any. */
     boolean subtract(long anchor) {
-        List<Due> drops = due(txn, mount, anchor, kept.horizon(), size);
-        for (int i = 0; i < drops.size() && work < size; i++) {
+        List<Due> drops = due(txn, mount, anchor, kept.horizon(), MAX_SIZE);
+        for (int i = 0; i < drops.size() && work < MAX_SIZE; i++) {
             Due drop = drops.get(i);
             txn.delete(drop.key);
             switch (drop.record) {
@@ -116,7 +114,7 @@ final class DropBatch {
     private void deleteRows(DropRecord.OfRange range, Due drop) {
         List<Extent> extents = new ArrayList<>();
         try (View.Rows rows = StoredContent.scan(txn, mount, range.inode(), range.list(), range.from(), range.to())) {
-            while (extents.size() < size && rows.next()) {
+            while (extents.size() < MAX_SIZE && rows.next()) {
                 extents.add(NamespaceReads.decoded(rows.key(), rows.value(), ExtentRecord::decode));
             }
         }
@@ -125,7 +123,7 @@ final class DropBatch {
             lose(new BlobHolders.Dropped(extent.blob(), range.inode(), drop.version, BlobReferences.blobSize(extent)),
                     1);
         }
-        if (extents.size() == size && extents.getLast().end() < range.to()) {
+        if (extents.size() == MAX_SIZE && extents.getLast().end() < range.to()) {
             txn.put(drop.key, new DropRecord.OfRange(range.inode(), range.list(), extents.getLast().end(), range.to(),
                     drop.version).encode());
         }
@@ -176,7 +174,7 @@ final class DropBatch {
         while (from != null) {
             try (View.Rows rows = txn.scan(from, end, false)) {
                 from = null;
-                while (from == null && due.size() < size && rows.next()) {
+                while (from == null && due.size() < MAX_SIZE && rows.next()) {
                     ContentKey.Pinned row = (ContentKey.Pinned) RowKey.parse(rows.key());
                     if (isActive(row.version())) {
                         from = ContentKeys.pinned(mount, row.version() + 1);

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.content;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.BlobId;
@@ -86,7 +85,7 @@ public final class Horizons {
         return new VersionRows(ContentKeys.horizon(mount), RowKind.HORIZON);
     }
 
-    /** Returns the row of a mount. It lists the pinned versions only until the first move in format 4. */
+    /** Returns the row of a mount. A row from before format 4 also lists the pinned versions. */
     private Optional<HorizonRecord> head(View view, long mount) {
         return caches.computeIfAbsent(mount, _ -> new TopicCache<>(runner, Topic.HORIZON.of(mount))).get(view.version(),
                 () -> read(view, mount));
@@ -208,7 +207,7 @@ public final class Horizons {
     }
 
     /**
-     * Pins only the blobs below {@code root}. The caller's rows must then yield {@link HorizonRecord#treePin} as their pin. Needs format 5.
+     * Pins only the blobs below {@code root}. The caller's rows must then yield {@link HorizonRecord#treePin} as their pin.
      *
      * @throws NamespaceException VERSION_TOO_OLD if the blobs of the tree may have been released
      */
@@ -271,10 +270,9 @@ public final class Horizons {
         });
         HorizonRecord after = new HorizonRecord(horizon, List.copyOf(whole), trees);
         if (!after.equals(before)) {
-            boolean hasRows = runner.isActive(FormatFeature.PIN_ROWS);
-            txn.put(ContentKeys.horizon(mount), (hasRows ? new HorizonRecord(horizon, List.of()) : after).encode());
+            txn.put(ContentKeys.horizon(mount), new HorizonRecord(horizon, List.of()).encode());
             Topic.HORIZON.announce(txn, mount);
-            if (hasRows && !(stored.equals(after.pinned()) && trees.equals(before.trees()))) {
+            if (!(stored.equals(after.pinned()) && trees.equals(before.trees()))) {
                 pinRows(mount).write(txn, asRows(stored, before.trees()), asRows(after.pinned(), trees));
                 Topic.HORIZON_PINS.announce(txn, mount);
             }

@@ -41,14 +41,6 @@ final class TreeIndex {
         return below == 0 ? 0 : all[below - 1];
     }
 
-    /** Returns the ascending versions of the trees in disjoint ranges. */
-    long[] expand(List<PinRange> ranges) {
-        return ranges.stream().flatMapToLong(range -> {
-            long[] own = versionsOf(range.root());
-            return Arrays.stream(own, countBelow(own, range.first()), countBelow(own, range.last() + 1));
-        }).sorted().toArray();
-    }
-
     /** Returns the version of the newest tree in the result of {@link #compact}, or 0. */
     static long newest(List<PinRange> ranges) {
         return ranges.stream().mapToLong(PinRange::last).max().orElse(0);

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -61,7 +60,6 @@ public final class CommitLabels {
     /** Fails unless a directory could take the label at the version of {@code reads}. */
     void check(NamespaceReads reads, long root, CommitLabel label) {
         Snapshots.requireFixedTexts(label.name(), label.message(), label.author());
-        runner.require(FormatFeature.COMMIT_LABELS);
         snapshots.labels.requireFree(reads, root, label.name(), true);
     }
 

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.draft;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.HistoryMark;
@@ -35,7 +34,6 @@ public final class HistoryMarks {
 
     /** Implements {@link Drafts#markHistory}. */
     public HistoryMark add(String mount) {
-        runner.require(FormatFeature.HISTORY_MARKS);
         runner.awaitDurable();
         HistoryMark before = last.get(mount);
         HistoryMark mark = attempts.runContended(txn -> {

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.draft;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.SnapshotRetention.Space;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.SettingsRows;
@@ -39,7 +38,6 @@ public final class SnapshotSpace {
         if (all.stream().noneMatch(snapshot -> snapshot.mount() == mount)) {
             return List.of();
         }
-        runner.require(FormatFeature.SPACE_ESTIMATES);
         List<Long> bytes = runner.history().estimateBytes(versions(exact), versions(withHistory));
         return IntStream.range(0, all.size()).filter(i -> all.get(i).mount() == mount)
                 .mapToObj(i -> new Space(all.get(i).root(), all.get(i).version(), bytes.get(i)))

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
@@ -78,10 +77,6 @@ public final class TreeMerges {
     /** Implements {@link Drafts#create} and {@link Drafts#createPartial}. */
     public DraftInfo createDraft(TreeSide origin, SubtreeClone clone, long toParent, PathSelection selection) {
         String mount = origin.reads.mountName;
-        runner.require(FormatFeature.DRAFTS);
-        if (selection.isPartial()) {
-            runner.require(FormatFeature.DRAFT_BASES, "a partial draft");
-        }
         NamespaceReads latest = mounts.reads(runner.latest(), mount);
         requireLive(latest, origin.top(), "the origin", "");
         latest.requireDirectory(toParent);
@@ -118,7 +113,6 @@ public final class TreeMerges {
 
     /** Implements {@link Drafts#attach}. */
     public DraftInfo attachDraft(String mount, long origin, long draft) {
-        runner.require(FormatFeature.DRAFT_BASES, "attaching a draft");
         long number = transactions.run(changes -> {
             NamespaceReads reads = changes.on(mount).reads;
             reads.requireDirectory(origin);
@@ -271,9 +265,7 @@ public final class TreeMerges {
                     changed,
                     ChangedEntries.UNKNOWN, work);
             DraftTable.setBase(changes.txn, now.mount, row, draft.at(reviewed),
-                    runner.isActive(FormatFeature.DRAFT_BASES)
-                            ? MergedPaths.sample(plan.edits, row.mergedPaths())
-                            : List.of());
+                    MergedPaths.sample(plan.edits, row.mergedPaths()));
             if (label != null) {
                 labels.add(changes.on(mount), draft.origin(), label);
             }

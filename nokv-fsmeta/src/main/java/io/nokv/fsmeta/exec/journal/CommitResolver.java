@@ -110,7 +110,7 @@ final class CommitResolver {
 
     /**
      * Returns whether an update is recorded at a name. A source such as a tree of rotated backups changes the links of its files all the time, so such a
-     * change of a scanned file is recorded at only one of its names. Only data format 8 has scanned files, so all releases derive the same changes.
+     * change of a scanned file is recorded at only one of its names.
      */
     private boolean isRecorded(State before, State after) {
         Attributes a = before.attributes();

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.journal;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CallContext;
@@ -97,8 +96,6 @@ public final class JournalService implements Journals {
         requireBetween("the retention of a journal in milliseconds", retentionMillis, 0, MAX_RETENTION_MILLIS);
         requireBetween("the size limit of a journal", maxBytes, 0, Long.MAX_VALUE);
         return changing.pass(() -> {
-            runner.require(
-                    Boolean.TRUE.equals(omitsLinkChanges) ? FormatFeature.JOURNAL_OPTIONS : FormatFeature.JOURNALS);
             parts.mounts.change(mount, txn -> store(txn, mount,
                     retentionMillis == 0 ? JournalInfo.DEFAULT_RETENTION_MILLIS : retentionMillis,
                     maxBytes == 0 ? JournalInfo.DEFAULT_MAX_BYTES : maxBytes, omitsLinkChanges));
@@ -178,9 +175,6 @@ public final class JournalService implements Journals {
         byte[] path = parsePath(followPath, directory);
         return changing.pass(() -> {
             check(options);
-            if (path.length > 0) {
-                runner.require(FormatFeature.CONSUMER_OPTIONS, "a consumer that follows a path");
-            }
             ConsumerRecord created = parts.attempts
                     .run(txn -> insertConsumer(txn, mount, name, directory, afterVersion, audit, path, options))
                     .value();
@@ -209,9 +203,6 @@ public final class JournalService implements Journals {
         requireBetween("the attempts of a change", options.maxAttempts(), 0, ConsumerOptions.MAX_ATTEMPTS);
         requireBetween("the retry delay in milliseconds", options.retryDelayMillis(), 0, ConsumerOptions.MAX_MILLIS);
         requireBetween("the quiet time in milliseconds", options.quietMillis(), 0, ConsumerOptions.MAX_MILLIS);
-        if (!options.equals(ConsumerOptions.NONE)) {
-            runner.require(FormatFeature.CONSUMER_OPTIONS, "a consumer with attempts, a retry delay or a quiet time");
-        }
     }
 
     @Override
@@ -345,7 +336,6 @@ public final class JournalService implements Journals {
     @Override
     public void fail(String mount, String consumer, ChangeFailure failure) {
         changing.pass(() -> {
-            runner.require(FormatFeature.CONSUMER_OPTIONS, "recording the failure of a change");
             return parts.attempts.run(txn -> {
                 claims.fail(txn, mount, consumer, failure, CallContext.current().actorId());
                 return consumer;

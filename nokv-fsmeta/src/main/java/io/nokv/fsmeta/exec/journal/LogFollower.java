@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.journal;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.record.Inodes;
@@ -118,13 +117,12 @@ final class LogFollower {
 
     private void resolve(List<LoggedCommit> commits, List<FeedEvent> events) {
         InodeStates states = prefetch(events, commits.getFirst(), commits.getLast());
-        boolean recordsSizes = runner.isActive(FormatFeature.JOURNAL_SIZES);
         for (int i = 0; i < commits.size(); i++) {
             // The views of a commit can have caches, which must not outlive it.
             LoggedCommit commit = commits.set(i, null);
-            SizeLedger sizes = recordsSizes ? new SizeLedger(commit, paths, totals, afterFlush) : null;
+            SizeLedger sizes = new SizeLedger(commit, paths, totals, afterFlush);
             CommitResolver resolver = new CommitResolver(commit, paths,
-                    change -> append(sizes == null ? change : sizes.complete(change), commit.version));
+                    change -> append(sizes.complete(change), commit.version));
             produced = 0;
             commit.forEachPage(
                     page -> resolver.resolve(page, commit.isPaged() ? prefetch(page, commit, commit) : states));

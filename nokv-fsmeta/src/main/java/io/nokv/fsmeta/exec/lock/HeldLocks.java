@@ -45,22 +45,12 @@ final class HeldLocks {
 
     private final Map<Long, Owner> owners = new LinkedHashMap<>();
     private final Set<Pending> pending = new HashSet<>();
-    private volatile boolean isRegional;
 
     /** Returns the key whose leader has a lock. The claims of a mount's consumers are with the mount's first region. */
     static byte[] keyOf(Lock lock) {
         return LockIds.isClaim(lock.mount())
                 ? Keys.groupPrefix(LockIds.mountOfClaim(lock.mount()), Keys.MOUNT_GROUP)
                 : Keys.groupPrefix(lock.mount(), Inodes.group(lock.inode()));
-    }
-
-    /** Returns whether this node knows that the leaders of the regions have the row locks. */
-    boolean isRegional() {
-        return isRegional;
-    }
-
-    void becomeRegional() {
-        isRegional = true;
     }
 
     /** Registers a request before it is sent. Call {@link #finish} afterwards. */
@@ -183,7 +173,6 @@ final class HeldLocks {
 
     /** Returns the locks in {@code keys} by owner, for a new leader, and voids the requests in flight for these keys. */
     synchronized Map<Long, List<Lock>> collect(Span keys) {
-        isRegional = true;
         for (Pending request : pending) {
             request.isVoid |= request.keys.stream().anyMatch(keys::contains);
         }

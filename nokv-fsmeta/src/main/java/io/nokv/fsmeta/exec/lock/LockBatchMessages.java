@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The encodings of batches of locks, and of the request that accompanies a commit. Both need format 8. */
+/** The encodings of batches of locks, and of the request that accompanies a commit. */
 final class LockBatchMessages {
     /** @param requests the deferred requests of the owner */
     record AtCommit(long owner, List<Request> requests) {}

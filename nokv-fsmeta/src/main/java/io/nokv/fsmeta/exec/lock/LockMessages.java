@@ -22,12 +22,12 @@ final class LockMessages implements LockService {
     private static final int RELEASE = 3;
     private static final int RELEASE_ALL = 4;
     private static final int RENEW = 5;
-    // Only a cluster that has activated format 4 uses the following calls.
+    // Only a cluster uses the following calls.
     private static final int AWAIT_FREE = 6;
     private static final int BLOCKERS = 7;
     private static final int USAGE = 8;
     private static final int REPORT_WAIT = 9;
-    /** The call of {@link LockBatchMessages}, which needs format 8. */
+    /** The call of {@link LockBatchMessages}. */
     static final int BATCH = 10;
 
     // The positions in these lists are the codes in messages.

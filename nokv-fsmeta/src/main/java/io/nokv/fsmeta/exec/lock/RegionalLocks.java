@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.lock;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.api.RowLockRequest;
@@ -29,14 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The locks of a cluster, as one node uses them. A row lock is in the table of its inode's region. The root's leader has the advisory locks, knows
- * whether any transaction uses row locks, and detects the deadlocks that span tables. Until the cluster has activated format 4, it has all locks.
- * Thread-safe.
+ * whether any transaction uses row locks, and detects the deadlocks that span tables. Thread-safe.
  */
 final class RegionalLocks implements LockService {
     private static final long RENEW_NANOS = 500_000_000L;
     /** The time limit for calls whose failure the statement survives. */
     private static final long OPTIONAL_CALL_NANOS = 1_000_000_000L;
-    private static final long UPGRADE_CHECK_NANOS = 1_000_000_000L;
     private static final long TOPIC = Topic.ROW_LOCKS.of(Keys.SYSTEM_MOUNT);
 
     /**
@@ -51,14 +48,12 @@ final class RegionalLocks implements LockService {
     private final LockMessages root;
     private final RegionCalls.Service regions;
     private final HeldLocks held = new HeldLocks();
-    private final RegionCalls calls;
     private final LockBatches batches;
     private final Map<Long, Wait> waitsBySession = new ConcurrentHashMap<>();
     private final AtomicLong waitNumbers = new AtomicLong();
     private final AtomicBoolean renewing = new AtomicBoolean();
     /** The mark of the topic at which the root's leader has last confirmed that locks are in use. */
     private volatile long usedAt = -1;
-    private volatile long upgradeCheckedNanos;
     private volatile boolean closed;
 
     RegionalLocks(TxnRunner runner, Ports ports, LockMessages root, RegionCalls calls) {
@@ -66,23 +61,15 @@ final class RegionalLocks implements LockService {
         this.ports = ports;
         this.root = root;
         this.regions = calls.rowLocks();
-        this.upgradeCheckedNanos = ports.clock().monotonicNanos() - UPGRADE_CHECK_NANOS;
         calls.serveHeldLocks(request -> LockMessages.encodeHeld(held.collect(LockMessages.decodeSpan(request))));
         RegionTables tables = new RegionTables(calls, ports);
         regions.serve(tables::serve);
         calls.serveRelays(tables::aroundCommit);
-        this.calls = calls;
         this.batches = new LockBatches(this, held, calls, runner.leadership());
     }
 
     /** See {@link RowLocks#batches}. */
-    @Nullable
     LockBatches batches() {
-        if (!calls.supportsShortStatements()) {
-            return null;
-        }
-        // That format includes the one of regional locks.
-        held.becomeRegional();
         return batches;
     }
 
@@ -91,29 +78,17 @@ final class RegionalLocks implements LockService {
         return LockIds.isClaim(request.mount()) || runner.commitLog().lastChange(TOPIC) == usedAt;
     }
 
-    /** A node that is late does no harm: the first table of a region collects its locks, and notifies it. */
-    private void checkUpgrade() {
-        long now = ports.clock().monotonicNanos();
-        if (!held.isRegional() && now - upgradeCheckedNanos >= UPGRADE_CHECK_NANOS) {
-            if (runner.isActive(FormatFeature.REGIONAL_LOCKS)) {
-                held.becomeRegional();
-            }
-            upgradeCheckedNanos = now;
-        }
-    }
-
     private static boolean isAtRoot(long space) {
         return LockIds.isAdvisory(space) && !LockIds.isClaim(space);
     }
 
     @Override
     public List<Outcome> acquire(Request request) {
-        checkUpgrade();
         List<Outcome> outcomes = null;
         while (outcomes == null) {
             outcomes = isAtRoot(request.mount()) ? root.acquire(request) : new Acquisition(request).run();
         }
-        boolean waits = request.policy() == Policy.WAIT && outcomes.equals(List.of(Outcome.BUSY)) && held.isRegional();
+        boolean waits = request.policy() == Policy.WAIT && outcomes.equals(List.of(Outcome.BUSY));
         if (waits && !isDeadlocked(request.owner(), lockOf(request, 0))) {
             return outcomes;
         }
@@ -167,7 +142,7 @@ final class RegionalLocks implements LockService {
             boolean isValid;
             boolean hasFailed = true;
             try {
-                result = held.isRegional() ? inRegions() : root.acquire(request);
+                result = inRegions();
                 hasFailed = false;
             } finally {
                 List<Lock> kept = new ArrayList<>();
@@ -191,7 +166,7 @@ final class RegionalLocks implements LockService {
             List<Lock> surplus = IntStream.range(first, keys.size())
                     .filter(i -> outcomes.get(i) == Outcome.LOCKED || (hasFailed && outcomes.get(i) == null))
                     .mapToObj(i -> lockOf(request, i)).toList();
-            if (holds && held.isRegional() && !surplus.isEmpty()) {
+            if (holds && !surplus.isEmpty()) {
                 releaseUnrecorded(request.owner(), surplus);
             }
         }
@@ -294,14 +269,14 @@ final class RegionalLocks implements LockService {
 
     @Override
     public boolean reclaim(long owner, List<Lock> locks) {
-        return (held.isRegional() && held.has(owner)) ? !held.isLost(owner) : root.reclaim(owner, locks);
+        return held.has(owner) ? !held.isLost(owner) : root.reclaim(owner, locks);
     }
 
     @Override
     public void release(long owner, List<Lock> locks) {
         endWait(owner);
         held.remove(owner, locks);
-        if (held.isRegional() && !isAtRoot(locks.getFirst().mount())) {
+        if (!isAtRoot(locks.getFirst().mount())) {
             releaseInRegions(owner, locks);
         } else {
             root.release(owner, locks);
@@ -325,7 +300,7 @@ final class RegionalLocks implements LockService {
     public void releaseAll(long owner, long commitVersion) {
         endWait(owner);
         List<byte[]> keys = held.removeAll(owner);
-        if (keys == null || !held.isRegional()) {
+        if (keys == null) {
             root.releaseAll(owner, commitVersion);
         } else {
             regions.forEachAvailable(keys, key -> key,
@@ -337,9 +312,7 @@ final class RegionalLocks implements LockService {
     @Override
     public List<Long> renew(Map<Long, Integer> counts) {
         Map<Long, Integer> atRoot = new LinkedHashMap<>(counts);
-        if (held.isRegional()) {
-            atRoot.keySet().removeIf(held::has);
-        }
+        atRoot.keySet().removeIf(held::has);
         List<Long> incomplete = new ArrayList<>(atRoot.isEmpty() ? List.of() : root.renew(atRoot));
         counts.keySet().stream().filter(held::isLost).forEach(incomplete::add);
         return incomplete;
@@ -349,7 +322,7 @@ final class RegionalLocks implements LockService {
         if (!closed && held.hasLocks() && renewing.compareAndSet(false, true)) {
             ports.scheduler().after(RENEW_NANOS, "row-lock-renewal", () -> {
                 try {
-                    if (held.isRegional() && !closed) {
+                    if (!closed) {
                         TimeLimit.within(() -> LockLeader.GRACE_NANOS, this::renewInRegions);
                     }
                 } finally {

@@ -60,7 +60,7 @@ public abstract sealed class RowLocks implements AdvisoryLockSource permits Loca
                 LockIds.ofSession(session));
     }
 
-    /** Returns null unless this is a node of a cluster whose nodes all serve batches of locks. Does not wait. */
+    /** Returns null unless this is a node of a cluster. Does not wait. */
     public @Nullable LockBatches batches() {
         return null;
     }

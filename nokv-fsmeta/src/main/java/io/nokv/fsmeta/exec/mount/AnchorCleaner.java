@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
@@ -58,7 +57,7 @@ public final class AnchorCleaner {
         List<Long> anchors = Anchors.all(view, mount);
         for (long anchor : anchors.subList(1, anchors.size())) {
             if (Anchors.of(runner, mount, Keys.kindEnd(mount, anchor, RowKind.UPLOAD)) != anchor
-                    && isEmpty(view, mount, anchor) && runner.isActive(FormatFeature.ANCHORS_IN_ROOT)) {
+                    && isEmpty(view, mount, anchor)) {
                 remove(mount, anchor);
             }
         }

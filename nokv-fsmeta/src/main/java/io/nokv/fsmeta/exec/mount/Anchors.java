@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
@@ -31,15 +30,9 @@ public final class Anchors {
     /** The value of a listed anchor that is being removed. Readers still visit it, and a writer lists it again. */
     static final byte[] LEAVING = NumberRecord.encode(RowKind.ANCHOR, 0);
 
-    /** The row that lists an anchor. A commit must check this key, also if new anchors have been listed in the root region since. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Listing(byte[] key, long version) {}
-
     private final TxnRunner runner;
-    /** For each mount, the anchors that are known to be listed. */
-    private final Map<Long, TopicCache<Map<Long, Listing>>> listed = new ConcurrentHashMap<>();
-
-    private volatile boolean listsInRoot;
+    /** For each mount, the anchors that are known to be listed, with the versions of their rows. */
+    private final Map<Long, TopicCache<Map<Long, Long>>> listed = new ConcurrentHashMap<>();
 
     public Anchors(TxnRunner runner) {
         this.runner = runner;
@@ -82,29 +75,21 @@ public final class Anchors {
 
         private void require(long mount, long anchor) {
             long topic = Topic.ANCHORS.of(mount);
-            Map<Long, Listing> known = listed.computeIfAbsent(mount, _ -> new TopicCache<>(runner, topic))
+            Map<Long, Long> known = listed.computeIfAbsent(mount, _ -> new TopicCache<>(runner, topic))
                     .get(txn.version(), ConcurrentHashMap::new);
-            Listing listing = known.get(anchor);
-            if (listing == null || listing.version > txn.version()) {
-                if (!listsInRoot && runner.isActive(FormatFeature.ANCHORS_IN_ROOT)) {
-                    listsInRoot = true;
-                }
-                byte[] key = keyOf(mount, anchor);
+            Long listedAt = known.get(anchor);
+            if (listedAt == null || listedAt > txn.version()) {
+                byte[] key = Keys.rootAnchor(mount, anchor);
                 View.Versioned row = txn.getVersioned(key);
                 if (row == null || row.version() == 0 || Arrays.equals(row.value(), LEAVING)) {
                     txn.put(key, MarkerRecord.encode(RowKind.ANCHOR));
                     Topic.NEW_ANCHORS.announce(txn, mount);
                     return;
                 }
-                listing = new Listing(key, row.version());
-                known.put(anchor, listing);
+                known.put(anchor, row.version());
             }
-            txn.checkByTopic(listing::key, topic);
+            txn.checkByTopic(() -> Keys.rootAnchor(mount, anchor), topic);
         }
-    }
-
-    private byte[] keyOf(long mount, long anchor) {
-        return listsInRoot ? Keys.rootAnchor(mount, anchor) : Keys.anchor(mount, anchor);
     }
 
     /** Throws CORRUPTION unless {@code value} is that of an anchor's row. */

@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.mount;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -306,7 +305,6 @@ public final class Mounts {
     }
 
     public MountDefaultsRecord setDefaults(MountDefaultsRecord defaults) {
-        runner.require(defaults.feature());
         return attempts.run(txn -> {
             txn.put(Keys.mountDefaults(), defaults.encode());
             return defaults;
@@ -332,12 +330,6 @@ public final class Mounts {
 
     public Mount setStorage(String name, MountStorage storage) {
         storage.validate();
-        if (storage.inlineBytes() != 0) {
-            runner.require(FormatFeature.INLINE_FILE_LIMIT);
-        }
-        if (!storage.equals(MountStorage.NONE)) {
-            runner.require(FormatFeature.MOUNT_STORAGE);
-        }
         return change(name, txn -> {
             long number = number(txn, name);
             MountRecord after = state(txn, number, name).record.withStorage(storage);
@@ -347,9 +339,6 @@ public final class Mounts {
     }
 
     public Mount setOption(String name, MountOption option, boolean enabled) {
-        if (enabled) {
-            runner.require(FormatFeature.MOUNT_OPTIONS);
-        }
         return change(name, txn -> {
             long number = number(txn, name);
             MountRecord before = state(txn, number, name).record;

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -14,7 +13,6 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.inode.InodeRecord;
 import io.nokv.fsmeta.record.inode.PathRecord;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,16 +21,12 @@ import java.util.stream.Stream;
 
 /**
  * The {@link PathRecord}s of one kind of object in one mount. They identify an object by path after its directory was removed. Each method writes
- * in the transaction that changes the object itself. Nothing is recorded until format 6 is active.
+ * in the transaction that changes the object itself.
  */
-public record RecordedPaths(TxnRunner runner, NamespaceReads reads, OwnedKind kind) {
+public record RecordedPaths(NamespaceReads reads, OwnedKind kind) {
     /** The number of ended objects of one kind that {@link #prune} keeps. */
     private static final int MAX_ENDED = 1_000;
     private static final int MAX_PATH_CHARS = 4_096;
-
-    private boolean isActive() {
-        return runner.isActive(FormatFeature.RECORDED_PATHS);
-    }
 
     private byte[] key(long directory, String name) {
         return PathRecord.key(reads.mount, kind.name(), directory, name);
@@ -45,7 +39,7 @@ public record RecordedPaths(TxnRunner runner, NamespaceReads reads, OwnedKind ki
 
     /** Records the path of a directory on which an object is set. {@code name} is the grantee, or empty. */
     public void attach(Txn txn, long directory, String name) {
-        if (isRemovable(directory) && isActive()) {
+        if (isRemovable(directory)) {
             txn.put(key(directory, name), new PathRecord(lastPath(directory), "", "").encode());
         }
     }
@@ -60,15 +54,13 @@ public record RecordedPaths(TxnRunner runner, NamespaceReads reads, OwnedKind ki
 
     /** Records an object whose own row is deleted because its directory was removed. */
     public void end(Txn txn, long directory, String details) {
-        if (isActive()) {
-            txn.put(key(directory, ""),
-                    new PathRecord(find(directory, "").attachedAt(), lastPath(directory), details).encode());
-        }
+        txn.put(key(directory, ""),
+                new PathRecord(find(directory, "").attachedAt(), lastPath(directory), details).encode());
     }
 
     /** Deletes the records of ended objects that a new one on {@code directory} supersedes, and those beyond the limit. */
     public void prune(Txn txn, long directory) {
-        if (!isRemovable(directory) || !isActive()) {
+        if (!isRemovable(directory)) {
             return;
         }
         String path = lastPath(directory);

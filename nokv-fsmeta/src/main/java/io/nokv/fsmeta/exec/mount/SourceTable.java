@@ -3,7 +3,6 @@ package io.nokv.fsmeta.exec.mount;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -82,22 +81,11 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
 
     @Override
     public Source change(String mount, long directory, SourceChange change) {
-        return changing.pass(() -> {
-            if (change instanceof SourceChange.Claim) {
-                runner.require(FormatFeature.SOURCES);
-            }
-            boolean storesHealth = change instanceof SourceChange.Report
-                    && runner.isActive(FormatFeature.SOURCE_HEALTH);
-            boolean storesScans = runner.isActive(FormatFeature.SOURCE_SCANS);
-            return attempts
-                    .runContended(
-                            txn -> change(txn, mounts.reads(txn, mount), directory, change, storesHealth, storesScans))
-                    .value();
-        });
+        return changing.pass(
+                () -> attempts.runContended(txn -> change(txn, mounts.reads(txn, mount), directory, change)).value());
     }
 
-    private Source change(Txn txn, NamespaceReads reads, long given, SourceChange change, boolean storesHealth,
-            boolean storesScans) {
+    private Source change(Txn txn, NamespaceReads reads, long given, SourceChange change) {
         mounts.admit(txn, reads.mount, reads.mountName);
         requireInTree(reads, given);
         long directory = change instanceof SourceChange.Request
@@ -113,7 +101,7 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                 ? new SourceRecord()
                 : NamespaceReads.decoded(key, stored, SourceRecord::decode);
         long now = clock.wallMillis();
-        if (storesScans && row.scans == null) {
+        if (row.scans == null) {
             row.scans = SourceScans.of(row.requests);
         }
         boolean holdsLease = false;
@@ -127,16 +115,14 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
                 holdsLease = claim(txn, reads.mount, row, claim, now);
             }
             case SourceChange.Report report -> {
-                report(row, report, storesHealth ? report.health() : SourceHealth.UNKNOWN, now);
+                report(row, report, now);
                 holdsLease = true;
             }
             case SourceChange.Request request -> {
                 long number = row.requests.last() + 1;
-                if (row.scans != null) {
-                    String path = SourceHealth.relativePath(reads.pathOf(directory), reads.pathOf(given));
-                    row.scans = ScanQueue.request(row.scans, number, new String(NameEscapes.unescape(path), ISO_8859_1),
-                            request.isComplete());
-                }
+                String path = SourceHealth.relativePath(reads.pathOf(directory), reads.pathOf(given));
+                row.scans = ScanQueue.request(row.scans, number, new String(NameEscapes.unescape(path), ISO_8859_1),
+                        request.isComplete());
                 row.requests = new Source.Requests(number, request.isComplete() ? number : row.requests.lastComplete(),
                         row.requests.served());
             }
@@ -176,7 +162,7 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
 
     /** Checks that a new source overlaps no other one, and deletes the rows of directories that are gone. */
     private void makeRoom(Txn txn, NamespaceReads reads, long directory) {
-        RecordedPaths paths = new RecordedPaths(runner, reads, OwnedKind.SOURCE);
+        RecordedPaths paths = new RecordedPaths(reads, OwnedKind.SOURCE);
         int others = 0;
         long[] above = reads.ancestors().path(directory);
         for (Map.Entry<Long, SourceRecord> other : rows(reads).entrySet()) {
@@ -258,13 +244,13 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         row.reportedAtMillis = now;
         row.problem = "";
         row.health = row.health.with(List.of(), SourceHealth.Answers.NONE);
-        if (row.scans != null) {
-            row.scans = ScanQueue.report(row.scans, row.requests.served(), List.of(), row.scans.progress());
-        }
+        SourceScans scans = Objects.requireNonNull(row.scans);
+        row.scans = ScanQueue.report(scans, row.requests.served(), List.of(), scans.progress());
         return true;
     }
 
-    private static void report(SourceRecord row, SourceChange.Report report, SourceHealth health, long now) {
+    private static void report(SourceRecord row, SourceChange.Report report, long now) {
+        SourceHealth health = report.health();
         requireLength("problem", report.problem(), 0, Source.MAX_TEXT_BYTES);
         requireLength("memo", report.memo(), 0, Source.MAX_MEMO_BYTES);
         if (report.token() != row.token || row.leaseMillis == 0) {
@@ -276,10 +262,9 @@ public record SourceTable(TxnRunner runner, Attempts attempts, Mounts mounts, Cl
         SourceHealth.Answers answers = new SourceHealth.Answers(Math.clamp(health.answers().applied(), 0, last),
                 Math.clamp(health.answers().compared(), 0, last), Math.clamp(health.answers().failed(), 0, last));
         long served = Math.clamp(report.served(), row.requests.served(), row.requests.last());
-        SourceScans scans = row.scans == null
-                ? null
-                : ScanQueue.report(row.scans, served, report.answered(), report.progress());
-        if (Objects.equals(scans, row.scans) && now >= row.reportedAtMillis && now - row.reportedAtMillis < RENEW_MILLIS
+        SourceScans scans = ScanQueue.report(Objects.requireNonNull(row.scans), served, report.answered(),
+                report.progress());
+        if (scans.equals(row.scans) && now >= row.reportedAtMillis && now - row.reportedAtMillis < RENEW_MILLIS
                 && !report.releases()
                 && report.comparedMillis() < 0 && served == row.requests.served()
                 && report.problem().equals(row.problem) && report.memo().equals(row.memo)

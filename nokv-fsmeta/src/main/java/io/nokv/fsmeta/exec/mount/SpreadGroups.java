@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.base.error.Invariant;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.exec.read.GroupFence;
@@ -77,10 +76,8 @@ final class SpreadGroups {
     }
 
     private void reserve() {
-        boolean mayMove = runner.isActive(FormatFeature.MOVABLE_GROUP_FENCE);
         GroupFenceRecord before = attempts.run(txn -> {
-            GroupFence stored = GroupFence.read(txn, mount);
-            GroupFence row = mayMove ? stored.movedIfPossible(txn, mount) : stored;
+            GroupFence row = GroupFence.read(txn, mount).movedIfPossible(txn, mount);
             GroupFenceRecord fence = row.record();
             if (fence.firstArea() == 0 || fence.usedRuns() == 1L << fence.runBits()) {
                 fence = withNewArea(fence);

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -235,12 +234,10 @@ public final class ViewTable implements StoredViews {
 
     /** Views and permanent tables share their names. */
     private void requireNoTable(Txn txn, long mount, String name) {
-        if (runner.isActive(FormatFeature.PERMANENT_TABLES)) {
-            byte[] key = TableKeys.name(mount, name);
-            txn.check(key);
-            if (txn.get(key) != null) {
-                throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
-            }
+        byte[] key = TableKeys.name(mount, name);
+        txn.check(key);
+        if (txn.get(key) != null) {
+            throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
         }
     }
 

@@ -184,7 +184,7 @@ public final class Quotas {
             txn.delete(Keys.quota(mount, scope));
             RecordedPaths.delete(txn, mount, OwnedKind.QUOTA, scope, "");
         } else {
-            RecordedPaths paths = new RecordedPaths(runner, reads, OwnedKind.QUOTA);
+            RecordedPaths paths = new RecordedPaths(reads, OwnedKind.QUOTA);
             paths.prune(txn, scope);
             paths.attach(txn, scope, "");
             txn.put(Keys.quota(mount, scope),

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.scan;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Namespace;
@@ -71,7 +70,6 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
         boolean onlyReads = step instanceof ScanStep.Begin begin && begin.isDryRun();
         return (onlyReads ? followers.reading() : followers.changing()).pass(() -> {
             NamespaceReads reads = reads(mount, 0);
-            followers.runner().require(FormatFeature.RECORDED_SCANS);
             SourceTable.requireInTree(reads, directory);
             return run(reads, directory, step);
         });

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.session;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.CallContext;
@@ -115,9 +114,6 @@ public final class Sessions {
     }
 
     public Session create(String mount, String client, long ttlMillis, long directory) {
-        if (directory != 0) {
-            runner.require(FormatFeature.SESSION_DIRECTORIES);
-        }
         long ttl = ttlMillis == 0 ? Session.DEFAULT_TTL_MILLIS : ttlMillis;
         if (ttl < Session.MIN_TTL_MILLIS || ttl > Session.MAX_TTL_MILLIS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "session TTL must be between "

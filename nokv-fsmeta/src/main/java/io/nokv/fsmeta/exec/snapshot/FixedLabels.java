@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -48,7 +47,7 @@ public final class FixedLabels {
 
     /** Returns the fixed snapshots with a label, or none if another kind of snapshot may have it too. */
     List<SnapshotInfo> onlyFixed(NamespaceReads reads, String label) {
-        List<SnapshotInfo> fixed = runner.isActive(FormatFeature.FIXED_SNAPSHOTS) ? fixed(reads, label) : List.of();
+        List<SnapshotInfo> fixed = fixed(reads, label);
         return fixed.isEmpty() || otherLabels
                 .computeIfAbsent(reads.mount, mount -> new TopicCache<>(runner, Topic.SNAPSHOT_LABELS.of(mount)))
                 .get(reads.view.version(), () -> Snapshots.list(reads.view, reads.mount, reads.mountName).stream()

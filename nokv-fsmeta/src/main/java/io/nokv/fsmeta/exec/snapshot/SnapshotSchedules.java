@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
@@ -87,7 +86,6 @@ public final class SnapshotSchedules {
                                 + kept);
             }
         }
-        runner.require(FormatFeature.SNAPSHOT_SCHEDULES);
         boolean isOwn = owner == CallContext.current().actorId();
         return attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);
@@ -113,7 +111,7 @@ public final class SnapshotSchedules {
                         "a mount can have at most " + SnapshotSchedule.MAX_PER_MOUNT + " snapshot schedules");
             }
             txn.put(Keys.snapshotSchedule(reads.mount, root), next.encode());
-            new RecordedPaths(runner, reads, OwnedKind.SCHEDULE).attach(txn, root, "");
+            new RecordedPaths(reads, OwnedKind.SCHEDULE).attach(txn, root, "");
             Topic.SNAPSHOT_SCHEDULES.announce(txn, reads.mount);
             return describe(name, root, next, problem(reads, root, Principals.NO_ID), retiring(reads, root, next));
         }).value();

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.EntryPath;
@@ -126,8 +125,7 @@ public final class Snapshots {
             Horizons.pin(txn, reads, version);
             long now = expiry.startMillis(txn);
             SnapshotRecord record = new SnapshotRecord(label, now, owner, ttlMillis == 0 ? 0 : now + ttlMillis)
-                    .withHistory(
-                            SettingsRows.snapshotsKeepHistory(txn) || !runner.isActive(FormatFeature.KEPT_VERSIONS));
+                    .withHistory(SettingsRows.snapshotsKeepHistory(txn));
             SnapshotInfo published = info(name, root, version, record);
             if (ttlMillis != 0) {
                 Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
@@ -152,7 +150,6 @@ public final class Snapshots {
     public SnapshotInfo publishFixed(Horizons horizons, String name, long root, String label, String message,
             String author, boolean keepExisting) {
         requireFixedTexts(label, message, author);
-        runner.require(FormatFeature.FIXED_SNAPSHOTS);
         runner.awaitDurable();
         return attempts.runContended(txn -> {
             NamespaceReads reads = mounts.reads(txn, name);
@@ -244,7 +241,6 @@ public final class Snapshots {
 
     /** Makes a snapshot keep only its own version, also in a retired mount. */
     public SnapshotInfo narrow(String name, long root, long version) {
-        runner.require(FormatFeature.KEPT_VERSIONS, "narrowing a snapshot");
         return attempts.run(txn -> {
             txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
@@ -258,7 +254,6 @@ public final class Snapshots {
 
     /** Sets whether new snapshots keep all later versions, and returns {@code keeps}. */
     public boolean setKeepsHistory(boolean keeps) {
-        runner.require(FormatFeature.KEPT_VERSIONS, "changing the snapshot settings");
         return attempts.run(txn -> {
             if (keeps) {
                 txn.delete(Keys.exactSnapshots());

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mount;
@@ -91,7 +90,6 @@ public final class VersionLeaseTable {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the holder of a lease can have at most " + VersionLease.MAX_HOLDER_BYTES + " bytes, not " + bytes);
         }
-        runner.require(FormatFeature.VERSION_LEASES);
         if (version == 0) {
             runner.awaitDurable();
             // The transaction holds its own version until the row is committed.

@@ -33,7 +33,7 @@ public enum Topic {
     ROW_LOCKS(30, false),
     /** The holds of backups. The topic belongs to mount 0. */
     HOLDS(27, false),
-    /** The definitions and grants of a mount's tables and views. Nodes before format 8 do not announce it. */
+    /** The definitions and grants of a mount's tables and views. */
     CATALOG(17, false),
     /** A request to build the subtree totals of a mount. */
     TOTALS(40, true),

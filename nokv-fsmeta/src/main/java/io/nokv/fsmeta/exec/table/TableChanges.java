@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -388,7 +387,6 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     @Override
     public void setCreators(List<Long> creators) {
         changeAccess(creators().containsAll(creators), () -> {
-            runner.require(FormatFeature.PERMANENT_TABLES, "the privilege to create tables");
             txn.put(TableKeys.part(mount, TableKeys.CREATORS), TableCreators.encode(creators));
         });
     }
@@ -396,7 +394,6 @@ public final class TableChanges extends StoredTableReader implements TableWriter
     @Override
     public void setLimit(long bytes) {
         change(() -> {
-            runner.require(FormatFeature.PERMANENT_TABLES, "a limit on the bytes of tables");
             // The commit writes the limit. Until then, this check marks the transaction as one that writes.
             txn.check(Keys.mount(mount));
             context.budget.setLimit(mount, bytes);

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.table;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -41,7 +40,6 @@ public final class TableCounters {
 
     /** Reserves {@code count} consecutive ids, and returns the first. */
     long reserveIds(long mount, long count) {
-        runner.require(FormatFeature.PERMANENT_TABLES);
         byte[] key = TableKeys.part(mount, TableKeys.IDS);
         return attempts.runContended(txn -> {
             byte[] row = txn.get(key);

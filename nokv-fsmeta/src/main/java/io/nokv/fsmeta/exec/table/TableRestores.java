@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -45,7 +44,6 @@ public record TableRestores(TxnRunner runner, Attempts attempts, Mounts mounts, 
 
     /** Runs a step, and returns the names in it that are no users or roles. */
     public List<String> apply(String mountName, TableRestore step) {
-        runner.require(FormatFeature.PERMANENT_TABLES);
         return attempts.run(txn -> {
             long mount = mounts.number(txn, mountName);
             mounts.admit(txn, mount, mountName);

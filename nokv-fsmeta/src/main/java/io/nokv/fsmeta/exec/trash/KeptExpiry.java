@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.trash;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
@@ -41,9 +40,6 @@ final class KeptExpiry {
 
     /** Deletes the expired rows of a mount, or all rows of a purged one. Returns the milliseconds until the next sweep, or Long.MAX_VALUE. */
     long sweep(long mount, boolean isPurged, BooleanSupplier shouldStop) {
-        if (!runner.isActive(FormatFeature.RECORDED_SCANS)) {
-            return Long.MAX_VALUE;
-        }
         View view = runner.latest();
         long now = expiry.nowMillis(view, lifetimeMillis);
         Long due = dueMillis.get(mount);

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.trash;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.base.tree.NameOrderWalk;
 import io.nokv.base.tree.TreeWalk.Step;
@@ -267,7 +266,7 @@ public final class Reclaimer {
         if (worker.shouldStop(mount) || latest(mount).directory(root) == null) {
             return NEVER;
         }
-        if (regions != null && runner.isActive(FormatFeature.REGIONAL_CLEANUP)) {
+        if (regions != null) {
             return new SpreadReclaim(regions, mount).run(root, () -> worker.shouldStop(mount)) ? NEVER : RETRY_MILLIS;
         }
         reclaim(mount, null, root, REST, () -> worker.shouldStop(mount));

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <pre>body = varint size | varint waitsFor | varint count | entry*
  * entry in format 5 = varint difference to the previous version
- * entry in format 6 = varint root | varint first | varint (last - first)</pre>
+ * entry since format 6 = varint root | varint first | varint (last - first)</pre>
  *
  * @param size the length of the blob's data; 0 if it is unknown
  * @param waitsFor the pin for which the blob last began to wait, or 0
@@ -23,26 +23,10 @@ public record BlobHoldersRecord(long size, long waitsFor, List<PinRange> trees) 
 
     private static final int WITH_RANGES = ValueHeader.FIRST_INCOMPATIBLE;
 
-    /** Encodes the row in format 6. */
     public byte[] encode() {
-        ByteWriter out = ValueHeader.write(RowKind.BLOB, WITH_RANGES).varint(size).varint(waitsFor)
-                .varint(trees.size());
+        ByteWriter out = ValueHeader.write(RowKind.BLOB, trees.isEmpty() ? ValueHeader.VERSION : WITH_RANGES)
+                .varint(size).varint(waitsFor).varint(trees.size());
         trees.forEach(range -> out.varint(range.root()).varint(range.first()).varint(range.last() - range.first()));
-        return out.toBytes();
-    }
-
-    /**
-     * Encodes the row in format 5.
-     *
-     * @param versions the versions of all trees in the ranges, ascending
-     */
-    public byte[] encodeAsList(long[] versions) {
-        ByteWriter out = ValueHeader.write(RowKind.BLOB).varint(size).varint(waitsFor).varint(versions.length);
-        long last = 0;
-        for (long version : versions) {
-            out.varint(version - last);
-            last = version;
-        }
         return out.toBytes();
     }
 

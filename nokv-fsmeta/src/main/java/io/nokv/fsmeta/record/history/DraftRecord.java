@@ -14,8 +14,7 @@ import java.util.List;
  * A draft. Its directory is in the key.
  *
  * @param baseVersion 0 in the commit that creates the draft, which cannot know its own version. The base is then the version of the row
- * @param base any kind but {@link Base#DRAFT} needs format 6
- * @param mergedPaths a sample of the escaped paths that merges have written. Needs format 6
+ * @param mergedPaths a sample of the escaped paths that merges have written
  */
 public record DraftRecord(long origin, long baseVersion, long createdAtMillis, Base base,
         List<String> mergedPaths) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The head of a staged patch. Its batches are rows of their own. Needs format 7.
+ * The head of a staged patch. Its batches are rows of their own.
  *
  * @param batches 0 once the patch is published. The version of the row is then that of the commit
  * @param staged the entries that the batches create

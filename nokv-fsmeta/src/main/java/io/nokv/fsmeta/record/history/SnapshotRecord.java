@@ -33,7 +33,7 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     private static final int EXACT = 5;
     /** The version of a fixed snapshot. It appends the path, the message and the author, and needs format 5. */
     private static final int FIXED = 6;
-    /** The version in the key of a snapshot whose real version is that of the commit which wrote the row. Needs format 6. */
+    /** The version in the key of a snapshot whose real version is that of the commit which wrote the row. */
     public static final long OWN_COMMIT = 0;
 
     public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis) {

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.ValueHeader;
 import java.nio.charset.StandardCharsets;
 
-/** The row of a lease on a version. It needs format 6. */
+/** The row of a lease on a version. */
 public final class VersionLeaseRecord {
     private VersionLeaseRecord() {}
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.record.RowKind;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The settings that each new mount starts with, since format 7. All but the storage need format 8.
+ * The settings that each new mount starts with.
  *
  * @param storage its blob store names the place in which a mount gets a store of its own
  */
@@ -29,13 +28,8 @@ public record MountDefaultsRecord(MountStorage storage, Set<MountOption> options
         this(storage, Set.of(), 0, 0);
     }
 
-    /** Returns the feature that storing this record requires. */
-    public FormatFeature feature() {
-        return equals(new MountDefaultsRecord(storage)) ? FormatFeature.MOUNT_DEFAULTS : FormatFeature.MOUNT_OPTIONS;
-    }
-
     public byte[] encode() {
-        int version = feature() == FormatFeature.MOUNT_OPTIONS ? WITH_OPTIONS : ValueHeader.VERSION;
+        int version = equals(new MountDefaultsRecord(storage)) ? ValueHeader.VERSION : WITH_OPTIONS;
         ByteWriter out = ValueHeader.write(RowKind.MOUNT_DEFAULTS, version).bytes(storage.blobStore().getBytes(UTF_8))
                 .bytes(storage.s3Endpoint().getBytes(UTF_8)).bytes(storage.s3Region().getBytes(UTF_8))
                 .varint(storage.inlineBytes());

@@ -2,7 +2,6 @@ package io.nokv.server.cluster.namespace;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.cluster.member.Membership;
 import io.nokv.control.node.GatewayLeases;
@@ -21,7 +20,6 @@ import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.forward.ForwardingNamespace;
 import io.nokv.fsmeta.forward.Leaders;
-import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.cluster.KvNode;
@@ -130,13 +128,9 @@ public final class NodeNamespace implements AutoCloseable {
     private void found(NamespaceExecutor opened) {
         Patience patience = Patience.ofClient(ports, nodes::isIsolated);
         while (opened.mountNames().isEmpty()) {
-            DatabaseOptions options = DatabaseOptions.of(config);
-            if (kv.leadsRoot()
-                    && (options.newMounts().equals(MountDefaultsRecord.NONE)
-                            || kv.store().isActive(options.newMounts().feature()))
-                    && (!options.postgresMode() || kv.store().isActive(FormatFeature.POSTGRES_MODE))) {
+            if (kv.leadsRoot()) {
                 FirstUser.make(opened.users(), config);
-                SharedLayers.initialize(opened, options);
+                SharedLayers.initialize(opened, DatabaseOptions.of(config));
             } else if (patience.isOver()) {
                 throw patience.failure("the cluster is still starting and has no mount yet; try again shortly");
             } else {

@@ -133,16 +133,14 @@ public final class FragmentRunner implements RegionScans.Program {
     private byte @Nullable [] run(Fragment fragment, NamespaceView view, ByteReader in,
             Consumer<BooleanSupplier> stopWhen) {
         Object[] session = ValueCodec.readRow(in);
-        // Releases before 0.6.0 omit the last three values. Those before 0.8.0 omit the last one, and evaluate regular expressions themselves.
-        boolean hasMode = session.length > 5;
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
-                ZoneId.of((String) session[2]), (Boolean) session[3], hasMode && (Boolean) session[6],
-                session.length > 7 ? () -> (Boolean) session[7] : FragmentRunner::needsSession,
+                ZoneId.of((String) session[2]), (Boolean) session[3], (Boolean) session[6],
+                () -> (Boolean) session[7],
                 TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,
                 FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
                 OuterSlots.NONE)) {
-            x.adopt((Long) session[4], (Long) session[hasMode ? 5 : 4]);
+            x.adopt((Long) session[4], (Long) session[5]);
             ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(ScanExtent.read(in)), false);
             ByteWriter rows = new ByteWriter();
             stopWhen.accept(isFull(x, rows, in.varint(MAX_RESULT_BYTES)));

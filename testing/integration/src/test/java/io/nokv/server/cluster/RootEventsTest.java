@@ -165,8 +165,7 @@ class RootEventsTest {
             List<String> locks = root.writes().whileRunning(start, () -> {
                 region.writes().prewrite(new Prewrite.Request(new byte[]{1}, start, start, start,
                         List.of(new io.nokv.kv.percolator.Mutation.Delete(
-                                Bytes.concat(region.keys().from(), new byte[]{-1})))),
-                        true);
+                                Bytes.concat(region.keys().from(), new byte[]{-1})))));
                 return column(connection, query);
             });
             assertEquals(List.of(id + " " + leader.id() + " 1"), locks);

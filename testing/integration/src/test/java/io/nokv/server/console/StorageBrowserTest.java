@@ -12,11 +12,9 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.ScanStep;
-import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Sources;
 import io.nokv.server.cli.CapturedRun;
-import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
@@ -361,30 +359,6 @@ class StorageBrowserTest {
             browser.await(".complete .source:has(.incomplete)", "is running, or was interrupted");
         } finally {
             namespace.retireMount("scans");
-        }
-    }
-
-    @Test
-    void aDatabaseOfFormat7HasTheSameMarks() throws Exception {
-        Path data = Files.createDirectory(directory.resolve("earlier"));
-        DataDirectoryRecipe.unpack("nokv-7", data);
-        try (LocalServer earlier = LocalServer.startEarlier(data)) {
-            LocalNamespace namespace = earlier.database().namespace();
-            assertEquals(7, namespace.storageFormat().active());
-            namespace.users().create("tester", ScramVerifier.of("p", new byte[16]), true);
-            new ConsoleRequests(earlier.httpAddress(), "tester:p").write("INSERT INTO files (path, type, size) VALUES"
-                    + " ('/nas/a/locked', 'DIRECTORY', 0), ('/nas/a/x.ckpt', 'FILE', 7), ('/nas/b/y', 'FILE', 9)");
-            namespace.apply(Mutation.SetAttr.refresh("default", inode(namespace, "/nas/a/locked"), null,
-                    SourceFacts.NONE.withScanState(SourceFacts.ScanState.UNREAD)), null);
-            String console = "http://" + earlier.httpAddress() + "/console/";
-            browser.logIn("tester:p");
-            browser.show(console, "space?path=/nas");
-            browser.await(".complete .usage .big", "16 B in 2 filesincomplete");
-            assertEquals(List.of("aincomplete"), browser.texts(".parts th:has(.incomplete)"));
-            browser.show(console, "files?path=/nas&search=*.ckpt");
-            assertFound("7 B in 1 file incomplete", "a/x.ckpt");
-            browser.show(console, "sources");
-            browser.await(".complete .notice", "nokv upgrade");
         }
     }
 }

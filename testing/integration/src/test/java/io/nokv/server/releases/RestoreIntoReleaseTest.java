@@ -1,5 +1,6 @@
 package io.nokv.server.releases;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
@@ -22,12 +23,17 @@ final class RestoreIntoReleaseTest {
             CapturedRun.of("sql", url + "default", "-e", "INSERT INTO files (path) VALUES ('/d/f');"
                     + " CREATE TABLE t AS SELECT path AS p FROM files; CREATE VIEW v AS SELECT 1 AS k").expect(0);
             CapturedRun.of("backup", backups, "--addr", address).expect(0);
-            String warnings = CapturedRun
-                    .of("restore", backups, "--mount", "default", "--to-mount", "old", "--addr", address).expect(0)
-                    .err();
+            String[] restore = {"restore", backups, "--mount", "default", "--to-mount", "old", "--addr", address};
+            String error = CapturedRun.of(restore).expect(1).err();
+            assertTrue(error.contains("requires a server of release 0.6.0"), error);
+            assertFalse(CapturedRun.of("mount", "list", "--json", "--addr", address).expect(0).out().contains("\"old\""));
+
+            CapturedRun.of("sql", url + "default", "-e", "DROP TABLE t").expect(0);
+            CapturedRun.of("backup", backups, "--addr", address).expect(0);
+            String warnings = CapturedRun.of(restore).expect(0).err();
             assertTrue(warnings.contains("new inode numbers") && warnings.contains("not restored: view v"), warnings);
-            assertTrue(CapturedRun.of("sql", url + "old", "-e", "SELECT p FROM t JOIN files ON p = path").expect(0)
-                    .out().contains("/d/f"));
+            assertTrue(CapturedRun.of("sql", url + "old", "-e", "SELECT path FROM files").expect(0).out()
+                    .contains("/d/f"));
             assertTrue(CapturedRun.of("export", "-", "--addr", address).expect(0).err().contains("tables"));
             CapturedRun.of("mount", "retire", "old", "--addr", address).expect(0);
             assertTrue(CapturedRun.of("mount", "purge", "old", "--addr", address).expect(0).err().contains("tables"));

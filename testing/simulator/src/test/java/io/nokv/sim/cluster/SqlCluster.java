@@ -37,14 +37,6 @@ final class SqlCluster extends SimulatedCluster {
             }
             return true;
         });
-        awaitFormatChecks();
-    }
-
-    /** Waits until every node has noticed whether the newest format is active. */
-    void awaitFormatChecks() {
-        await("the nodes know the format",
-                () -> serving().stream().filter(process -> process.store().supportsShortStatements())
-                        .count() == (isFinalized() ? NODES : 0));
     }
 
     SqlClient connect(long node, String user) {

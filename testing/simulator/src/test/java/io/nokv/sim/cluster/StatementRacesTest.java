@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Promise;
 import io.nokv.sim.cluster.SimCalls.Message;
@@ -14,8 +13,6 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -34,17 +31,15 @@ class StatementRacesTest {
             GRANT ALL ON DIRECTORY '/mine' TO ada
             GRANT ALL ON t, children TO ada
             """;
-    private static final int LOCK_BATCH = 10;
 
     private SqlCluster cluster;
     private SqlClient first;
     private SqlClient second;
     private SqlClient admin;
 
-    private void run(boolean isFinalized, Runnable... scenes) {
+    private void run(Runnable... scenes) {
         World world = new World(1, "run the test again");
         cluster = new SqlCluster(world);
-        cluster.setFinalized(isFinalized);
         world.run(() -> {
             cluster.begin(SCRIPT);
             first = cluster.connect(2, "ada");
@@ -56,7 +51,7 @@ class StatementRacesTest {
 
     @Test
     void deferredLocksActAsImmediateOnes() {
-        run(true, this::aSingleStatementWaitsForAHolder, this::aChangeBeforeTheDeferredLockIsSeen,
+        run(this::aSingleStatementWaitsForAHolder, this::aChangeBeforeTheDeferredLockIsSeen,
                 this::anErrorWaitsForTheHolderOfItsKey,
                 this::aRemovedParentIsNoticed, this::aTruncationBeforeTheLocksIsSeen, this::filesAreLockedLikeRows,
                 this::aWaitRepeatsNoEffect, this::aCommitReleasesItsLocks, this::aLostResponseLeavesNoLock,
@@ -108,7 +103,7 @@ class StatementRacesTest {
 
     @Test
     void aStatementSeesTheCommitOfTheTableLockThatItWaitedFor() {
-        run(true, () -> {
+        run(() -> {
             int id = 100;
             for (String begin : List.of("SELECT 1", "BEGIN")) {
                 for (String statement : List.of("UPDATE t SET n = 1 WHERE id = ",
@@ -165,7 +160,7 @@ class StatementRacesTest {
 
     @Test
     void aSingleStatementIsNotStarvedByWritersAtTheLeader() {
-        run(true, () -> {
+        run(() -> {
             cluster.lead(Bytes.EMPTY, 1);
             String increment = "UPDATE t SET n = n + 1 WHERE id = 1";
             AtomicBoolean isDone = new AtomicBoolean();
@@ -314,73 +309,5 @@ class StatementRacesTest {
             execute(second, "SELECT n FROM t WHERE id = 12 FOR UPDATE");
         });
         assertEquals(1, cluster.number(second, "SELECT n FROM t WHERE id = 11 FOR UPDATE NOWAIT"));
-    }
-
-    @Test
-    void nodesUseOnlyTheEarlierMessagesUntilTheUpgradeIsFinalized() {
-        run(false, () -> {
-            assertEquals(Map.of(), newMessages());
-            cluster.setFinalized(true);
-            cluster.awaitFormatChecks();
-            assertEquals(List.of(NodeCall.TIMESTAMPS, NodeCall.GET, NodeCall.SCAN, NodeCall.ROW_LOCKS,
-                    NodeCall.RELAYED_COMMIT), List.copyOf(newMessages().keySet()));
-        });
-    }
-
-    /** Runs some statements, and counts the requests that release 0.7.0 would not read completely. */
-    private Map<NodeCall, Integer> newMessages() {
-        Map<NodeCall, Integer> counts = new TreeMap<>();
-        Runnable stop = cluster.calls().observe(message -> {
-            if (message.isRequest(message.call()) && isNew(message)) {
-                counts.merge(message.call(), 1, Integer::sum);
-            }
-        });
-        cluster.split(MountKeys.start());
-        cluster.lead(MountKeys.start(), 1);
-        execute(first, "BEGIN", "SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED",
-                "UPDATE t SET n = 1 WHERE id = 2", "COMMIT",
-                "UPDATE t SET n = 2 WHERE id = 2", "SELECT sum(n) FROM t WHERE id < 5");
-        stop.run();
-        return counts;
-    }
-
-    private static boolean isNew(Message message) {
-        ByteReader in = new ByteReader(message.bytes());
-        in.u8();
-        return switch (message.call()) {
-            case LAST_CHANGES, RELAYED_COMMIT -> true;
-            case ROW_LOCKS -> address(in).bytes()[0] == LOCK_BATCH;
-            case TIMESTAMPS -> {
-                address(in).raw(Long.BYTES + 1);
-                in.varint();
-                in.varint();
-                // A request with announcements has no reader here.
-                yield in.varint() == 0 && in.remaining() > 0;
-            }
-            case GET -> {
-                address(in).u64();
-                for (long keys = in.varint(); keys > 0; keys--) {
-                    in.bytes();
-                }
-                yield in.remaining() > 0;
-            }
-            case SCAN -> {
-                address(in).bytes();
-                if (in.u8() != 0) {
-                    in.bytes();
-                }
-                in.raw(1 + Long.BYTES);
-                in.varint();
-                yield in.remaining() > 1;
-            }
-            default -> false;
-        };
-    }
-
-    /** Skips the region and its version. */
-    private static ByteReader address(ByteReader in) {
-        in.varint();
-        in.varint();
-        return in;
     }
 }
