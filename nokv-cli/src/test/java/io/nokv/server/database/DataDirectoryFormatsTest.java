@@ -18,7 +18,7 @@ class DataDirectoryFormatsTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7"})
+    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7", "nokv-8"})
     void whatAnEarlierVersionWroteIsThere(String format) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);
@@ -40,7 +40,7 @@ class DataDirectoryFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, nothing to finalize"})
+    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, finalized"})
     void aStoppedDatabaseIsFinalized(String format, String result) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);
@@ -48,7 +48,7 @@ class DataDirectoryFormatsTest {
         assertEquals(result.equals("finalized"), status.contains("pending; nokv upgrade"), status);
         String output = CapturedRun.of("upgrade", "--data", data.toString()).expect(0).out();
         assertTrue(output.startsWith(result), output);
-        assertEquals(8, DataDirectory.formatOf(data));
+        assertEquals(9, DataDirectory.formatOf(data));
         DataDirectoryRecipe.check(data);
     }
 

@@ -3,6 +3,8 @@ package io.nokv.server.releases;
 import static io.nokv.fsmeta.api.Namespace.ROOT_INODE;
 
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobMove;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ChangeClaim;
 import io.nokv.fsmeta.api.ChangeFailure;
@@ -12,6 +14,7 @@ import io.nokv.fsmeta.api.ConsumerOptions;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
@@ -20,10 +23,13 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.FinishChanges;
 import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Journals;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
@@ -35,6 +41,8 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.ScanStatus;
+import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Source;
 import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceFacts;
@@ -90,7 +98,7 @@ final class ClientCalls {
                         () -> program.new Release2().run(),
                         () -> program.new Release3().run(), () -> program.new Release4().run(),
                         () -> program.new Release5().run(), () -> program.new Release6().run(),
-                        () -> program.new Release7().run());
+                        () -> program.new Release7().run(), () -> program.new Release8().run());
                 releases.subList(0, Integer.parseInt(version.split("\\.", -1)[1])).forEach(Runnable::run);
                 program.calls.add("retireMount", () -> client.retireMount(program.mount));
                 transcripts.add(program.calls.lines());
@@ -445,6 +453,65 @@ final class ClientCalls {
             calls.add("patchedFile", () -> client.stat(mount, EntryPath.of("/patched/e/f"), version));
             calls.add("sessionWithDirectory", () -> client.createSession(mount, "fuse", 60_000, directory));
             calls.add("describeRestore", () -> client.restoreMount("unused", new MountRestore.Describe("")));
+        }
+    }
+
+    private final class Release8 {
+        void run() {
+            calls.add("capabilities", () -> client.capabilities().contains(Capability.RECORDED_SCANS));
+            calls.add("storageFormat", () -> client.storageFormat().isPending());
+            calls.add("finalizeUpgrade", () -> client.finalizeUpgrade().isPending());
+            calls.add("writeLimits", () -> client.writeLimits(mount, EntryPath.of("/d/f")));
+            calls.add("attachments", () -> client.attachments(mount, List.of(inode("/d"), inode("/patched/e"))));
+            calls.add("setOption", () -> client.contents().setOption(mount, MountOption.POSIX_DEFAULTS, true));
+            apply("mkdirForScan", new Mutation.Create(mount, ROOT_INODE, name("scanned"), NewInode.directory(0755)));
+            long directory = inode("/scanned");
+            client.apply(new Mutation.SetAttr(mount, directory, null, 7, 8, null, null, null, null), null);
+            apply("createWithOmittedOwner",
+                    new Mutation.Create(mount, directory, name("f"), NewInode.file(0644).omittingAll()));
+            scans(directory, inode("/scanned/f"));
+            leases(inode("/patched/e"));
+            blobs();
+        }
+
+        private void scans(long directory, long f) {
+            Sources sources = client.sources();
+            ScanStatus begun = sources.scan(mount, directory, new ScanStep.Begin("file://host/tree",
+                    Import.Kind.IMPORT, new Sources.Identity(5, 0), true, false, false));
+            calls.add("beginScan", () -> begun);
+            client.apply(new Mutation.SetXattr(mount, f, XattrName.of("user.label"), bytes("cat"),
+                    Mutation.XattrMode.CREATE), null);
+            ScanStatus kept = sources.scan(mount, directory, new ScanStep.Keep(
+                    List.of(new ScanStep.Departure("f", f, KeptAttributes.Fate.REMOVED, List.of(), 0, 0)), List.of(),
+                    false));
+            calls.add("keepAttributes", () -> kept);
+            client.apply(new Mutation.Unlink(mount, directory, name("f")), null);
+            KeptAttributes.Query lost = new KeptAttributes.Query(0, KeptAttributes.Selection.LOST, List.of(), "", 0);
+            calls.add("keptAttributes", () -> sources.kept(mount, lost));
+            sources.scan(mount, directory, new ScanStep.Release(kept.kept(), List.of()));
+            calls.add("releasedAttributes", () -> sources.kept(mount, lost));
+            calls.add("settleGrants", () -> sources.scan(mount, directory, new ScanStep.SettleGrants()));
+            calls.add("finishScan", () -> sources.scan(mount, directory,
+                    new ScanStep.Finish(begun.owners().own(), Import.Coverage.NONE.withUnread(1, List.of("locked")))));
+            calls.add("imports", () -> sources.imports(mount, 0));
+        }
+
+        private void leases(long directory) {
+            long holder = client.renewDirectoryLeases(mount,
+                    new DirectoryLease.Renewal(0, DirectoryLease.Action.EXTEND, List.of(), 0)).holder();
+            // Whether the lease is granted depends on time, but the named entry does not.
+            calls.add("leaseDirectory", () -> client.leaseDirectory(mount,
+                    new DirectoryLease.Request(holder, new DirectoryLease(directory, 1), name("f"), null, 10)).named()
+                    .entry());
+            calls.add("endLeases", () -> client.renewDirectoryLeases(mount,
+                    new DirectoryLease.Renewal(holder, DirectoryLease.Action.END, List.of(), 0)));
+        }
+
+        private void blobs() {
+            Contents contents = client.contents();
+            calls.add("listBlobs", () -> contents.listBlobs(mount, "").referenced().size());
+            calls.add("readBlobMove", () -> contents.moveBlobs(mount, BlobMove.Phase.NONE, 0, BlobMove.Store.NONE));
+            calls.add("probeBlobStore", () -> contents.transfers().probe(mount, "", _ -> false));
         }
     }
 }

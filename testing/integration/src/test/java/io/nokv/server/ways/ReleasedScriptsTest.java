@@ -3,8 +3,11 @@ package io.nokv.server.ways;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.releases.Differences;
@@ -30,12 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The SQL scripts of the previous release, unchanged from its commit, have their written results. They run in the configuration that they had there:
- * without PostgreSQL mode and inline files.
+ * The SQL scripts of the previous release, unchanged from its commit, have their written results.
+ * Those of the engine run in a project's configuration, and also without PostgreSQL mode and inline files.
  */
 @Tag(Tier.SYSTEM)
 final class ReleasedScriptsTest {
     private static final String DRIVER_SCRIPT = "testing/integration/src/test/resources/ways/same.iq";
+    private static final String EARLIER = "# earlier: ";
     private static final Pattern VERSION = Pattern
             .compile("\\b" + (ManualClock.START_MILLIS << 18) / 100_000_000 + "\\d{8}\\b");
 
@@ -48,19 +52,36 @@ final class ReleasedScriptsTest {
         List<String> files = release.files("nokv-sql/.*\\.iq");
         assertFalse(files.isEmpty());
         for (String file : files) {
-            try (NamespaceUnderTest fs = TestStore.KV.namespace();
-                    NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
-                            new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()));
+            runScript(file, true, differences);
+            runScript(file, false, differences);
+        }
+        differences.assertExact();
+    }
+
+    private void runScript(String file, boolean asProject, Differences differences) throws Exception {
+        try (NamespaceUnderTest fs = TestStore.KV.namespace()) {
+            if (asProject) {
+                MountStorage storage = MountStorage.NONE.withInlineBytes(Content.MAX_INLINE_BYTES);
+                fs.namespace().enablePostgresMode();
+                fs.namespace().setMountDefaults(new MountDefaultsRecord(storage));
+                fs.namespace().contents().setStorage(NamespaceUnderTest.MOUNT, storage);
+            }
+            try (NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
+                    new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()));
                     SqlSession session = engine
                             .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester"))) {
                 SampleTree.plantForScripts(fs.namespace());
-                long id = 0;
-                for (Script.Part part : Script.parse(release.source(file)).statements()) {
-                    differences.compare(release, file, part.sql(), part.answer(), execute(session, part.text(), ++id));
+                List<Script.Part> parts = Script.parse(release.source(file)).parts();
+                for (int i = 0; i < parts.size(); i++) {
+                    Script.Part part = parts.get(i);
+                    if (part.isStatement()) {
+                        differences.compare(release, asProject ? file : file + ", without PostgreSQL mode", part.sql(),
+                                asProject ? part.answer() : earlierResult(parts, i),
+                                execute(session, part.text(), i + 1L));
+                    }
                 }
             }
         }
-        differences.assertExact();
     }
 
     @Test
@@ -76,6 +97,14 @@ final class ReleasedScriptsTest {
             }
         }
         differences.assertExact();
+    }
+
+    /** Returns a statement's result in the earlier configuration. Comments list that result if it differs. */
+    private static String earlierResult(List<Script.Part> parts, int statement) {
+        String listed = parts.stream().skip(statement + 1L).map(Script.Part::text)
+                .takeWhile(line -> line.startsWith(EARLIER)).map(line -> line.substring(EARLIER.length()))
+                .collect(Collectors.joining());
+        return listed.isEmpty() ? parts.get(statement).answer() : listed.equals("no rows\n") ? "" : listed;
     }
 
     /** Returns the result of a statement in the notation of the scripts. */
