@@ -182,7 +182,7 @@ final class NamespaceParts {
                 changeSets.horizons, totals,
                 new AtomicReference<>(columns),
                 ports.memory().prefetches(), journalReads, journals.claims(), runner,
-                new TableCounters(runner, attempts));
+                new TableCounters(attempts));
         transactions = new Transactions(runner, options, reads, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());

@@ -196,7 +196,7 @@ class StoredIdentitiesTest {
     void theFactsOfFormat5AreCompletedWithoutChanges() {
         tree.shell("mkdir a c; touch a/f{1..200} c/f; cp -al a b");
         tree.follow(Watching.NONE);
-        tree.labelAll("a", "c/f");
+        tree.labelAll("c/f");
         tree.shell("mv c/f c/g");
         assertNull(tree.obstacle("c", true));
         assertTotalsEqual();
@@ -208,7 +208,7 @@ class StoredIdentitiesTest {
         long version = tree.namespace.readVersion();
         tree.shell("mv c/g c/h");
         tree.follow(Watching.NONE);
-        assertEquals(Map.of("a", "a", "c/h", "c/f"), tree.labels());
+        assertEquals(Map.of("c/h", "c/f"), tree.labels());
         assertEquals(205, mapRows());
         tree.items().forEach((path, item) -> {
             assertEquals(path.startsWith("c"), item.entry().attributes().version() > version, path);

@@ -76,7 +76,7 @@ final class RequestDigest {
                 }
                 s.options().stream().sorted().forEach(option -> out.u8(option.ordinal()));
                 if (s.facts() != null) {
-                    // A retry may reach a node of release 0.5.0, which must compute the same digest.
+                    // Stored digests, and those of the previous release, cover only these facts.
                     s.facts().inFormat5().write(out.u8('F'), 0);
                 }
             }

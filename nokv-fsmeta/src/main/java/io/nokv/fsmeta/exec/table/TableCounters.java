@@ -8,7 +8,6 @@ import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.fsmeta.txn.TxnRunner;
 
 /**
  * The allocation of ids and sequence values. It reserves each block in a durable transaction of its own before it hands out a number, so no number
@@ -29,12 +28,10 @@ public final class TableCounters {
         int size = MIN_BLOCK;
     }
 
-    private final TxnRunner runner;
     private final Attempts attempts;
     private final BoundedCache<Sequence, Block> blocks = new BoundedCache<>(CACHE_BYTES, (_, _) -> ENTRY_BYTES);
 
-    public TableCounters(TxnRunner runner, Attempts attempts) {
-        this.runner = runner;
+    public TableCounters(Attempts attempts) {
         this.attempts = attempts;
     }
 

@@ -29,9 +29,9 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     private static final int EXPIRING = 3;
     /** The version that has the same fields and says {@code hasLegacyRights}. Release 0.3.0 reads it as {@link #EXPIRING}. */
     private static final int LEGACY_RIGHTS = 4;
-    /** The version of a snapshot that keeps only its own version. It appends {@code hasLegacyRights}, and needs format 4. */
+    /** The version of a snapshot that keeps only its own version. It appends {@code hasLegacyRights}. */
     private static final int EXACT = 5;
-    /** The version of a fixed snapshot. It appends the path, the message and the author, and needs format 5. */
+    /** The version of a fixed snapshot. It appends the path, the message and the author. */
     private static final int FIXED = 6;
     /** The version in the key of a snapshot whose real version is that of the commit which wrote the row. */
     public static final long OWN_COMMIT = 0;

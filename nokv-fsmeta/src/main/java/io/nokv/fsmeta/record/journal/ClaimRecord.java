@@ -19,7 +19,7 @@ public record ClaimRecord(long leasedUntilMillis, String reader, boolean isWaiti
         FailedAttempts failures) {
     public static final ClaimRecord FINISHED = new ClaimRecord(0, "");
     public static final ClaimRecord RELEASED = new ClaimRecord(1, "");
-    /** The version of a row with more than a lease. It needs data format 5. */
+    /** The version of a row with more than a lease. */
     private static final int WITH_FAILURES = ValueHeader.FIRST_INCOMPATIBLE;
     private static final int WAITING = 1;
     private static final int SINGLE = 2;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record ConsumerRecord(long id, long directory, long afterVersion, boolean audit, long frontier,
         List<Long> open, byte[] path, ConsumerOptions options, SetAside setAside) {
-    /** The version of a row with a path, options or set-aside changes. It needs data format 5. */
+    /** The version of a row with a path, options or set-aside changes. */
     private static final int WITH_OPTIONS = ValueHeader.FIRST_INCOMPATIBLE;
 
     /**

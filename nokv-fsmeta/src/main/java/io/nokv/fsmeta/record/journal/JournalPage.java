@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * change = varint:version-previous varint:id-version u8:kind u8:cause u8:parts varint:inode [bytes:user] [place] [place] [state] [state] [details]
- *          [signed:sizeDelta varint:0 | varint:1+treeBytes] [bytes:principal]; these two parts need data format 5
+ *          [signed:sizeDelta varint:0 | varint:1+treeBytes] [bytes:principal]; a page before data format 5 lacks these two parts
  * place  = varint:0 | varint:1+shared bytes:rest (of the previous path), then varint:0 (the previous directories) | varint:1+count varint:directory*
  * state  = {@link InodeBody} varint:links signed:version [signed:mtime signed:ctime] [varint:0 | varint:1+count xattr*] [4 x bytes]
  * </pre>

@@ -28,7 +28,6 @@ public record RestoreRecord(long id, long count, long atMillis, Skip skip, Skip 
 
     private static final int COMPLETE = 0;
     private static final int IN_PROGRESS = 1;
-    /** Requires format 7, which a single server has as soon as it is open. */
     private static final int COPIED = 2;
     /** The version that appends the shared id. Releases 0.4.0 to 0.6.0 read the ids as a progress, and ignore the rest, so they can back up a copy. */
     private static final int WITH_SHARED_ID = 2;

@@ -1,7 +1,6 @@
 package io.nokv.sim.cluster;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.recovery.ReplicaSync;
 import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.coordinator.Coordinator;
@@ -239,11 +238,6 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         }
         MemberList known = follower.members();
         return known.byId().isEmpty() ? cluster.admitted() : known.present().stream().map(Member::id).toList();
-    }
-
-    @Override
-    public String pendingUpgrade(int format) {
-        return format > StorageFormat.OLDEST && !cluster.isFinalized() ? NOT_FINALIZED : null;
     }
 
     @Override

@@ -107,7 +107,6 @@ class SimulatedCluster {
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
     private long diskBytes;
-    private boolean isFinalized = true;
     private UnaryOperator<TxnRunner> runners = runner -> runner;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
@@ -178,15 +177,6 @@ class SimulatedCluster {
     /** Gives each engine that is opened from now on the file sizes and the reserve that a server has on a disk of this size. */
     void fitEnginesTo(long bytes) {
         diskBytes = bytes;
-    }
-
-    /** Sets whether the operator has activated the newest format. A test may clear it only before the nodes start. */
-    void setFinalized(boolean finalized) {
-        isFinalized = finalized;
-    }
-
-    boolean isFinalized() {
-        return isFinalized;
     }
 
     /** Returns the argument of {@link #fitEnginesTo}, or 0. */
