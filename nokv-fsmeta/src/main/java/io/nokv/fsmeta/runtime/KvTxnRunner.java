@@ -204,10 +204,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
             public byte[] header() {
                 // The export's version is already chosen, so none of its rows has a later format.
                 int active = activeFormat();
-                View latest = latest();
-                return RestoreGuard.applies(active, latest)
-                        ? ExportHeader.stamped(active, RestoreGuard.ranges(latest), export.encodedHeader())
-                        : ExportHeader.withStorageFormat(active, export.encodedHeader());
+                return ExportHeader.stamped(active, RestoreGuard.ranges(latest()), export.encodedHeader());
             }
 
             @Override

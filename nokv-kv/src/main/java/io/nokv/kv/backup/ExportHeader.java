@@ -63,12 +63,10 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
         return in.remaining() > 0;
     }
 
-    /** Prefixes an encoded header with the storage format of the rows. Clients before release 0.7.0 reject it; they would record their own format. */
-    public static byte[] withStorageFormat(int format, byte[] header) {
-        return new ByteWriter().u8(format).raw(header).toBytes();
-    }
-
-    /** Returns the storage format of the rows of the export with this encoded header. */
+    /**
+     * Returns the storage format of the rows of the export with this encoded header. A server of format 7 can state it
+     * in a first byte, in place of a stamp.
+     */
     public static int storageFormat(byte[] header) {
         int first = new ByteReader(header).u8();
         int stated = first >= OLDEST_STORAGE_FORMAT

@@ -100,7 +100,7 @@ final class StoreCopy implements DatabaseCopy {
     @Override
     public DatabaseCopy stamped() {
         int format = DataDirectory.parseLayout(layout).format();
-        return server != null && RestoreGuard.applies(format, server.latest())
+        return server != null
                 ? new StampedCopy(this, format, RestoreGuard.ranges(server.latest()), scratch())
                 : this;
     }

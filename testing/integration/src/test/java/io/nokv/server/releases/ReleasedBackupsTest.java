@@ -8,18 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.BlobMove;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
+import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.cli.UserShell;
 import io.nokv.server.cluster.TestCluster;
 import io.nokv.server.config.ConfigLayers;
-import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Directories;
 import io.nokv.testing.Tier;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The backup command of a release copies a later format. The current release restores that backup, and the earlier one never serves it. */
+/**
+ * The backup command of a release copies a later format. The current release restores that backup, and the earlier one
+ * never serves it. The previous release restores backups until the upgrade is finalized.
+ */
 @Tag(Tier.SYSTEM)
 final class ReleasedBackupsTest {
     private static final String BYTES = "x".repeat(10_000);
+    private static final String STAMP = "versions before 900000000000000000";
 
     private final UserShell shell;
 
@@ -64,34 +67,42 @@ final class ReleasedBackupsTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aPostgresStore(Release release) throws Exception {
-        NokvConfig config = new ConfigLayers().flag("--store", "store.url", InstalledPostgres.shared().database())
-                .config().withPorts(null, 0, 0, 0).withPostgresPort(0);
-        try (LocalServer server = LocalServer.start(shell.file("data"), config)) {
+        try (LocalServer server = startOn(InstalledPostgres.shared().database())) {
             check(release, server.grpcAddress(), StorageFormat.NEWEST);
         }
     }
 
-    @Test
+    /** Returns the last release whose command cannot read a stamp, and the previous release. */
+    static List<Release> withAndWithoutStamps() {
+        return List.of(Release.of("0.6.0"), Release.previous());
+    }
+
+    @ParameterizedTest
+    @MethodSource("withAndWithoutStamps")
     @Tag(Tier.CLUSTER)
-    void aCluster() throws Exception {
+    void aCluster(Release release) throws Exception {
         try (TestCluster cluster = new TestCluster(shell.cd("cluster").directory())) {
-            check(Release.of("0.6.0"), cluster.follower().grpcAddress(), StorageFormat.NEWEST);
+            check(release, cluster.follower().grpcAddress(), StorageFormat.NEWEST);
+        }
+    }
+
+    /** Release 0.7.0 has written the directory, but must not restore it once it is migrated. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aServerWhoseUpgradeIsNotFinalized(Release release) throws Exception {
+        DataDirectoryRecipe.unpack("nokv-7", shell.cd("data").directory());
+        try (LocalServer server = LocalServer.startEarlier(shell.file("data"))) {
+            check(release, server.grpcAddress(), StorageFormat.OLDEST);
         }
     }
 
     @Test
-    void aServerThatWasUpgradedFromFormat6() throws Exception {
-        try (LocalServer server = startOn("nokv-6")) {
-            check(Release.of("0.6.0"), server.grpcAddress(), 7);
-        }
-    }
-
-    @Test
-    void release7RestoresItsBackupUntilTheUpgradeIsFinalized() throws Exception {
-        Release release = Release.of("0.7.0");
-        try (LocalServer server = startOn("nokv-7")) {
-            succeed(release, "backup backups --addr " + server.grpcAddress() + " | .",
-                    "restore backups --data old | .", "mount list --data old | second");
+    void aPostgresStoreWhoseUpgradeIsNotFinalized() throws Exception {
+        PostgresAddress address = InstalledPostgres.shared().database();
+        Files.writeString(shell.file("store.json"), "{\"store\": {\"url\": \"" + address + "\"}}");
+        succeed(Release.previous(), "mount register first --config store.json --data data | first");
+        try (LocalServer server = startOn(address)) {
+            check(Release.previous(), server.grpcAddress(), StorageFormat.OLDEST);
         }
     }
 
@@ -115,9 +126,25 @@ final class ReleasedBackupsTest {
         assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
     }
 
-    private LocalServer startOn(String fixture) throws IOException {
-        DataDirectoryRecipe.unpack(fixture, shell.cd("data").directory());
-        return LocalServer.startEarlier(shell.file("data"));
+    @Test
+    void thePreviousReleaseBacksUpBlobs() throws Exception {
+        UserShell project = shell.cd("project");
+        project.ok("init");
+        Files.writeString(project.cd("folder").file("f"), BYTES);
+        project.ok("push ./folder /ds --label v1");
+        try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
+            succeed(Release.previous(), "backup backups --blobs --addr " + server.grpcAddress() + " | Z",
+                    "backup backups --verify | none");
+        }
+        Directories.delete(project.directory());
+        shell.ok("restore ./backups --data new");
+        shell.ok("pull /ds@v1 ./pulled --data new");
+        assertEquals(BYTES, Files.readString(shell.file("pulled/f")));
+    }
+
+    private LocalServer startOn(PostgresAddress store) {
+        return LocalServer.start(shell.file("data"), new ConfigLayers().flag("--store", "store.url", store).config()
+                .withPorts(null, 0, 0, 0).withPostgresPort(0));
     }
 
     private void check(Release release, String address, int format) throws Exception {
@@ -137,11 +164,11 @@ final class ReleasedBackupsTest {
         }
         assertEquals(own.layout(), newest("backups").layout());
 
-        assertRejected(release, "restore backups --data old");
-        assertRejected(release, "mount list --data old");
-        // The partial restores of earlier releases copy only entries, as any client can.
-        if (!Release.of("0.6.0").predecessors().contains(release)) {
-            assertRejected(release, "restore backups --path /ds --to /ds --data partial");
+        if (release.version().equals(StorageFormat.releaseOf(format))) {
+            succeed(release, "restore backups --data old | .", "mount list --data old | later",
+                    "restore own --data ofCurrent | .", "fsck --data ofCurrent | .");
+        } else {
+            assertNoRestore(release);
         }
 
         shell.ok("backup ./backups --verify");
@@ -159,6 +186,21 @@ final class ReleasedBackupsTest {
         shell.ok("backup ./backups --verify");
     }
 
+    private void assertNoRestore(Release release) throws Exception {
+        boolean readsStamps = !Release.of("0.8.0").predecessors().contains(release);
+        String reason = readsStamps ? "data format that this release does not support" : STAMP;
+        assertRejected(release, "restore backups --data old", reason);
+        if (readsStamps) {
+            assertFalse(Files.exists(shell.file("old/nokv.format")));
+        } else {
+            assertRejected(release, "mount list --data old", reason);
+        }
+        // The partial restores of earlier releases copy only entries, as any client can.
+        if (!Release.of("0.6.0").predecessors().contains(release)) {
+            assertRejected(release, "restore backups --path /ds --to /ds --data partial", reason);
+        }
+    }
+
     private Backup newest(String location) {
         try (BackupDirectory backups = BackupDirectory.open(shell.file(location))) {
             return backups.find(null);
@@ -171,12 +213,12 @@ final class ReleasedBackupsTest {
                 Stream.of(commands).map(command -> release + " | " + command).toList());
     }
 
-    private void assertRejected(Release release, String command) throws Exception {
+    private void assertRejected(Release release, String command, String reason) throws Exception {
         try (ChildProcess old = new ChildProcess(
                 release.command(ReleasedCommands.words(command)).directory(shell.directory().toFile()),
                 Files.createTempFile(shell.directory(), "log", ""))) {
             assertNotEquals(0, old.await(), command);
-            assertContains("versions before 900000000000000000", old.errors());
+            assertContains(reason, old.errors());
         }
     }
 }
