@@ -50,8 +50,10 @@ class Format8Test extends ReleasedStores {
         assertEquals(source.number(),
                 root.stat(MOUNT, EntryPath.of("/tree/pub/a"), 0).entry().attributes().facts().source());
         BlobMove move = root.contents().moveBlobs(SERVED, BlobMove.Phase.NONE, 0, BlobMove.Store.NONE);
-        assertEquals(BlobMove.Phase.COPYING, move.phase());
-        assertEquals(Format8Recipe.MOVE_TARGET, move.target());
+        // A restored database neither owns the blobs nor continues their move.
+        boolean isRestored = !root.contents().ownership(SERVED).confirmed();
+        assertEquals(isRestored ? BlobMove.Phase.NONE : BlobMove.Phase.COPYING, move.phase());
+        assertEquals(isRestored ? BlobMove.Store.NONE : Format8Recipe.MOVE_TARGET, move.target());
         assertEquals(1, root.contents().listBlobs(SERVED, "").referenced().size());
         assertEquals("true", value(url, "root", "SELECT omits_link_changes::text FROM nokv.journals"));
         assertEquals("re2", value(url, "root", "SHOW nokv.regex_rules"));

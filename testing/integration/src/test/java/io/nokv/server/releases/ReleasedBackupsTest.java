@@ -99,8 +99,15 @@ final class ReleasedBackupsTest {
     @Test
     void aPostgresStoreWhoseUpgradeIsNotFinalized() throws Exception {
         PostgresAddress address = InstalledPostgres.shared().database();
-        Files.writeString(shell.file("store.json"), "{\"store\": {\"url\": \"" + address + "\"}}");
-        succeed(Release.previous(), "mount register first --config store.json --data data | first");
+        Path config = Files.writeString(shell.file("store.json"), """
+                {"store": {"url": "%s"}, "grpc": {"port": 0}, "jdbc": {"port": 0}, "http": {"port": 0},
+                 "postgres": {"port": 0}}""".formatted(address));
+        try (ChildProcess founder = new ChildProcess(Release.previous()
+                .command(List.of("server", "--config", config.toString())).directory(shell.directory().toFile()),
+                shell.file("founder.log"))) {
+            founder.readyLine();
+            founder.terminate();
+        }
         try (LocalServer server = startOn(address)) {
             check(Release.previous(), server.grpcAddress(), StorageFormat.OLDEST);
         }
