@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 class ConversionTest {
     /** Loses power at some call that changes something, counted from the first one that touches the mark of the format. */
-    private static final class PowerCut extends ForwardingVfs {
+    static final class PowerCut extends ForwardingVfs {
         private final int at;
         private int calls = -1;
 
@@ -113,7 +113,7 @@ class ConversionTest {
         }
     }
 
-    private static Map<String, byte[]> firstFormat() throws Exception {
+    static Map<String, byte[]> firstFormat() throws Exception {
         Map<String, byte[]> files = new TreeMap<>();
         try (ZipInputStream in = new ZipInputStream(
                 ConversionTest.class.getResourceAsStream("/formats/nokv-1.zip"))) {
@@ -124,7 +124,7 @@ class ConversionTest {
         return files;
     }
 
-    private static MemVfs disk(Map<String, byte[]> files) {
+    static MemVfs disk(Map<String, byte[]> files) {
         MemVfs vfs = new MemVfs();
         vfs.makeDirectories(DataDirectory.ENGINE);
         files.forEach((path, content) -> {

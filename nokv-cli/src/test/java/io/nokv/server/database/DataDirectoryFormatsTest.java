@@ -18,7 +18,7 @@ class DataDirectoryFormatsTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7", "nokv-8"})
+    @ValueSource(strings = {"nokv-1", "nokv-2", "nokv-3", "nokv-4", "nokv-5", "nokv-6", "nokv-7", "nokv-8", "nokv-9"})
     void whatAnEarlierVersionWroteIsThere(String format) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);
@@ -40,7 +40,7 @@ class DataDirectoryFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, finalized"})
+    @CsvSource({"nokv-1, finalized", "nokv-6, finalized", "nokv-8, finalized", "nokv-9, nothing to finalize"})
     void aStoppedDatabaseIsFinalized(String format, String result) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         DataDirectoryRecipe.unpack(format, data);

@@ -6,6 +6,14 @@ package io.nokv.base.format;
  * format numbers itself.
  */
 public enum FormatFeature {
+    /** An earlier release would not find the row, and would change the rules of regular expressions. */
+    MIGRATION_ROW(9, "the row of a migration"),
+    /** An earlier release would not find the facts, and would miss a loss of commits. */
+    STORE_FACTS(9, "the table of a PostgreSQL store's facts"),
+    /** An earlier release recognizes a restored node only by the id of its directory. */
+    RESTORED_NODES(9, "the record of a restored node"),
+    /** An earlier release would not update the record. */
+    CONFIGURATION_RECORD(9, "the record of a data directory's configuration"),
     ;
 
     private final int format;

@@ -206,6 +206,10 @@ public final class Keys {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.POSTGRES_MODE);
     }
 
+    public static byte[] migration() {
+        return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.MIGRATION);
+    }
+
     public static byte[] mountDefaults() {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.MOUNT_DEFAULTS);
     }

@@ -15,7 +15,7 @@ import java.util.Arrays;
 /** What a key says. */
 public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User, RowKey.MountState, RowKey.Fence,
         RowKey.Quota, RowKey.Request, RowKey.Snapshot, RowKey.SnapshotSchedule, RowKey.SnapshotTotals,
-        RowKey.ExactSnapshots, RowKey.PostgresMode, RowKey.MountDefaults,
+        RowKey.ExactSnapshots, RowKey.PostgresMode, RowKey.MountDefaults, RowKey.Migration,
         RowKey.Restore, RowKey.Lease, RowKey.Draft, RowKey.RecordedPath, RowKey.View,
         RowKey.Dentry, RowKey.Inode, RowKey.LinkName,
         RowKey.Directory, RowKey.Usage, RowKey.Grant, RowKey.Counter, RowKey.CounterList, RowKey.Reservation,
@@ -64,6 +64,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
     record PostgresMode(long mount) implements RowKey {}
 
     record MountDefaults(long mount) implements RowKey {}
+
+    record Migration(long mount) implements RowKey {}
 
     /** The last restore of the database, or the marker of a new one. */
     record Restore(long mount) implements RowKey {}
@@ -196,6 +198,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case RecordedPath a -> "the recorded path of directory " + a.directory;
                 case ExactSnapshots _ -> "the setting for new snapshots";
                 case MountDefaults _ -> "the storage settings of new mounts";
+                case Migration _ -> "the record of a migration";
                 case PostgresMode _ -> "the marker of PostgreSQL mode";
                 case Restore _ -> "the record of a restore";
                 case View _ -> "a stored view";
@@ -319,6 +322,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
             case RECORDED_PATH -> new RecordedPath(ofSettings, in.utf8(), in.orderedUnsigned(), in.utf8());
             case EXACT_SNAPSHOTS -> new ExactSnapshots(mount);
             case MOUNT_DEFAULTS -> new MountDefaults(mount);
+            case MIGRATION -> new Migration(mount);
             case POSTGRES_MODE -> new PostgresMode(mount);
             case RESTORE -> {
                 in.rest();

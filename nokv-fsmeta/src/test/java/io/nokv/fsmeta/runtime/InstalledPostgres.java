@@ -36,7 +36,7 @@ public final class InstalledPostgres implements AutoCloseable {
     private static final String EMPTY_STORE = """
             DELETE FROM nokv.rows; DELETE FROM nokv.past; DELETE FROM nokv.leftovers; DELETE FROM nokv.changes;
             DELETE FROM nokv.openings; DELETE FROM nokv.marks; DELETE FROM nokv.claims;
-            DELETE FROM nokv.segments; DELETE FROM nokv.decisions;
+            DELETE FROM nokv.segments; DELETE FROM nokv.decisions; DELETE FROM nokv.facts;
             UPDATE nokv.writers SET owner = '', batch = 0, version = 0, logged = 0;
             UPDATE nokv.store SET leader = '', token = 0, batch = 0, timestamps = 0, safe_point = 0, forgotten = 0,
             lifetime = 0;

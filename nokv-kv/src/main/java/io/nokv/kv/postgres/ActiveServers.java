@@ -184,6 +184,8 @@ final class ActiveServers {
             Script read = new Script().beginInteractive(transactionName(id), options.idleMillis())
                     .discard(Writer.LOCK_ALL);
             List<Writer> found = read.query(Writer.ALL, Writer::parse);
+            List<Integer> format = read.query(new Query("SELECT format FROM nokv.store FOR UPDATE"),
+                    row -> row.getInt(1));
             read.run(connection);
             List<Writer> behind = behind(found, seen);
             long unused = Math.max(Writer.newest(found), Writer.newest(seen)) + 1;
@@ -197,7 +199,9 @@ final class ActiveServers {
             }
             // A slot that has only lost a read version has lost no number that a client could hold.
             if (behind.stream().anyMatch(survived -> survived.batch() < Writer.of(seen, survived.slot()).batch())) {
-                write.add(LossRecord.writeFor(group));
+                // The group is renamed below, so its servers record one loss only once.
+                write.add(new Query(
+                        StoreFact.LOST_COMMITS.insert(format.getFirst(), " FROM nokv.store WHERE leader = ?"), group));
             }
             write.add(new Query("UPDATE nokv.store SET leader = ?, until = " + Lease.until(options.leaseMillis())
                     + " WHERE leader = ?", GROUP_PREFIX + "after " + transactionName(id), group))

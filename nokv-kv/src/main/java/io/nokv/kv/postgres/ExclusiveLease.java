@@ -223,7 +223,10 @@ final class ExclusiveLease extends Lease {
     /** Lets a successor start at once, with timestamps above {@code minTimestamp}. Works after the lease has ended, too. */
     void release(long minTimestamp) {
         if (hasLostBatches) {
-            connections.call(connection -> LossRecord.WRITE.execute(connection, _ -> true));
+            connections.call(connection -> {
+                StoreFact.LOST_COMMITS.record(connection);
+                return true;
+            });
         }
         Query release = new Query("UPDATE nokv.store SET leader = '', until = now(),"
                 + " timestamps = greatest(timestamps, ?), lifetime = ? WHERE leader = ? RETURNING 1", minTimestamp,

@@ -138,7 +138,7 @@ public abstract sealed class LeasedStore implements TransactionalStore, FormatGa
 
     /** Returns whether release 0.8.0 or later has migrated the schema from format 6 or earlier. */
     public final boolean isMigrated() {
-        return !lease.query(Schema.READ_MIGRATED, _ -> true).isEmpty();
+        return StoreFact.MIGRATED.holds(lease);
     }
 
     /** Invalidates the cursors between the last change and the current version. No commit may be in flight. */
@@ -151,11 +151,11 @@ public abstract sealed class LeasedStore implements TransactionalStore, FormatGa
 
     /** Returns whether a server has detected lost commits since the last {@link #clearLoss}. */
     public final boolean hasRecordedLoss() {
-        return !lease.query(LossRecord.READ, _ -> true).isEmpty();
+        return StoreFact.LOST_COMMITS.holds(lease);
     }
 
     public final void clearLoss() {
-        lease.query(LossRecord.DELETE, _ -> true);
+        StoreFact.LOST_COMMITS.clear(lease);
     }
 
     @Override

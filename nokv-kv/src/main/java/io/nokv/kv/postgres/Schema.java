@@ -79,7 +79,7 @@ final class Schema {
             """
                     CREATE TABLE IF NOT EXISTS nokv.writers (slot bigint NOT NULL, owner text NOT NULL, batch bigint NOT NULL,
                     version bigint NOT NULL, logged bigint NOT NULL, PRIMARY KEY (slot ASC, version ASC))""",
-            MARKS_INDEX, CLAIMS, SEGMENTS, DECISIONS, READABLE,
+            MARKS_INDEX, CLAIMS, SEGMENTS, DECISIONS, READABLE, StoreFact.TABLE,
             "WITH won AS (" + ALL_READABLE
                     + " RETURNING 1), slots AS (INSERT INTO nokv.writers SELECT slot, '', 0, 0, 0"
                     + " FROM won, generate_series(0, " + (VersionStripes.SLOTS - 1) + ") AS s (slot) RETURNING 1)"
@@ -129,10 +129,6 @@ final class Schema {
     private static final List<String> KEPT_VERSIONS = List.of(
             "ALTER TABLE nokv.servers ADD COLUMN IF NOT EXISTS needed bytea, ADD COLUMN IF NOT EXISTS adopted bytea",
             READABLE, ALL_READABLE);
-
-    /** Records that the store had format 6 or earlier, in a row like that of {@link LossRecord}. */
-    private static final String MARK_MIGRATED = "INSERT INTO nokv.claims VALUES ('old', 0, '9999-01-01') ON CONFLICT (key) DO NOTHING";
-    static final Query READ_MIGRATED = new Query("SELECT 1 FROM nokv.claims WHERE key = 'old'");
 
     private Schema() {}
 
@@ -227,7 +223,10 @@ final class Schema {
                 int target = has(statement, "SELECT 1 FROM nokv.store WHERE token = 0") ? StorageFormat.NEWEST : FORMAT;
                 create(statement, END_OF_LEASES);
                 if (target == FORMAT) {
-                    statement.execute(MARK_MIGRATED);
+                    statement.execute(StoreFact.MIGRATED.insert(target, ""));
+                }
+                if (target == StorageFormat.NEWEST) {
+                    statement.execute(StoreFact.TABLE);
                 }
                 statement.execute("UPDATE nokv.store SET format = " + target);
                 if (format < VERSIONED_FORMAT) {

@@ -201,7 +201,7 @@ public record RestorePoint(Backup backup, @Nullable Rewind rewind, List<String> 
      */
     private static boolean isExempt(byte[] key, long oldestVersion) {
         return Bytes.startsWith(key, ContentKeys.holds()) || Arrays.equals(key, Keys.restore())
-                || Arrays.equals(key, MigrationRecord.key())
+                || Arrays.equals(key, Keys.migration()) || Arrays.equals(key, MigrationRecord.keyInFormat8())
                 || (Bytes.startsWith(key, Keys.mountPrefix(Keys.SYSTEM_MOUNT))
                         && RowKey.parse(key) instanceof RowKey.Snapshot snapshot
                         && snapshot.version() != SnapshotRecord.OWN_COMMIT && snapshot.version() < oldestVersion);

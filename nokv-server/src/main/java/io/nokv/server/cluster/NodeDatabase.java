@@ -53,6 +53,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.NodesPage;
+import io.nokv.server.database.ConfigurationRecord;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedLayers;
 import io.nokv.server.http.StatsGroup;
@@ -124,6 +125,9 @@ final class NodeDatabase implements OpenDatabase {
                         DatabaseOptions.of(config).transactions().withTimestampWindowMillis(TIMESTAMP_WINDOW_MILLIS)),
                 CoordinatorOptions.DEFAULT.withReplaceAfterNanos(config.cluster().replaceAfterMillis() * 1_000_000L),
                 new Network(), new Host(), ports);
+        if (!config.cluster().isGateway() && !isEmbedded) {
+            ConfigurationRecord.maintain(directory, ports.vfs(), runtime.membership().format());
+        }
         nodes.belongTo(runtime.membership()::clusterId, runtime.health()::isIsolated,
                 runtime.format()::requiredProtocol);
         this.namespace = new NodeNamespace(runtime.kv(), config, runtime.membership(), nodes,

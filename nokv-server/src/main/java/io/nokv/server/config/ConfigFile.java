@@ -46,23 +46,31 @@ public final class ConfigFile {
     }
 
     /**
+     * The retention and trash periods of a data directory.
+     *
+     * @param dataPath the directory's path relative to the configuration; empty if none names it
+     */
+    public record Periods(NokvConfig config, String dataPath) {}
+
+    /**
      * Returns the retention and trash periods of the nearest configuration above an absolute data directory that names it, or else the defaults.
      *
+     * @param recordedPath the {@link Periods#dataPath} that the directory has recorded; null if it has no such record
      * @throws NokvException INVALID_ARGUMENT if that configuration may set periods, but they cannot be read
      */
-    public static NokvConfig ofDataDirectory(Path data) {
-        NokvConfig config = nearest(data);
-        if (config == null) {
+    public static Periods ofDataDirectory(Path data, @Nullable String recordedPath) {
+        Periods periods = nearest(data, recordedPath);
+        if (periods == null) {
             try {
-                config = nearest(data.toRealPath());
+                periods = nearest(data.toRealPath(), recordedPath);
             } catch (IOException _) {
                 // The directory is new, or opening it reports the cause.
             }
         }
-        return config == null ? NokvConfig.defaults() : config;
+        return periods == null ? new Periods(NokvConfig.defaults(), "") : periods;
     }
 
-    private static @Nullable NokvConfig nearest(Path data) {
+    private static @Nullable Periods nearest(Path data, @Nullable String recordedPath) {
         for (Path above = data.getParent(); above != null; above = above.getParent()) {
             Path file = above.resolve(DEFAULT_NAME);
             if (!Files.isRegularFile(file)) {
@@ -73,21 +81,31 @@ public final class ConfigFile {
                 NokvConfig config = layers.only(PERIOD_FIELDS).config();
                 Path named = above.resolve(config.data());
                 boolean isNamed = Files.exists(named) && Files.isSameFile(named, data);
+                String path = above.relativize(data).toString();
                 // After a syntax error, the field that names the directory may be in the unparsed text.
-                if (!layers.hasRead(PERIOD_FIELDS)
-                        && (Files.exists(above.resolve(PROJECT_MARKER)) || mentionsPeriod(file))
-                        && (isNamed || mentions(file, data))) {
+                if (!layers.hasRead(PERIOD_FIELDS) && (recordedPath == null
+                        ? mayHidePeriodsInFormat8(file, data, isNamed)
+                        : path.equals(recordedPath) || (isNamed && (isInProject(file) || Files.isReadable(file))))) {
                     throw NokvException.invalid("cannot read how long " + data + " keeps its history and trash: "
                             + String.join("; ", layers.problems()) + "; correct that file");
                 }
                 if (isNamed) {
-                    return config;
+                    return new Periods(config, path);
                 }
             } catch (ConfigException | IOException _) {
                 // The user has not selected this file, and it may belong to another database or user.
             }
         }
         return null;
+    }
+
+    private static boolean isInProject(Path file) {
+        return Files.exists(file.resolveSibling(PROJECT_MARKER));
+    }
+
+    /** Searches the text of an unreadable configuration, because the data directory has no record of it. */
+    private static boolean mayHidePeriodsInFormat8(Path file, Path data, boolean isNamed) throws IOException {
+        return (isInProject(file) || mentionsPeriod(file)) && (isNamed || mentions(file, data));
     }
 
     private static boolean mentionsPeriod(Path file) throws IOException {

@@ -85,6 +85,11 @@ final class DatabaseBuilder {
         return this;
     }
 
+    @Nullable
+    Path dataDirectory() {
+        return dataDirectory;
+    }
+
     String shown() {
         return shown;
     }

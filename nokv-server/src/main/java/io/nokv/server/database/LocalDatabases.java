@@ -50,7 +50,7 @@ public final class LocalDatabases {
         Ports ports = builder.ports();
         Vfs files = ports.vfs();
         DataDirectory.mark(files, builder.shown());
-        KvTxnRunner store = builder.openEngine(DataDirectory.ENGINE, options, () -> new DirectoryFormat(ports, false));
+        KvTxnRunner store = builder.openEngine(DataDirectory.ENGINE, options, () -> openFormat(builder));
         Engine engine = store.kv().engine();
         if (!engine.isEndedByFullDevice()) {
             MigrationFile.beforeConversion(files);
@@ -67,6 +67,15 @@ public final class LocalDatabases {
             database.copyWith(() -> source.copy().of(store));
         }
         return database;
+    }
+
+    private static DirectoryFormat openFormat(DatabaseBuilder builder) {
+        DirectoryFormat format = new DirectoryFormat(builder.ports(), false);
+        Path directory = builder.dataDirectory();
+        if (directory != null) {
+            ConfigurationRecord.maintain(directory, builder.ports().vfs(), format);
+        }
+        return format;
     }
 
     /** Creates or checks a data directory, and returns its absolute path. */

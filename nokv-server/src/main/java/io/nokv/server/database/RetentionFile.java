@@ -70,9 +70,9 @@ public final class RetentionFile {
 
     /** Extends the default periods to the recorded ones, or to those of the directory's own configuration. A project may never have had a server. */
     static DatabaseOptions extendDefaults(Path directory, DatabaseOptions options) {
-        DatabaseOptions recorded = extendDefaults(new RealVfs(directory), directory.toString(),
-                DatabaseOptions.defaults());
-        NokvConfig own = ConfigFile.ofDataDirectory(directory);
+        Vfs files = new RealVfs(directory);
+        DatabaseOptions recorded = extendDefaults(files, directory.toString(), DatabaseOptions.defaults());
+        NokvConfig own = ConfigFile.ofDataDirectory(directory, ConfigurationRecord.read(files, directory)).config();
         return extend(options, Math.max(recorded.transactions().retentionMillis(), own.retentionMillis()),
                 Math.max(recorded.trashMillis(), own.trashMillis()));
     }

@@ -16,6 +16,7 @@
  *   nokv-data/           mode 0700; never a symlink, never writable by everybody
  *     nokv.format        "nokv 7": that this is a data directory, and its layout
  *     nokv.retention     the last server's retention and trash periods, if one exceeds its default
+ *     nokv.configured    its path relative to the nokv.json that names it
  *     engine/            the store: log, tables, manifest, and the lock against a second process
  * </pre>
  *

@@ -2,13 +2,21 @@ package io.nokv.fsmeta.exec.recovery;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.settings.MigrationRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/** The reader and writer of a database's {@link MigrationRecord}. Thread-safe. */
+/**
+ * The reader and writer of a database's {@link MigrationRecord}. At most one of its two rows exists. Every write also
+ * writes or deletes the row of format 8, so a write that began before the finalization conflicts with the conversion.
+ * Thread-safe.
+ */
 public final class MigrationState {
     private final TxnRunner runner;
     private final Attempts attempts;
@@ -21,16 +29,35 @@ public final class MigrationState {
     }
 
     public MigrationRecord read(View view) {
-        byte[] row = view.get(MigrationRecord.key());
-        return row == null && isMigrated ? MigrationRecord.MIGRATED : MigrationRecord.decode(row);
+        MigrationRecord stored = stored(view);
+        return stored != null ? stored : isMigrated ? MigrationRecord.MIGRATED : MigrationRecord.NONE;
+    }
+
+    private static @Nullable MigrationRecord stored(View view) {
+        List<byte[]> rows = view.multiGet(List.of(Keys.migration(), MigrationRecord.keyInFormat8()));
+        if (rows.getFirst() != null) {
+            return MigrationRecord.decode(rows.getFirst());
+        }
+        return rows.getLast() == null ? null : MigrationRecord.decodeFormat8(rows.getLast());
     }
 
     /** Records that the database comes from format 6 or earlier. It keeps an administrator's choice, so each opening can repeat it. */
     public void recordMigration() {
         isMigrated = true;
-        if (runner.isReadOnly() || runner.latest().get(MigrationRecord.key()) != null) {
-            return;
+        if (!runner.isReadOnly() && stored(runner.latest()) == null) {
+            rewriteIfWritable();
         }
+    }
+
+    /** Converts the row of format 8 if the upgrade is finalized. Idempotent; each opening repeats it after a crash. */
+    public void convert() {
+        if (runner.latest().get(MigrationRecord.keyInFormat8()) != null
+                && runner.isActive(FormatFeature.MIGRATION_ROW)) {
+            rewriteIfWritable();
+        }
+    }
+
+    private void rewriteIfWritable() {
         try {
             update(UnaryOperator.identity());
         } catch (NokvException e) {
@@ -42,13 +69,18 @@ public final class MigrationState {
     }
 
     public MigrationRecord setUsesRe2(boolean usesRe2) {
-        return update(record -> new MigrationRecord(record.isMigrated(), usesRe2));
+        return update(_ -> new MigrationRecord(usesRe2));
     }
 
     private MigrationRecord update(UnaryOperator<MigrationRecord> change) {
         return attempts.runContended(txn -> {
             MigrationRecord record = change.apply(read(txn));
-            txn.put(MigrationRecord.key(), record.encode());
+            if (runner.isActive(FormatFeature.MIGRATION_ROW)) {
+                txn.put(Keys.migration(), record.encode());
+                txn.delete(MigrationRecord.keyInFormat8());
+            } else {
+                txn.put(MigrationRecord.keyInFormat8(), record.encodeInFormat8());
+            }
             return record;
         }).value();
     }

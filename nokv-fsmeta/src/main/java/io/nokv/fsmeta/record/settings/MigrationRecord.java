@@ -3,29 +3,37 @@ package io.nokv.fsmeta.record.settings;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.NumberRecord;
 import io.nokv.fsmeta.record.RowKind;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The facts that a database keeps from its migration to format 7. They are stored as a job lease of the system mount, which releases 0.3.0 to 0.7.0 can
- * parse and never read.
+ * The behavior that a database keeps after its migration from format 6 or earlier, or that an administrator has chosen.
+ * Its key is {@link Keys#migration}. Format 8 stores it as a job lease of the system mount.
  *
- * @param isMigrated whether release 0.8.0 or later has migrated the database from format 6 or earlier
  * @param usesRe2 whether regular expressions have the rules of release 0.6.0
  */
-public record MigrationRecord(boolean isMigrated, boolean usesRe2) {
-    public static final MigrationRecord MIGRATED = new MigrationRecord(true, true);
+public record MigrationRecord(boolean usesRe2) {
+    public static final MigrationRecord NONE = new MigrationRecord(false);
+    public static final MigrationRecord MIGRATED = new MigrationRecord(true);
+    private static final long RE2 = 1;
+    /** The lowest bit of the job lease matters only in format 7. */
+    private static final long RE2_IN_FORMAT_8 = 2;
 
-    public static byte[] key() {
+    public byte[] encode() {
+        return NumberRecord.encode(RowKind.MIGRATION, usesRe2 ? RE2 : 0);
+    }
+
+    public static MigrationRecord decode(byte[] value) {
+        return new MigrationRecord((NumberRecord.decode(value, RowKind.MIGRATION) & RE2) != 0);
+    }
+
+    public static byte[] keyInFormat8() {
         return Keys.jobLease(Keys.SYSTEM_MOUNT, "migration");
     }
 
-    public byte[] encode() {
-        return NumberRecord.encode(RowKind.JOB_LEASE, (isMigrated ? 1 : 0) | (usesRe2 ? 2 : 0));
+    public byte[] encodeInFormat8() {
+        return NumberRecord.encode(RowKind.JOB_LEASE, usesRe2 ? RE2_IN_FORMAT_8 : 0);
     }
 
-    /** Decodes the row. For a missing one, both facts are false. */
-    public static MigrationRecord decode(byte @Nullable [] value) {
-        long flags = value == null ? 0 : NumberRecord.decode(value, RowKind.JOB_LEASE);
-        return new MigrationRecord((flags & 1) != 0, (flags & 2) != 0);
+    public static MigrationRecord decodeFormat8(byte[] value) {
+        return new MigrationRecord((NumberRecord.decode(value, RowKind.JOB_LEASE) & RE2_IN_FORMAT_8) != 0);
     }
 }

@@ -23,8 +23,11 @@ class NodeRetentionTest {
         Path file = Files.writeString(directory.resolve("long.json"),
                 "{\"retentionMillis\": \"7 d\", \"trashMillis\": \"30 d\"}");
         NokvConfig periods = ConfigFile.find(file, directory).withPorts(null, 0, 0, 0).withPostgresPort(0);
+        Files.writeString(directory.resolve("nokv.json"), "{\"data\": \"n1\"}");
         new TestCluster(directory, _ -> periods).close();
         assertEquals("retentionMillis=604800000\ntrashMillis=2592000000\n",
                 Files.readString(directory.resolve("n1/nokv.retention")));
+        // A founder learns of its format after it has opened the directory.
+        assertEquals("data=n1\n", Files.readString(directory.resolve("n1/nokv.configured")));
     }
 }
