@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.WarningCode;
 import io.nokv.base.system.LocalFile;
+import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -336,6 +337,18 @@ final class FollowedTree implements AutoCloseable {
                         new ContentChange.Replace(Content.inline(new byte[]{1})), null)),
                 null)
                 .getFirst().entry().inode();
+    }
+
+    /** Continues as a user who may change only one directory, and so cannot record a scan of the whole tree. */
+    void importAsUserOf(String path) {
+        var users = database.namespace().users();
+        if (users.isEmpty()) {
+            users.create("root", null, true);
+        }
+        users.create("writer", null, false);
+        users.grant("writer", MOUNT, ROOT, Privilege.READ);
+        users.grant("writer", MOUNT, stat(path).inode(), Privilege.WRITE);
+        importer = new AccessControl(database.namespace(), false).as("writer");
     }
 
     /** Labels each entry with its path. */

@@ -3,10 +3,12 @@ package io.nokv.load.follow;
 import static io.nokv.load.follow.FollowedTree.MOUNT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.LocalFile;
+import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputOptions;
 import io.nokv.load.list.ListFiles;
 import io.nokv.load.list.ListLoad;
@@ -129,6 +131,17 @@ class MatchesByAttributesTest {
             assertTrue(tree.items().containsKey(path + "/secret"), next);
             assertEquals(isGranted && !isOther, isGranted && tree.granted().contains(tree.stat(path).inode()), next);
         }
+    }
+
+    @Test
+    void anUnrecordedLoadStopsAtAReplacedGrant() {
+        Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
+        String part = "part,d,1,7,10\n";
+        load(part + "part/d,d,1,7,11\n", format);
+        tree.grant("part/d");
+        tree.importAsUserOf("part");
+        assertThrows(InputException.class, () -> load(part + "part/d,d,2,7,22\npart/d/secret,f,1,7,33\n", format));
+        assertFalse(tree.items().containsKey("part/d/secret"));
     }
 
     /** Generates each regrouping of three names into hard links, with a label on each name in turn. */

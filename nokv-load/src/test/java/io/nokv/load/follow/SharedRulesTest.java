@@ -333,23 +333,11 @@ class SharedRulesTest {
         assertEquals(Set.of(), tree.granted());
     }
 
-    /** Lets a user import who may change only the directory {@code part}, and so cannot record the scan. */
-    private void importAsUserOfAPart() {
-        var users = tree.database.namespace().users();
-        if (users.isEmpty()) {
-            users.create("root", null, true);
-        }
-        users.create("writer", null, false);
-        users.grant("writer", MOUNT, FollowedTree.ROOT, Privilege.READ);
-        users.grant("writer", MOUNT, tree.stat("part").inode(), Privilege.WRITE);
-        tree.importer = new AccessControl(tree.database.namespace(), false).as("writer");
-    }
-
     @Test
     void anUnrecordedImportStopsAtAReplacedGrant() {
         index(Way.IMPORT, "mkdir -p part/current");
         long granted = tree.grant("part/current");
-        importAsUserOfAPart();
+        tree.importAsUserOf("part");
         tree.shell("mv part/current ..; mkdir part/current; touch part/current/secret");
         String warnings = tree.runImport().warnings().toString();
         assertTrue(warnings.contains("revoke"), warnings);
@@ -362,7 +350,7 @@ class SharedRulesTest {
     void anUnrecordedImportThatMayNotDeleteLeavesAMovedGrantAlone() {
         index(Way.IMPORT, "mkdir -p part/current");
         tree.grant("part/current");
-        importAsUserOfAPart();
+        tree.importAsUserOf("part");
         tree.shell("cd part; " + ARCHIVE);
         assertTrue(tree.runImport(false).warnings().toString().contains("pass --delete"));
         assertFalse(tree.items().containsKey("part/current/secret"));
@@ -372,7 +360,7 @@ class SharedRulesTest {
     void anUnrecordedImportReplacesNoLabelledEntry() {
         index(Way.IMPORT, "mkdir part; touch part/f");
         tree.labelAll("part/f");
-        importAsUserOfAPart();
+        tree.importAsUserOf("part");
         tree.shell("cd part; mv f g; mkdir f");
         NamespaceException error = assertThrows(NamespaceException.class, tree::runImport);
         assertTrue(error.getMessage().contains("requires write access to the whole target"), error::getMessage);
