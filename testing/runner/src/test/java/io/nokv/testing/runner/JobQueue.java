@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * The jobs that have not started, shared by the lanes. A lane stays with its module, because changing it starts a new JVM, and joins the module of
- * another lane only when nothing else is left and a core is free. Only lane 0 takes cluster tests, and it takes them first. Thread-safe.
+ * another lane only when nothing else is left and a core is free. Only every second lane takes cluster tests, and it takes them first.
+ * Thread-safe.
  */
 final class JobQueue {
     private static final double GOLDEN_RATIO = 1.618033988749895;
@@ -56,6 +57,15 @@ final class JobQueue {
         return hasTime.isPresent() && !hasTime.get().getAsBoolean() ? waiting.size() : 0;
     }
 
+    /** Returns whether a job can still start. */
+    synchronized boolean hasJobs() {
+        return waiting.size() > outOfTime();
+    }
+
+    private static boolean runsClusters(int lane) {
+        return lane % 2 == 0;
+    }
+
     private static boolean isLong(Job job) {
         return job.tags().contains(Tier.INTEGRATION) || job.tags().contains(Tier.SLOW);
     }
@@ -67,12 +77,12 @@ final class JobQueue {
     /** Removes and returns the next job of a lane, or nothing if the lane is done. */
     synchronized Optional<Job> take(int lane) {
         if (hasTime.isPresent()) {
-            Optional<Job> first = waiting.stream().filter(job -> lane == 0 || !isCluster(job)).findFirst()
+            Optional<Job> first = waiting.stream().filter(job -> runsClusters(lane) || !isCluster(job)).findFirst()
                     .filter(_ -> hasTime.get().getAsBoolean());
             first.ifPresent(waiting::remove);
             return first;
         }
-        boolean takesClusters = lane == 0 && waiting.stream().anyMatch(JobQueue::isCluster);
+        boolean takesClusters = runsClusters(lane) && waiting.stream().anyMatch(JobQueue::isCluster);
         List<Job> allowed = waiting.stream().filter(job -> isCluster(job) == takesClusters).toList();
         TestModule current = moduleOfLane.remove(lane);
         Optional<Job> next = allowed.stream().filter(job -> job.module().equals(current)).findFirst()

@@ -49,10 +49,11 @@ class JobQueueTest {
     }
 
     @Test
-    void onlyOneLaneRunsClusters() {
+    void onlyEverySecondLaneRunsClusters() {
         List<Job> jobs = List.of(job("m", "server"), job("m", "first", Tier.CLUSTER), job("m", "second", Tier.CLUSTER));
         assertEquals(List.of("first", "server", "-", "second"), take(jobs, 0, 1, 1, 0));
         assertEquals(List.of("first", "second", "server"), take(jobs, 0, 0, 0));
+        assertEquals(List.of("server", "-", "first", "second"), take(jobs, 3, 3, 2, 0));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.nokv.testing.runner;
 
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,9 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
     private static final String RUN_SEED = "-Dnokv.seeds=";
     /** In a run with a time limit, no test of a class starts later than this after its first. */
     private static final Duration TIME_SLICE = Duration.ofMinutes(5);
+
+    /** The memory for the JVM of a lane and its child processes. */
+    private static final long LANE_BYTES = 3L << 30;
 
     static RunOptions parse(String... arguments) {
         Suite suite = Arrays.stream(Suite.values()).filter(each -> each.label().equals(arguments[0])).findFirst()
@@ -112,6 +117,19 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
     int lanes() {
         int cores = Runtime.getRuntime().availableProcessors();
         return isDebugged() ? 1 : suite.isDeterministic() ? Math.min(cores + 1, 4) : Math.min(cores, 2);
+    }
+
+    /**
+     * Returns the number of further JVMs that start a class only while the CPU has idle time. Tests in real time mostly
+     * wait, for example for elections and leases. Their long forms keep the CPU busy.
+     */
+    int spareLanes() {
+        if ((suite != Suite.SYSTEM_TIER && suite != Suite.NAMED) || mayRunSlowTests() || isDebugged()
+                || !CpuMonitor.isSupported()) {
+            return 0;
+        }
+        long memoryBytes = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        return Math.clamp(memoryBytes / LANE_BYTES - lanes(), 0, lanes());
     }
 
     /** Returns the options of a worker's JVM. Those of the user come last, and therefore win. */

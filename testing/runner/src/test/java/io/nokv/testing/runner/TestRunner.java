@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * The main class of {@code ./nokv test}. It finds the tests of a {@link Suite}, and runs them on a few lanes that take jobs from one
- * {@link JobQueue}. Each lane has one {@link Worker} JVM at a time. A failed test is never repeated.
+ * {@link JobQueue}. Each lane has one {@link Worker} JVM at a time. A spare lane takes a job only while the CPU has
+ * idle time. A failed test is never repeated.
  */
 public final class TestRunner {
     /** JUnit interrupts a test that hangs. The JVM is killed this much later, if that has no effect. */
@@ -89,16 +90,16 @@ public final class TestRunner {
         JobQueue queue = options.timeLimit()
                 .map(limit -> new JobQueue(jobs, LocalDate.now(ZoneOffset.UTC).toEpochDay(),
                         () -> System.nanoTime() - start < limit.toNanos()))
-                .orElseGet(() -> new JobQueue(jobs, Runtime.getRuntime().availableProcessors()));
-        List<Callable<Void>> lanes = new ArrayList<>();
-        for (int i = 0; i < options.lanes(); i++) {
-            int lane = i;
-            lanes.add(() -> {
-                runLane(lane, queue, report);
-                return null;
-            });
-        }
-        try (ExecutorService threads = Executors.newFixedThreadPool(lanes.size())) {
+                .orElseGet(() -> new JobQueue(jobs, Runtime.getRuntime().availableProcessors() + options.spareLanes()));
+        try (CpuMonitor cpu = new CpuMonitor(); ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Callable<Void>> lanes = new ArrayList<>();
+            for (int i = 0; i < options.lanes() + options.spareLanes(); i++) {
+                int lane = i;
+                lanes.add(() -> {
+                    runLane(lane, queue, cpu, report);
+                    return null;
+                });
+            }
             for (Future<Void> lane : threads.invokeAll(lanes)) {
                 lane.get();
             }
@@ -120,8 +121,16 @@ public final class TestRunner {
         return directory;
     }
 
-    private void runLane(int lane, JobQueue queue, Report report) throws IOException {
-        Optional<Job> next = queue.take(lane);
+    private Optional<Job> take(int lane, JobQueue queue, CpuMonitor cpu) throws InterruptedException {
+        if (lane >= options.lanes()) {
+            cpu.awaitIdleTime(queue::hasJobs);
+        }
+        return queue.take(lane);
+    }
+
+    private void runLane(int lane, JobQueue queue, CpuMonitor cpu, Report report)
+            throws IOException, InterruptedException {
+        Optional<Job> next = take(lane, queue, cpu);
         while (next.isPresent()) {
             TestModule module = next.get().module();
             try (WorkerProcess worker = new WorkerProcess(module, options.tags(), options.jvmOptions(root))) {
@@ -131,7 +140,7 @@ public final class TestRunner {
                     isAlive = worker.run(job, options.timeout().plus(KILL_DELAY), report.logOf(job),
                             event -> report.add(job, event));
                     report.finished(job);
-                    next = queue.take(lane);
+                    next = take(lane, queue, cpu);
                 }
             }
         }
