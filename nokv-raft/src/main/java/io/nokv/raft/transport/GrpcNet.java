@@ -205,6 +205,15 @@ public final class GrpcNet implements Net, AutoCloseable {
      */
     @Override
     public void close() {
+        close(() -> {});
+    }
+
+    /**
+     * Closes the network as {@link #close()} does.
+     *
+     * @param endStreams ends the streams of the further services, once the server accepts no new call; it may wait
+     */
+    public void close(Runnable endStreams) {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
@@ -220,6 +229,7 @@ public final class GrpcNet implements Net, AutoCloseable {
         boolean interrupted = false;
         try {
             if (!here) {
+                endStreams.run();
                 // The server itself would also wait for a second while others are connected that ask nothing.
                 openCalls.awaitNone(ANSWER_MILLIS);
                 server.shutdownNow();

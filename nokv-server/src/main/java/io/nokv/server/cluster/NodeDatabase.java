@@ -192,7 +192,7 @@ final class NodeDatabase implements OpenDatabase {
 
     private void stopListening() {
         if (raft.net() != null) {
-            raft.net().close();
+            raft.net().close(() -> calls.drain(DRAIN));
         }
     }
 

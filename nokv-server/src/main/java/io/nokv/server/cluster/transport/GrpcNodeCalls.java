@@ -20,11 +20,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -58,9 +62,14 @@ public final class GrpcNodeCalls implements NodeCalls {
     private static final Metadata.Key<String> CALLED_NODE = Metadata.Key.of("nokv-called-node",
             Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Status CLOSING = Status.UNAVAILABLE.withDescription("this node is shutting down");
+    private static final long QUIET_MILLIS = 50;
+
     private final LongFunction<@Nullable Channel> channels;
     private final Scheduler scheduler;
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
+    private final Set<Answers> streams = ConcurrentHashMap.newKeySet();
+    private final LongAdder answered = new LongAdder();
 
     /** @param channels returns the channel to a node, or null if its address is unknown */
     public GrpcNodeCalls(LongFunction<@Nullable Channel> channels, Scheduler scheduler) {
@@ -80,11 +89,34 @@ public final class GrpcNodeCalls implements NodeCalls {
         }).build();
     }
 
+    /**
+     * Ends the streams of other nodes, which would otherwise stay open until the server cuts them. First waits until no
+     * call has run for a moment, so that callers get their responses and turn to the new leaders.
+     *
+     * @param limit the time after which calls in flight are cut
+     */
+    public void drain(Duration limit) {
+        long end = System.nanoTime() + limit.toNanos();
+        try {
+            long seen;
+            do {
+                seen = answered.sum();
+                TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
+            } while ((answered.sum() != seen || streams.stream().anyMatch(Answers::isBusy))
+                    && System.nanoTime() - end < 0);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        streams.forEach(Answers::end);
+    }
+
     private final class Answers extends ServerCall.Listener<byte[]> {
         private final ServerCall<byte[], byte[]> call;
         private final UnaryOperator<byte[]> handler;
         private final CallBatches answers = new CallBatches(this::sendMessage);
         private final AtomicInteger running = new AtomicInteger();
+        /** Guarded by the monitor. */
+        private boolean hasEnded;
 
         Answers(ServerCall<byte[], byte[]> call, UnaryOperator<byte[]> handler) {
             this.call = call;
@@ -96,13 +128,30 @@ public final class GrpcNodeCalls implements NodeCalls {
             answers.add(0, Bytes.EMPTY);
             answers.flush(false);
             call.request(Integer.MAX_VALUE);
+            streams.add(this);
             return this;
         }
 
-        private void sendMessage(byte[] message) {
-            if (!call.isCancelled()) {
+        boolean isBusy() {
+            return running.get() > 0;
+        }
+
+        private synchronized void sendMessage(byte[] message) {
+            if (!hasEnded && !call.isCancelled()) {
                 call.sendMessage(message);
             }
+        }
+
+        synchronized void end() {
+            if (!hasEnded) {
+                hasEnded = true;
+                call.close(CLOSING, new Metadata());
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            streams.remove(this);
         }
 
         @Override
@@ -112,6 +161,7 @@ public final class GrpcNodeCalls implements NodeCalls {
                 running.incrementAndGet();
                 scheduler.execute("node-call", () -> {
                     answers.add(number, handler.apply(request));
+                    answered.increment();
                     answers.flush(running.decrementAndGet() > 0);
                 });
             });

@@ -10,10 +10,13 @@ import io.grpc.netty.NettyServerBuilder;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,36 @@ class GrpcNodeCallsTest {
                         assertThrows(NokvException.class, () -> calls.call(2, request).await()).code());
                 assertArrayEquals(request, calls.call(1, request).await());
                 assertEquals(1, handled.get());
+            } finally {
+                server.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void drainingCompletesTheCallInFlightAndEndsTheStream() throws IOException {
+        byte[] request = {7};
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        try (ThreadScheduler scheduler = new ThreadScheduler(1);
+                Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
+            GrpcNodeCalls served = new GrpcNodeCalls(_ -> null, scheduler);
+            Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .addService(served.service(() -> 1, bytes -> {
+                        started.complete(null);
+                        released.join();
+                        return bytes;
+                    })).build().start();
+            try {
+                String address = "127.0.0.1:" + server.getPort();
+                var response = new GrpcNodeCalls(_ -> nodes.channel(address), scheduler).call(1, request);
+                started.join();
+                server.shutdown();
+                Thread draining = Thread.ofPlatform().start(() -> served.drain(Duration.ofHours(1)));
+                Await.until("the drain to wait", () -> draining.getState() == Thread.State.TIMED_WAITING);
+                released.complete(null);
+                assertArrayEquals(request, response.await());
+                Await.until("the end of the last stream", server::isTerminated);
             } finally {
                 server.shutdownNow();
             }
