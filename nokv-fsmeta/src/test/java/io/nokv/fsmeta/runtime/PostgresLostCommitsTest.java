@@ -11,6 +11,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.kv.KvOptions;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.sql.SQLException;
 import java.util.List;
@@ -100,6 +101,19 @@ class PostgresLostCommitsTest {
         loseACommit();
         store.stopped.join();
         assertDetectedBy(() -> store.runner.readVersion());
+    }
+
+    @Test
+    void aLossThatIsFoundAtTheEndOfAnOutageIsRecorded() throws SQLException {
+        store.insert("lost");
+        store.relay.inject(_ -> PostgresRelay.Fault.cut(PostgresRelay.Timing.BEFORE));
+        store.expireLease();
+        assertFalse(store.serves());
+        restoreTables();
+        store.relay.heal();
+        Await.until("the loss to be found", () -> !store.serves() && store.stopped.isDone());
+        store.reopen();
+        assertTrue(store.kv.hasRecordedLoss());
     }
 
     @Test

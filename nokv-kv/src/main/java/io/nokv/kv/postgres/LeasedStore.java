@@ -186,6 +186,10 @@ public abstract sealed class LeasedStore implements TransactionalStore, FormatGa
         tasks.close();
         commits().close();
         renewer.close();
+        if (lease.endReason() != null) {
+            // The database has responded, but no renewal will end the outage. The release must record lost commits.
+            lease.connections.endOutage();
+        }
         try {
             release();
         } catch (NokvException e) {
