@@ -38,7 +38,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,33 +55,46 @@ class BlobBudgetTest {
     static Path scratch;
     private static Minio minio;
     private static TestServer server;
-    private static TestMount mount;
-    private static Path mounted;
-    private static BlobTraffic traffic;
+    private static S3Settings s3;
+    private TestMount mount;
+    private Path mounted;
+    private BlobTraffic traffic;
 
     @BeforeAll
     static void start() throws IOException {
         TestMount.assumeMountable();
         minio = Minio.start(scratch);
-        S3Settings s3 = S3Settings.DEFAULT.withEndpoint(minio.endpoint()).withRegion(Minio.REGION)
+        s3 = S3Settings.DEFAULT.withEndpoint(minio.endpoint()).withRegion(Minio.REGION)
                 .withKeys(Minio.ACCESS_KEY, Minio.SECRET_KEY);
         try (S3Clients clients = S3Clients.open(s3)) {
             clients.client().createBucket(create -> create.bucket("blobs"));
         }
         server = TestServer.standalone(scratch);
         server.client().contents().setStorage(MOUNT, MountStorage.NONE.withBlobStore("s3://blobs"));
+    }
+
+    /** Each test has its own mount, so that it does not count the background compactions of an earlier test. */
+    @BeforeEach
+    void mount() throws IOException {
         MountContents contents = MountContents.open(server.client(), MOUNT, ContentOptions.DEFAULT.withS3(s3));
         traffic = contents.traffic();
-        mounted = Files.createDirectory(scratch.resolve("mounted"));
+        mounted = Files.createDirectories(scratch.resolve("mounted"));
         mount = TestMount.of(contents, () -> FuseMount.mount(server.client(), () -> {}, MOUNT, Namespace.ROOT_INODE,
                 contents, mounted, Duration.ZERO));
     }
 
+    @AfterEach
+    void unmount() {
+        if (mount != null) {
+            mount.close();
+        }
+    }
+
     @AfterAll
     static void stop() {
-        try (Minio _ = minio; TestServer _ = server) {
-            if (mount != null) {
-                mount.close();
+        try (Minio _ = minio) {
+            if (server != null) {
+                server.close();
             }
         }
     }
@@ -117,7 +132,7 @@ class BlobBudgetTest {
     }
 
     /** Reads a file in equal parts, one for each thread. The budgets allow for requests of the kernel that overtake each other. */
-    private static void assertReads(Path file, byte[] model, int threads, boolean sharesDescriptor, int maxRequests,
+    private void assertReads(Path file, byte[] model, int threads, boolean sharesDescriptor, int maxRequests,
             int maxMebibytes) throws Exception {
         dropPages(file);
         long requests = traffic.reads();
