@@ -80,7 +80,7 @@ lint_command() {
 }
 
 test_command() {
-  local tier= coverage= jars=plain code name names=() arguments=()
+  local tier= coverage= only_compiles= jars=plain code name names=() arguments=()
   find_java
   find_maven
   while [ $# -gt 0 ]; do
@@ -93,6 +93,7 @@ test_command() {
         [ "${tier:-$1}" = "$1" ] || die 2 "$tier and $1 cannot be combined."
         tier=$1
         ;;
+      --compile) only_compiles=yes jars=shaded ;;
       --coverage)
         coverage=yes
         maven_options+=(-Pcoverage)
@@ -142,6 +143,7 @@ test_command() {
   fi
   [ -z "$coverage" ] || rm -f "$state/jacoco.exec"
   build_tests $jars
+  [ -z "$only_compiles" ] || return 0
   tier=${tier:---default}
   run_tests "${tier#--}" ${names[@]+"${names[@]}"} ${arguments[@]+"${arguments[@]}"}
   code=$?
