@@ -8,10 +8,10 @@ import io.nokv.server.cluster.transport.Nodes;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.config.TlsSection;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.tls.ClientTls;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ final class SecureCluster implements AutoCloseable {
                         "\"tls\": {\"certificate\": \"%s\", \"key\": \"%s\", \"authority\": \"%s\"}"
                                 .formatted(file("node.crt"), file("node.key"), file("ca.crt"))))
                         .toList(),
-                Jvm.nokv()::command);
+                ClassArchive.nokv()::command);
         leader = findLeader();
     }
 
@@ -109,7 +109,7 @@ final class SecureCluster implements AutoCloseable {
 
     /** Starts a gateway that connects to all nodes as a user. Its log is named after its command. */
     ChildProcess startGateway(String user, Map<String, String> environment, String... arguments) throws IOException {
-        ProcessBuilder command = Jvm.nokv().command(connected(addresses("grpc"), user, arguments))
+        ProcessBuilder command = ClassArchive.nokv().command(connected(addresses("grpc"), user, arguments))
                 .directory(directory.toFile());
         command.environment().putAll(environment);
         return new ChildProcess(command, file(arguments[0] + ".log"));
@@ -126,7 +126,7 @@ final class SecureCluster implements AutoCloseable {
         Path own = Files.createDirectories(file("operator"));
         Files.copy(cluster.config(leader), own.resolve("nokv.json"));
         ChildProcess
-                .run(Jvm.nokv().command(List.of("cluster", "split", place, "--addr", cluster.addresses().get(leader)))
+                .run(ClassArchive.nokv().command(List.of("cluster", "split", place, "--addr", cluster.addresses().get(leader)))
                         .directory(own.toFile()));
     }
 

@@ -11,11 +11,11 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.HeldPorts;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.URI;
@@ -66,7 +66,7 @@ class FullStoreTest {
 
     private void fillThroughS3(LocalServer server) throws Exception {
         String metrics = "127.0.0.1:" + HeldPorts.reserve();
-        ChildProcess gateway = new ChildProcess(Jvm.nokv().command("s3", "--anonymous", "--port", "0", "--addr",
+        ChildProcess gateway = new ChildProcess(ClassArchive.nokv().command("s3", "--anonymous", "--port", "0", "--addr",
                 server.grpcAddress(), "--metrics", metrics), scratch.resolve("log"));
         try (HttpClient http = HttpClient.newHttpClient()) {
             String bucket = gateway.awaitLine("").replaceFirst(".* at ", "") + "/bucket";

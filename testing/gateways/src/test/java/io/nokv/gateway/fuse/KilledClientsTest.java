@@ -10,10 +10,10 @@ import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.gateway.SecuredServer;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.HeldPorts;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.File;
 import java.io.IOException;
@@ -86,7 +86,8 @@ class KilledClientsTest {
     }
 
     private ChildProcess start(String... arguments) throws IOException {
-        processes.add(new ChildProcess(Jvm.nokv().command(arguments), scratch.resolve(processes.size() + ".log")));
+        processes.add(
+                new ChildProcess(ClassArchive.nokv().command(arguments), scratch.resolve(processes.size() + ".log")));
         return processes.getLast();
     }
 

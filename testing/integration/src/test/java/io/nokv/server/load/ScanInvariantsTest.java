@@ -19,10 +19,10 @@ import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.TreeImport;
 import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -288,7 +288,7 @@ class ScanInvariantsTest {
         importTree("a");
         shell("rm a/z a/team/f a/lost+found/x");
         // Without these capabilities, root is subject to the modes of other users' directories.
-        ProcessBuilder unprivileged = Jvm.nokv().command("import", directory.resolve("a").toString(), "--delete",
+        ProcessBuilder unprivileged = ClassArchive.nokv().command("import", directory.resolve("a").toString(), "--delete",
                 "--addr", server.grpcAddress());
         unprivileged.command(Stream.concat(Stream.of("setpriv", "--bounding-set", "-dac_override,-dac_read_search"),
                 unprivileged.command().stream()).toList());

@@ -12,8 +12,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.ChildProcess;
-import io.nokv.testing.Jvm;
 import io.nokv.testing.ServerConfigs;
 import io.nokv.testing.Tier;
 import io.nokv.testing.postgres.PostgresServer;
@@ -40,7 +40,7 @@ class ServerOnPostgresTest {
 
     private ChildProcess start(String name, PostgresServer postgres) throws IOException {
         Path config = ServerConfigs.write(directory.resolve(name + ".json"), directory.resolve(name), List.of());
-        return new ChildProcess(Jvm.nokv().command("server", "--config", config.toString(), "--store",
+        return new ChildProcess(ClassArchive.nokv().command("server", "--config", config.toString(), "--store",
                 "postgresql://postgres@127.0.0.1:" + postgres.port() + "/postgres"), directory.resolve(name + ".log"));
     }
 

@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,17 +21,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An ahead-of-time cache of the jars on the test class path, with which a child process starts with much less CPU time. The first test JVM that needs it
- * creates it in {@code target}, and the others wait.
+ * An ahead-of-time cache of the product's jars, with which a child process starts with much less CPU time. The tests of
+ * all modules share it. The first test JVM that needs it creates it in {@code target}, and the others wait.
  */
 public final class ClassArchive {
-    private static final Path DIRECTORY = SourceTree.resolve("testing/integration/target/class-archive");
+    private static final Path DIRECTORY = SourceTree.resolve("nokv-cli/target/class-archive");
     private static final Path ARCHIVE = DIRECTORY.resolve("classes.aot");
     private static final List<String> ENTRIES = List
             .of(System.getProperty("java.class.path").split(File.pathSeparator));
-    private static final List<String> JARS = ENTRIES.stream().filter(entry -> entry.endsWith(".jar")).toList();
+    private static final List<String> JARS = productJars();
     private static final Jvm QUIET = Jvm.nokv().with("-Xlog:cds=off", "-Xlog:aot=off");
-    /** The test class path with the jars first, because an archive is valid only for a class path that begins with its jars. */
+    /** The test class path with the product's jars first, because an archive is valid only for a class path that begins with its jars. */
     private static final String CLASS_PATH = Stream.concat(JARS.stream(), ENTRIES.stream()).distinct()
             .collect(Collectors.joining(File.pathSeparator));
 
@@ -38,10 +39,24 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
+    /** Returns the launcher's class path. An IDE has the product's classes in directories, which cannot be archived. */
+    private static List<String> productJars() {
+        try {
+            Path cli = Path.of(TrainingRun.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            if (Files.isDirectory(cli)) {
+                return List.of();
+            }
+            String libraries = Files.readString(SourceTree.resolve("nokv-cli/target/dependencies.classpath")).strip();
+            return Stream.concat(Stream.of(cli.toString()), Stream.of(libraries.split(File.pathSeparator, -1)))
+                    .filter(entry -> entry.endsWith(".jar")).toList();
+        } catch (IOException | URISyntaxException e) {
+            throw new IllegalStateException("cannot read the class path of nokv-cli", e);
+        }
+    }
+
     /** Returns the {@code nokv} command with the archive. */
     public static synchronized Jvm nokv() {
-        // An IDE has the product's classes in directories, which cannot be archived.
-        if (!TrainingRun.class.getProtectionDomain().getCodeSource().getLocation().getPath().endsWith(".jar")) {
+        if (JARS.isEmpty()) {
             return QUIET;
         }
         if (!isCurrent) {
