@@ -3,6 +3,8 @@ package io.nokv.cluster.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
+import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.VfsIo;
@@ -24,7 +26,8 @@ import java.util.regex.Pattern;
 public final class DirectoryProgress {
     private static final System.Logger LOG = System.getLogger(DirectoryProgress.class.getName());
     private static final long SAVE_NANOS = 10_000_000_000L;
-    private static final Pattern LINE = Pattern.compile("(\\S+) (\\S+) (-?\\d{1,18}) (\\d{1,18}) (\\d{1,18})");
+    private static final Pattern LINE = Pattern
+            .compile("(\\S+) (\\S+) (-?\\d{1,18}) (\\d{1,18}) (\\d{1,18})(?: (\\d{1,18}))?");
 
     /**
      * The state of a data directory.
@@ -32,8 +35,18 @@ public final class DirectoryProgress {
      * @param run the time of the node's start, which only distinguishes its runs
      * @param start the engine's sequence number at that time
      * @param durable its durable sequence number
+     * @param restoredNode the node as which a restore has written the directory, or 0; see {@link RestoreFile}
      */
-    public record Mark(long run, long start, long durable) {
+    public record Mark(long run, long start, long durable, long restoredNode) {
+        private Mark withRestoredNode(long node) {
+            return new Mark(run, start, durable, node);
+        }
+
+        /** Returns the mark with the restore that the id of its directory shows in format 8. */
+        private Mark completed(String directory) {
+            return withRestoredNode(RestoreFile.restoredNode(directory, restoredNode));
+        }
+
         /** Returns whether this run began with less than another one had stored. */
         boolean isBehind(Mark other) {
             return run != other.run && start < other.durable;
@@ -44,20 +57,28 @@ public final class DirectoryProgress {
     private final Ports ports;
     private final String directory;
     private final Supplier<String> clusterId;
+    private final FormatGate format;
+    private final long restoredNode;
     private final long run;
     private final long start;
     private final Map<String, Mark> seen = new ConcurrentHashMap<>();
     private final FairMutex saving;
-    /** This and the next field are guarded by {@link #saving}. */
+    /** This and the next two fields are guarded by {@link #saving}. */
     private Map<String, Mark> saved;
+    private boolean lacksRestoreFile;
     private long savedNanos;
 
     /** Reads the stored marks. Those of another cluster id are void, because a recovery replaces the engines. */
-    DirectoryProgress(NodeIdentity identity, Supplier<String> clusterId, Engine engine, Ports ports) {
+    DirectoryProgress(NodeIdentity identity, Supplier<String> clusterId, FormatGate format, Engine engine,
+            Ports ports) {
         this.engine = engine;
         this.ports = ports;
         this.directory = identity.directory();
         this.clusterId = clusterId;
+        this.format = format;
+        long recorded = RestoreFile.read(ports.vfs(), directory);
+        this.restoredNode = RestoreFile.restoredNode(directory, recorded);
+        this.lacksRestoreFile = recorded != restoredNode;
         this.run = ports.clock().wallMillis();
         this.start = engine.visibleSequence();
         this.saving = new FairMutex(ports.scheduler());
@@ -66,14 +87,16 @@ public final class DirectoryProgress {
             new String(VfsIo.readAll(ports.vfs(), NodeFiles.PEERS), UTF_8).lines().map(LINE::matcher)
                     .filter(line -> line.matches() && line.group(1).equals(own))
                     .forEach(line -> seen.put(line.group(2), new Mark(Long.parseLong(line.group(3)),
-                            Long.parseLong(line.group(4)), Long.parseLong(line.group(5)))));
+                            Long.parseLong(line.group(4)), Long.parseLong(line.group(5)),
+                            line.group(6) == null ? 0 : Long.parseLong(line.group(6)))));
         }
         this.saved = Map.copyOf(seen);
+        seen.replaceAll((id, mark) -> mark.completed(id));
         this.savedNanos = ports.clock().monotonicNanos();
     }
 
     private Mark own() {
-        return new Mark(run, start, engine.durableSequence());
+        return new Mark(run, start, engine.durableSequence(), restoredNode);
     }
 
     /** Returns the marks of this node and of its peers. Does not wait. */
@@ -87,17 +110,23 @@ public final class DirectoryProgress {
     void observe(NodeStatus peer) {
         Mark reported = peer.progress().get(peer.directoryId());
         if (reported != null && !isOfAnotherRestore(peer)) {
-            seen.merge(peer.directoryId(), reported,
+            seen.merge(peer.directoryId(), reported.completed(peer.directoryId()),
                     (known, next) -> next.isBehind(known) || next.durable < known.durable ? known : next);
         }
     }
 
     /** Returns whether this node or a member knows another restore of the other. Both have the same cluster id, but not the same Raft logs. */
     boolean isOfAnotherRestore(NodeStatus peer) {
-        return peer.clusterId().equals(clusterId.get())
-                && (seen.keySet().stream().anyMatch(id -> NodeIdentity.areSeparateRestores(peer.directoryId(), id))
-                        || peer.progress().keySet().stream()
-                                .anyMatch(id -> NodeIdentity.areSeparateRestores(directory, id)));
+        Mark reported = peer.progress().get(peer.directoryId());
+        long ofPeer = RestoreFile.restoredNode(peer.directoryId(), reported == null ? 0 : reported.restoredNode);
+        return peer.clusterId().equals(clusterId.get()) && (hasOtherRestore(seen, peer.directoryId(), ofPeer)
+                || hasOtherRestore(peer.progress(), directory, restoredNode));
+    }
+
+    /** Returns whether a directory other than {@code id} was restored as {@code node} too. */
+    private static boolean hasOtherRestore(Map<String, Mark> marks, String id, long node) {
+        return node != 0 && marks.entrySet().stream().anyMatch(
+                other -> !other.getKey().equals(id) && other.getValue().completed(other.getKey()).restoredNode == node);
     }
 
     /** Returns whether this node has seen a later state of a member's directory. */
@@ -114,19 +143,30 @@ public final class DirectoryProgress {
         return known != null && own().isBehind(known);
     }
 
-    /** Stores changed marks, at most every few seconds unless the node is closing or has met a restored peer. A failure only loses marks. */
+    /**
+     * Stores changed marks, at most every few seconds unless the node is closing or has met a restored peer. A failure
+     * only loses marks. Once the upgrade is finalized, it also records the restores that only the ids have shown.
+     */
     void save(boolean isClosing) {
         saving.acquire();
         try {
+            boolean recordsRestores = format.isActive(FormatFeature.RESTORED_NODES);
+            if (recordsRestores && lacksRestoreFile) {
+                RestoreFile.write(ports.vfs(), directory, restoredNode);
+                lacksRestoreFile = false;
+            }
             long now = ports.clock().monotonicNanos();
-            boolean isUrgent = isClosing
-                    || seen.keySet().stream().anyMatch(id -> NodeIdentity.isRestored(id) && !saved.containsKey(id));
-            if ((isUrgent || now - savedNanos >= SAVE_NANOS) && !saved.equals(seen)) {
+            boolean isUrgent = isClosing || seen.entrySet().stream()
+                    .anyMatch(peer -> peer.getValue().restoredNode != 0 && !saved.containsKey(peer.getKey()));
+            Map<String, Mark> marks = new TreeMap<>(seen);
+            if (!recordsRestores) {
+                marks.replaceAll((_, mark) -> mark.withRestoredNode(0));
+            }
+            if ((isUrgent || now - savedNanos >= SAVE_NANOS) && !saved.equals(marks)) {
                 savedNanos = now;
-                Map<String, Mark> marks = new TreeMap<>(seen);
                 StringBuilder text = new StringBuilder();
-                marks.forEach((id, mark) -> text.append(
-                        clusterId.get() + " " + id + " " + mark.run + " " + mark.start + " " + mark.durable + "\n"));
+                marks.forEach((id, mark) -> text.append(clusterId.get() + " " + id + " " + mark.run + " " + mark.start
+                        + " " + mark.durable + (mark.restoredNode == 0 ? "" : " " + mark.restoredNode) + "\n"));
                 VfsIo.replace(ports.vfs(), "", NodeFiles.PEERS, text.toString().getBytes(UTF_8));
                 saved = marks;
             }

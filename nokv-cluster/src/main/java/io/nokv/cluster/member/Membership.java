@@ -72,9 +72,9 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         this.ports = ports;
         this.onRefused = onRefused;
         this.follower = follower;
-        this.progress = new DirectoryProgress(identity, this::clusterId, engine, ports);
-        this.fence = new ClusterFence(this::clusterId, progress, ports, onRefused);
         this.format = new DirectoryFormat(ports, true);
+        this.progress = new DirectoryProgress(identity, this::clusterId, format, engine, ports);
+        this.fence = new ClusterFence(this::clusterId, progress, ports, onRefused);
         this.storing = new FairMutex(ports.scheduler());
     }
 

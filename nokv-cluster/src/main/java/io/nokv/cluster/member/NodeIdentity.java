@@ -37,21 +37,8 @@ public record NodeIdentity(String directory, long node, String cluster, String a
         return new NodeIdentity(HexFormat.of().toHexDigits(random), 0, "", address, Map.of(), false, 0);
     }
 
-    /** Returns the identity of a restored directory. Its id has the form {@code NODE-RANDOM}, which shows if a node was restored twice. */
-    public static NodeIdentity restored(long random, long node, String cluster, Map<Long, String> members) {
-        return new NodeIdentity(node + "-" + HexFormat.of().toHexDigits(random), node, cluster, members.get(node),
-                members,
-                true, 0);
-    }
-
-    static boolean isRestored(String directory) {
-        return directory.contains("-");
-    }
-
-    /** Returns whether two directory ids come from different restores of one node. */
-    static boolean areSeparateRestores(String directory, String other) {
-        return isRestored(directory) && !other.equals(directory)
-                && other.startsWith(directory.substring(0, directory.indexOf('-') + 1));
+    static NodeIdentity restored(String directory, long node, String cluster, Map<Long, String> members) {
+        return new NodeIdentity(directory, node, cluster, members.get(node), members, true, 0);
     }
 
     /** The same directory, before it was to be a founder. */

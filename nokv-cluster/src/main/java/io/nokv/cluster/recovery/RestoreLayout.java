@@ -2,8 +2,9 @@ package io.nokv.cluster.recovery;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Entropy;
+import io.nokv.base.vfs.Vfs;
 import io.nokv.cluster.member.ClusterIds;
-import io.nokv.cluster.member.NodeIdentity;
+import io.nokv.cluster.member.RestoreFile;
 import io.nokv.control.regions.Boundary;
 import io.nokv.fsmeta.runtime.KeyPosition;
 import io.nokv.fsmeta.runtime.RestoreMarker;
@@ -61,9 +62,9 @@ public record RestoreLayout(BackupReader backup, SortedMap<Long, String> members
         }
     }
 
-    /** Returns the identity of {@code node}, with a new id for its data directory. */
-    public NodeIdentity identityOf(long node, Entropy entropy) {
-        return NodeIdentity.restored(entropy.nextLong(), node, cluster, members);
+    /** Writes the identity of {@code node}, with a new id, into its data directory of this storage format. */
+    public void writeIdentity(long node, int format, Entropy entropy, Vfs files) {
+        RestoreFile.writeWithIdentity(files, format, entropy.nextLong(), node, cluster, members);
     }
 
     /** Divides the rows into regions of equal size, after the root, and deals their replicas to the nodes in turn. */

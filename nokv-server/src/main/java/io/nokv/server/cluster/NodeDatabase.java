@@ -237,7 +237,7 @@ final class NodeDatabase implements OpenDatabase {
                 .setClockErrorMillis(runtime.checkedClock().errorNanos() / 1_000_000)
                 .setVersion(String.valueOf(NodeDatabase.class.getPackage().getImplementationVersion()));
         status.progress().forEach((id, mark) -> node.putProgress(id, DirectoryMark.newBuilder().setRun(mark.run())
-                .setStart(mark.start()).setDurable(mark.durable()).build()));
+                .setStart(mark.start()).setDurable(mark.durable()).setRestoredNode(mark.restoredNode()).build()));
         RaftStore store = runtime.store();
         RegionStatus root = store == null ? null : store.status(NodeRegions.FIRST);
         return root == null

@@ -18,6 +18,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.RealVfs;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /** The writer of a restored data directory, which must be empty or missing. An interrupted restore leaves no database, and can be repeated. */
 public final class DirectoryRestore {
@@ -68,12 +69,15 @@ public final class DirectoryRestore {
                 files -> writeRows(files, options, rows), _ -> {});
     }
 
-    /** Restores the directory of a cluster's node. {@code rows} writes its replicas, and {@code identity} writes its other files. */
+    /**
+     * Restores the directory of a cluster's node. {@code rows} writes its replicas, and {@code identity} writes its
+     * other files in the given storage format.
+     */
     public static void asNode(Path directory, String layout, DatabaseOptions options, Consumer<Engine> rows,
-            Consumer<Vfs> identity) {
+            ObjIntConsumer<Vfs> identity) {
         fill(directory, layout, true, files -> {
             writeRows(files, options, rows);
-            identity.accept(files);
+            identity.accept(files, DataDirectory.parseLayout(layout).migrated(true).format());
         });
     }
 

@@ -177,7 +177,8 @@ public final class Nodes implements Peers {
                         node.getLeaderId(), node.getProblem(),
                         node.getProgressMap().entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
                                 entry -> new DirectoryProgress.Mark(entry.getValue().getRun(),
-                                        entry.getValue().getStart(), entry.getValue().getDurable()))));
+                                        entry.getValue().getStart(), entry.getValue().getDurable(),
+                                        entry.getValue().getRestoredNode()))));
     }
 
     @Override

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.Membership;
 import io.nokv.cluster.member.NodeFiles;
@@ -253,7 +254,7 @@ final class LifeCycleStory {
                         LocalKv.optionsOf(SimulatedNodes.engineOptions(), new VersionFilter()), ports)) {
                     layout.fill(id, engine);
                 }
-                layout.identityOf(id, ports.entropy()).write(ports.vfs());
+                layout.writeIdentity(id, StorageFormat.OLDEST, ports.entropy(), ports.vfs());
                 return id;
             });
         }
