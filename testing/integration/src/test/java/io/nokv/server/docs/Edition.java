@@ -13,6 +13,8 @@ enum Edition {
     CURRENT,
     /** The manual of the previous release. */
     PREVIOUS,
+    /** The manual of release 0.7.0, which has no tracked paths. */
+    BEFORE_TRACKING,
     /** The manual of release 0.6.0, which has no projects. */
     BEFORE_PROJECTS;
 
@@ -31,7 +33,7 @@ enum Edition {
     }
 
     private Release release() {
-        return this == PREVIOUS ? Release.previous() : Release.of("0.6.0");
+        return this == PREVIOUS ? Release.previous() : Release.of(this == BEFORE_TRACKING ? "0.7.0" : "0.6.0");
     }
 
     /** Returns the root of the source tree that has the manual. */

@@ -10,6 +10,7 @@ import io.nokv.testing.Tier;
 import io.nokv.testing.team.Host;
 import io.nokv.testing.team.Team;
 import io.nokv.testing.team.TestBed;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,16 +18,24 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows the dataset guide as two colleagues and a CI job, each on its own host. Only the placeholders are replaced. */
 @Tag(Tier.SYSTEM)
 final class TrackingGuideTest {
-    @Test
+    private static final String GUIDE = "docs/guides/datasets.md";
+
+    static List<Edition> editions() throws IOException, InterruptedException {
+        return Edition.distinct(GUIDE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("editions")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void aBranchIsMergedAndAJobTrainsOnIt(@TempDir Path directory) throws Exception {
+    void aBranchIsMergedAndAJobTrainsOnIt(Edition edition, @TempDir Path directory) throws Exception {
         Programs.require("git", "git", "--version");
         try (TestBed bed = new TestBed(directory, ClassArchive.nokv())) {
             Team team = Team.start(bed, 1);
@@ -43,7 +52,7 @@ final class TrackingGuideTest {
             }
             String output = "";
             String jobScript = "";
-            for (Page.Block block : Page.of("docs/guides/datasets.md").blocks()) {
+            for (Page.Block block : edition.page(GUIDE).blocks()) {
                 switch (block.info()) {
                     case "sh" -> {
                         Host host = Objects.requireNonNull(hosts.get(block.text().lines().findFirst().orElseThrow()));

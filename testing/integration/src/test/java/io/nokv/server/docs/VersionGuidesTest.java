@@ -1,6 +1,7 @@
 package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.nokv.server.Programs;
 import io.nokv.server.cli.UserShell;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tier.SYSTEM)
 final class VersionGuidesTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
+    private static final Pattern OTHER_HOST = Pattern.compile("://(?!localhost:)[^/\\s]+:\\d");
     /** The package of the source tree lacks the entry point that registers its URLs. */
     private static final String LAUNCHER = """
             import fsspec, runpy, sys
@@ -47,10 +49,10 @@ final class VersionGuidesTest {
         }
     }
 
-    /** {@link TrackingGuideTest} follows the current edition of this guide. */
+    /** {@link TrackingGuideTest} follows the later editions of this guide, which need hosts of their own. */
     @Test
     void twoUsersShareADatasetThroughGit() throws Exception {
-        follow(Edition.PREVIOUS, "docs/guides/datasets.md");
+        follow(Edition.BEFORE_TRACKING, "docs/guides/datasets.md");
         assertEquals("", run("git status --porcelain").strip());
         assertEquals("ben", server.database().namespace().snapshots("default").getLast().fixed().author());
     }
@@ -84,6 +86,7 @@ final class VersionGuidesTest {
                 }
                 case "sh" -> {
                     for (String line : block.text().lines().toList()) {
+                        assertFalse(OTHER_HOST.matcher(line).find(), "the line needs a TestBed: " + line);
                         output = run(server == null ? line : line.replace("localhost:8090", server.grpcAddress()));
                     }
                 }
