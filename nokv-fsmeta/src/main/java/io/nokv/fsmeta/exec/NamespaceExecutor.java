@@ -150,6 +150,14 @@ public final class NamespaceExecutor
         parts.changeSets.blobFence.findBlobsWith(test);
     }
 
+    /** Converts the rows that an interrupted finalization of an upgrade has left. Idempotent. */
+    public void completeUpgrade() {
+        gate.call(() -> {
+            parts.migration.convert();
+            return true;
+        });
+    }
+
     /** Records that the database comes from format 6 or earlier. Call it before any client is served. Idempotent. */
     public void recordMigration() {
         gate.call(() -> {

@@ -42,7 +42,6 @@ final class NamespaceStartup {
         LegacyConversion.run(parts.runner, parts.attempts, parts.mounts,
                 mount -> AclConversion.run(parts.attempts, mount));
         parts.restoreCompletion.run();
-        parts.migration.convert();
         if (parts.asyncLeader != ReadViews.ALWAYS_DURABLE) {
             RecoverySessions.begin(parts.runner, parts.attempts, parts.mounts, parts.changeSets.liveSessions,
                     parts.ports.clock().wallMillis());

@@ -145,6 +145,7 @@ final class DatabaseBuilder {
         if (store.postgres != null ? store.postgres.isMigrated() : MigrationFile.isMigrated(ports.vfs())) {
             executor.recordMigration();
         }
+        executor.completeUpgrade();
         LocalNamespace served = forClients.apply(executor);
         executor.findBlobsWith(OpenStore::isInDirectory);
         executor.createBlobStoresWith((place, owner) -> BlobDirectories.create(dataDirectory, place, owner));

@@ -51,7 +51,7 @@ public final class MigrationState {
 
     /** Converts the row of format 8 if the upgrade is finalized. Idempotent; each opening repeats it after a crash. */
     public void convert() {
-        if (runner.latest().get(MigrationRecord.keyInFormat8()) != null
+        if (!runner.isReadOnly() && runner.latest().get(MigrationRecord.keyInFormat8()) != null
                 && runner.isActive(FormatFeature.MIGRATION_ROW)) {
             rewriteIfWritable();
         }

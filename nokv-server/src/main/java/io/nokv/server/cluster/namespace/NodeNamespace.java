@@ -97,6 +97,7 @@ public final class NodeNamespace implements AutoCloseable {
             if (MigrationFile.isMigrated(ports.vfs())) {
                 opened.recordMigration();
             }
+            opened.completeUpgrade();
         };
         if (config.engine().columnFileBytes() == 0 && !config.cluster().isGateway()) {
             ColumnCache.deleteAllFiles(ports.vfs());
