@@ -171,9 +171,9 @@ class ConversionTest {
             change(disk, "before");
             PowerCut power = new PowerCut(disk, at);
             try (Database database = LocalDatabases.open("test", power, DatabaseOptions.defaults())) {
-                assertEquals("a feature requires storage format 8, but the upgrade of this database is not finalized;"
+                assertEquals("a feature requires storage format 9, but the upgrade of this database is not finalized;"
                         + " an administrator can finalize the upgrade with nokv upgrade",
-                        assertThrows(NokvException.class, () -> database.store().requireFormat(8, "a feature"))
+                        assertThrows(NokvException.class, () -> database.store().requireFormat(9, "a feature"))
                                 .getMessage());
                 isAcknowledged = !database.namespace().finalizeUpgrade().isPending();
             } catch (NokvException | NamespaceException e) {
@@ -181,14 +181,14 @@ class ConversionTest {
             }
             disk.crash(new Random(at)::nextLong);
             found.merge(format(disk), 1, Integer::sum);
-            assertTrue(!isAcknowledged || format(disk).equals("nokv 8"));
+            assertTrue(!isAcknowledged || format(disk).equals("nokv 9"));
             try (Database database = LocalDatabases.open("test", disk, DatabaseOptions.defaults())) {
                 assertEquals(format(disk), "nokv " + database.namespace().storageFormat().active());
-                assertEquals(8, database.namespace().finalizeUpgrade().active());
+                assertEquals(9, database.namespace().finalizeUpgrade().active());
                 assertEquals(900, database.namespace().quota("second", Namespace.ROOT_INODE).usedBytes());
             }
         }
-        assertEquals(List.of("nokv 7", "nokv 8"), List.copyOf(found.keySet()));
+        assertEquals(List.of("nokv 8", "nokv 9"), List.copyOf(found.keySet()));
     }
 
     @Test
@@ -211,7 +211,7 @@ class ConversionTest {
                 isOfTheFirstFormat(disk);
             }
             change(disk, "after");
-            assertEquals("nokv 7", format(disk));
+            assertEquals("nokv 8", format(disk));
             try (Database database = LocalDatabases.open("test", disk, DatabaseOptions.defaults())) {
                 assertEquals(0, database.check(finding -> {
                     throw new AssertionError(finding);
@@ -223,6 +223,6 @@ class ConversionTest {
                         quota.usedInodes());
             }
         }
-        assertTrue(found.get("nokv 1") >= 4 && found.get("nokv 7") >= 4, found::toString);
+        assertTrue(found.get("nokv 1") >= 4 && found.get("nokv 8") >= 4, found::toString);
     }
 }

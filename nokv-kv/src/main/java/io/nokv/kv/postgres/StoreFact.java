@@ -46,7 +46,8 @@ enum StoreFact {
     boolean holds(Lease lease) {
         // The claim is read first, because a finalization between the two reads moves the fact to the second table.
         return returnsRows(lease, "SELECT 1 FROM nokv.claims WHERE key = " + claim)
-                || (lease.hasFormat(FIRST_FORMAT) && returnsRows(lease, "SELECT 1 FROM nokv.facts WHERE name = " + name));
+                || (lease.hasFormat(FIRST_FORMAT)
+                        && returnsRows(lease, "SELECT 1 FROM nokv.facts WHERE name = " + name));
     }
 
     void clear(Lease lease) {
