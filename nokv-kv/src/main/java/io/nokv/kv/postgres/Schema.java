@@ -19,6 +19,8 @@ final class Schema {
      */
     private static final int FORMAT = StorageFormat.OLDEST;
     private static final int VERSIONED_FORMAT = 4;
+    /** The migration of an earlier format records {@link StoreFact#MIGRATED}. */
+    private static final int FIRST_UNMARKED_FORMAT = 7;
     /** The first format with {@link #SHARED_TABLES}. */
     private static final int SHARED_FORMAT = 3;
     /** An expression over {@code nokv.store}: the stored lifetime clock, or else the time of the last version. It is 0 for a new store. */
@@ -182,24 +184,15 @@ final class Schema {
                         "the PostgreSQL schema nokv has format " + format
                                 + ", but this release supports format " + StorageFormat.NEWEST);
             }
-            if (!hasRows(statement, "writers")) {
-                if (format >= SHARED_FORMAT && hasData) {
-                    throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: "
-                            + "the table nokv.rows has data but nokv.writers is empty or"
-                            + " missing; finish restoring the schema nokv before starting a server");
-                }
-                create(statement, SHARED_TABLES);
-            }
-            if (!hasTable(statement, "decisions")) {
-                create(statement, STAGING);
-            }
-            // ALTER TABLE locks out the running servers even if the column exists.
-            if (!has(statement, "SELECT 1 FROM pg_catalog.pg_attribute WHERE attrelid = 'nokv.store'::regclass"
-                    + " AND attname = 'lifetime'")) {
-                statement.execute(LIFETIME);
+            if (format >= SHARED_FORMAT && hasData && !hasRows(statement, "writers")) {
+                throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: "
+                        + "the table nokv.rows has data but nokv.writers is empty or"
+                        + " missing; finish restoring the schema nokv before starting a server");
             }
             if (format < FORMAT) {
                 migrate(statement);
+            } else {
+                addMissing(statement);
             }
             if (!hasRows(statement, "readable")) {
                 throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: the table"
@@ -208,11 +201,27 @@ final class Schema {
         }
     }
 
+    /** Adds the tables and columns that the first formats lack. */
+    private static void addMissing(Statement statement) throws SQLException {
+        if (!hasRows(statement, "writers")) {
+            create(statement, SHARED_TABLES);
+        }
+        if (!hasTable(statement, "decisions")) {
+            create(statement, STAGING);
+        }
+        // ALTER TABLE locks out the running servers even if the column exists.
+        if (!has(statement, "SELECT 1 FROM pg_catalog.pg_attribute WHERE attrelid = 'nokv.store'::regclass"
+                + " AND attname = 'lifetime'")) {
+            statement.execute(LIFETIME);
+        }
+    }
+
     /** Changes the format in one transaction. A store that an earlier release still serves is neither changed nor blocked. */
     private static void migrate(Statement statement) throws SQLException {
         requireUnused(statement, "");
         statement.execute("BEGIN");
         try {
+            statement.execute(CLAIMS);
             // Servers that start together wait for this row, in a table that is not altered. Waiting in nokv.store would deadlock.
             statement.execute(
                     "INSERT INTO nokv.claims VALUES ('', 0, now()) ON CONFLICT (key) DO UPDATE SET used = now()");
@@ -221,8 +230,9 @@ final class Schema {
             if (format < FORMAT) {
                 // Every lease raises the token, so a store with token 0 is new.
                 int target = has(statement, "SELECT 1 FROM nokv.store WHERE token = 0") ? StorageFormat.NEWEST : FORMAT;
+                addMissing(statement);
                 create(statement, END_OF_LEASES);
-                if (target == FORMAT) {
+                if (target == FORMAT && format < FIRST_UNMARKED_FORMAT) {
                     statement.execute(StoreFact.MIGRATED.insert(target, ""));
                 }
                 if (target == StorageFormat.NEWEST) {
@@ -253,7 +263,9 @@ final class Schema {
             store.next();
             if (store.getInt(1) < FORMAT && store.getBoolean(2)) {
                 throw new NokvException(FailureCode.LOCKED, "the namespace is already served by " + store.getString(3)
-                        + ", with an earlier release; this server takes over when that release has stopped");
+                        + ", in format " + store.getInt(1) + "; this server starts when every server of that format has"
+                        + " stopped, or when release " + StorageFormat.releaseOf(FORMAT)
+                        + " has finalized its upgrade with nokv upgrade");
             }
             return store.getInt(1);
         }

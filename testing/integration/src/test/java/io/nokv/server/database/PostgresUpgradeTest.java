@@ -61,6 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PostgresUpgradeTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
+    private static final String COLUMNS = "SELECT count(*) FROM information_schema.columns WHERE table_schema = 'nokv'";
     /** The trash must not expire, however old the fixtures are. */
     private static final long TRASH_MILLIS = 1L << 50;
 
@@ -107,7 +108,7 @@ class PostgresUpgradeTest {
     @Test
     void aNewStoreHasTheNewestFormat() {
         try (Database database = open(InstalledPostgres.shared().database(), true)) {
-            assertEquals(8, database.namespace().storageFormat().active());
+            assertEquals(9, database.namespace().storageFormat().active());
         }
     }
 
@@ -136,11 +137,13 @@ class PostgresUpgradeTest {
     void aRunningServerOfTheLastReleaseKeepsItsFormat(String dump) throws Exception {
         PostgresAddress address = restore(dump);
         InstalledPostgres.shared().execute(address.database(), "UPDATE nokv.store SET until = 'infinity'");
+        long columns = InstalledPostgres.shared().count(address.database(), COLUMNS);
         for (boolean active : List.of(false, true)) {
             assertEquals(FailureCode.LOCKED, assertThrows(NokvException.class, () -> open(address, active)).code());
         }
         assertEquals(format(dump),
                 InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        assertEquals(columns, InstalledPostgres.shared().count(address.database(), COLUMNS));
     }
 
     /** The store is converted by one kind of server, and then changed by the other. */
@@ -151,14 +154,14 @@ class PostgresUpgradeTest {
             Tier.requireAll();
         }
         PostgresAddress address = restore(dump);
-        try (Database database = open(address, active)) {
+        try (KilledMigration _ = new KilledMigration(address); Database database = open(address, active)) {
             assertWhole(database);
             assertRecentHistory(database.namespace());
         }
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
-        assertEquals(7, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        assertEquals(8, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
         try (Database database = open(address, !active)) {
-            assertEquals(8, database.namespace().finalizeUpgrade().active());
+            assertEquals(9, database.namespace().finalizeUpgrade().active());
             assertWhole(database);
             assertChangeable(database);
         }
