@@ -21,6 +21,8 @@ await() {
 }
 
 await is_whole
+# A node of this release would not start beside nodes of an earlier format.
+cluster upgrade --check >/dev/null
 nodes=$(cluster nodes --json)
 ADDR=$(jq -r 'map(.address) | join(",")' <<<"$nodes")
 # Only a voter that may lead is drained, and only when another one can take over.

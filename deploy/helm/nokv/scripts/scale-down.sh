@@ -1,4 +1,4 @@
-# Drains and removes the stores whose pods the release is about to delete. It is safe to repeat.
+# Rejects an upgrade that cannot roll, and drains and removes the stores whose pods the release is about to delete. It is safe to repeat.
 printf '%s\n' "$CONFIG" >nokv.json
 
 fail() {
@@ -20,6 +20,9 @@ if ! nodes=$(nokv cluster nodes --addr "$SEEDS"); then
   echo "the cluster is unreachable, but it has no pod to delete"
   exit 0
 fi
+
+# A pod of this image would not start beside pods of an earlier format. Exit code 2 means that the image has an earlier release, which lacks the check.
+nokv cluster upgrade --check --addr "$SEEDS" || [ $? = 2 ] || exit 1
 
 # Prints the ids of the members in $nodes whose pods will be deleted.
 surplus() {

@@ -33,7 +33,7 @@ record DatabaseConversion(Terminal terminal, Path data, NokvConfig config) {
         try (SharedDatabases.Lease lease = SharedDatabases.named(name,
                 () -> isRequested || !DataDirectory.holdsDatabase(data)
                         ? Database.open(data, options)
-                        : ReadOnlyDatabases.openUnchanged(data, options))) {
+                        : ReadOnlyDatabases.open(data, options))) {
             NamespaceExecutor namespace = lease.database().executor();
             List<Step> steps = storageSteps(namespace);
             boolean needsMode = config.postgres().mode() && !namespace.isPostgresMode();

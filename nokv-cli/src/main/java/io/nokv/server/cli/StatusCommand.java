@@ -18,9 +18,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.transfer.FolderSummary;
 import io.nokv.server.cli.transfer.TrackedSummary;
 import io.nokv.server.database.DataDirectory;
-import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.database.ReadOnlyDatabases;
 import io.nokv.server.project.ServerUrl;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
@@ -89,13 +87,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private OpenNamespace open() {
-        if (where.servers() != null || where.isElsewhere()) {
-            return where.openExisting();
-        }
-        where.requireDatabase();
-        Database database = ReadOnlyDatabases.openUnchanged(where.dataDirectory(),
-                DatabaseOptions.of(where.config()).keepingTrash());
-        return new OpenNamespace(database.namespace(), database::close);
+        return where.openToInspect(DatabaseOptions.of(where.config()).keepingTrash());
     }
 
     private void describe(Namespace namespace) {

@@ -1,5 +1,6 @@
 package io.nokv.server.cli;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.FormatStatus;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -37,6 +38,10 @@ final class UpgradeCommand implements Callable<Integer> {
                     ? "finalized the upgrade: the database has format " + activate(open.namespace())
                             + ", which earlier releases cannot open"
                     : "nothing to finalize: the database has format " + before.active());
+            if (before.newest() < StorageFormat.NEWEST) {
+                terminal.err().println("note: the server runs release " + StorageFormat.releaseOf(before.newest())
+                        + "; format " + StorageFormat.NEWEST + " needs this command again after every server is upgraded");
+            }
         }
         return ExitCode.OK;
     }

@@ -39,10 +39,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A data directory of the first format whose power is cut at each step of its conversion, and of the first change after that: it is still
- * one of the first format, for programs that know no other, or one of the present format.
+ * A data directory of an earlier format whose power is cut at each step of its migration, and of the first change after that: it still has
+ * the earlier format, for programs that know no other, or it has the oldest format that this release runs in.
  */
 @Tag(Tier.INTEGRATION)
 class ConversionTest {
@@ -113,10 +115,10 @@ class ConversionTest {
         }
     }
 
-    static Map<String, byte[]> firstFormat() throws Exception {
+    static Map<String, byte[]> sample(int format) throws Exception {
         Map<String, byte[]> files = new TreeMap<>();
         try (ZipInputStream in = new ZipInputStream(
-                ConversionTest.class.getResourceAsStream("/formats/nokv-1.zip"))) {
+                ConversionTest.class.getResourceAsStream("/formats/nokv-" + format + ".zip"))) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 files.put(entry.getName(), in.readAllBytes());
             }
@@ -167,7 +169,7 @@ class ConversionTest {
         Map<String, Integer> found = new TreeMap<>();
         boolean isAcknowledged = false;
         for (int at = 0; !isAcknowledged; at++) {
-            MemVfs disk = disk(firstFormat());
+            MemVfs disk = disk(sample(1));
             change(disk, "before");
             PowerCut power = new PowerCut(disk, at);
             try (Database database = LocalDatabases.open("test", power, DatabaseOptions.defaults())) {
@@ -191,9 +193,10 @@ class ConversionTest {
         assertEquals(List.of("nokv 8", "nokv 9"), List.copyOf(found.keySet()));
     }
 
-    @Test
-    void aPowerCutAtAnyStepLeavesOneFormatOrTheOther() throws Exception {
-        Map<String, byte[]> files = firstFormat();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void aPowerCutAtAnyStepLeavesOneFormatOrTheOther(int earlier) throws Exception {
+        Map<String, byte[]> files = sample(earlier);
         Map<String, Integer> found = new TreeMap<>();
         boolean cut = true;
         for (int at = 0; cut; at++) {
@@ -218,11 +221,11 @@ class ConversionTest {
                 }).findings());
                 Quota quota = database.namespace().quota("second", Namespace.ROOT_INODE);
                 assertEquals(900, quota.usedBytes());
-                assertTrue(database.namespace().usesRe2());
+                assertEquals(earlier < 7, database.namespace().usesRe2());
                 assertEquals(database.namespace().readDir("second", Namespace.ROOT_INODE, null, 10, 0).items().size(),
                         quota.usedInodes());
             }
         }
-        assertTrue(found.get("nokv 1") >= 4 && found.get("nokv 8") >= 4, found::toString);
+        assertTrue(found.get("nokv " + earlier) >= 4 && found.get("nokv 8") >= 4, found::toString);
     }
 }

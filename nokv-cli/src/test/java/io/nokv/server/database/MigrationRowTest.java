@@ -45,7 +45,7 @@ class MigrationRowTest {
 
     @Test
     void anAdministratorsChoiceSurvivesTheFinalization() throws Exception {
-        MemVfs disk = ConversionTest.disk(ConversionTest.firstFormat());
+        MemVfs disk = ConversionTest.disk(ConversionTest.sample(1));
         try (Database database = open(disk)) {
             assertEquals(8, assertStored(true, database));
             database.namespace().setUsesRe2(false);
@@ -74,7 +74,7 @@ class MigrationRowTest {
         Set<Integer> formats = new TreeSet<>();
         boolean isCut = true;
         for (int at = 0; isCut; at++) {
-            MemVfs disk = ConversionTest.disk(ConversionTest.firstFormat());
+            MemVfs disk = ConversionTest.disk(ConversionTest.sample(1));
             try (Database database = open(disk)) {
                 // A lost row would be written again with the opposite value.
                 database.namespace().setUsesRe2(false);

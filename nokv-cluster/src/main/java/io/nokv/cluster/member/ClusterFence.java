@@ -1,5 +1,6 @@
 package io.nokv.cluster.member;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
@@ -13,8 +14,10 @@ import java.util.function.Supplier;
 /** Keeps a node away from other clusters, and out of service for good once its own cluster has been replaced by a recovered one, or its directory by an older copy. Thread-safe. */
 public final class ClusterFence {
     private static final System.Logger LOG = System.getLogger(ClusterFence.class.getName());
+    private static final String EARLIER_RELEASE = "runs an earlier release or format than this cluster";
 
     private final Supplier<String> clusterId;
+    private final DirectoryFormat format;
     private final Vfs files;
     private final DirectoryProgress progress;
     private final FairMutex writing;
@@ -23,7 +26,9 @@ public final class ClusterFence {
     private final Map<String, String> foreign = new ConcurrentHashMap<>();
 
     /** @param onFenced receives the reason why this node must stop */
-    ClusterFence(Supplier<String> clusterId, DirectoryProgress progress, Ports ports, Consumer<String> onFenced) {
+    ClusterFence(Supplier<String> clusterId, DirectoryProgress progress, DirectoryFormat format, Ports ports,
+            Consumer<String> onFenced) {
+        this.format = format;
         this.progress = progress;
         this.clusterId = clusterId;
         this.files = ports.vfs();
@@ -35,10 +40,13 @@ public final class ClusterFence {
     public boolean accepts(String address, NodeStatus node) {
         String own = clusterId.get();
         String other = node.clusterId();
-        if (Releases.isOlder(node)) {
-            if (!Releases.UPGRADE.equals(foreign.put(address, Releases.UPGRADE))) {
-                LOG.log(System.Logger.Level.ERROR,
-                        "the node at " + address + " " + Releases.UPGRADE + ". This node exchanges no data with it");
+        if (node.isMigrating()) {
+            return false;
+        }
+        if (Releases.isOutdated(node) || node.protocol() < format.marked()) {
+            if (!EARLIER_RELEASE.equals(foreign.put(address, EARLIER_RELEASE))) {
+                LOG.log(System.Logger.Level.ERROR, "the node at " + address + " " + EARLIER_RELEASE
+                        + ", and is rejected; start it with release " + StorageFormat.releaseOf(Releases.PROTOCOL));
             }
             return false;
         }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The activation of storage formats in a cluster. The leader of the root decides once every member and gateway supports
- * a format, and records the decision in the root. Nodes of earlier releases are rejected from then on. Thread-safe.
+ * the newest format, and records the decision in the root. Nodes of earlier releases are rejected from then on. Thread-safe.
  *
- * <p>A format after {@link StorageFormat#OLDEST} also needs the operator's request. The leader marks the directory of
+ * <p>The activation needs the operator's request. The leader marks the directory of
  * every member before it records that format, so no directory that an earlier release opens has its rows. The first
  * mark commits the request: any leader that finds one completes the activation.
  */
@@ -39,10 +39,10 @@ public final class FormatActivation {
     private static final System.Logger LOG = System.getLogger(FormatActivation.class.getName());
     private static final byte[] KEY = {'f'};
     private static final long RETRY_NANOS = 1_000_000_000L;
-    /** The response is empty if the format is active, and otherwise says why it is not. Release 0.4.0 knows only this call. */
+    /** Release 0.8.0 sends this call in place of {@link #ACTIVATE} for format 4, which is always active. */
     private static final Call<Boolean, String> ACTIVATE_4 = new Call<>(92, "activate format 4", Codec.BOOLEAN,
             Codec.TEXT);
-    /** The same for the format in the request. */
+    /** The response is empty if the format in the request is active, and otherwise says why it is not. */
     private static final Call<Long, String> ACTIVATE = new Call<>(93, "activate format", Codec.LONG, Codec.TEXT);
 
     /** Requests the format on behalf of the operator. The response is that of {@link #ACTIVATE}. */
@@ -59,10 +59,9 @@ public final class FormatActivation {
     private final Ports ports;
     private final BooleanSupplier isolated;
     private final Router router;
-    private final Router.Endpoint<Boolean, String> activation4;
     private final Router.Endpoint<Long, String> activation;
     private final Router.Endpoint<Long, String> finalization;
-    private final AtomicInteger active = new AtomicInteger(Releases.OLDEST_PROTOCOL);
+    private final AtomicInteger active = new AtomicInteger(StorageFormat.OLDEST);
     /** Keeps the write of an older format from following that of a newer one. */
     private final FairMutex recording;
     private volatile @Nullable LedRegion root;
@@ -79,7 +78,7 @@ public final class FormatActivation {
         this.isolated = isolated;
         this.ports = ports;
         this.recording = new FairMutex(ports.scheduler());
-        this.activation4 = router.endpoint(ACTIVATE_4, (region, _, _) -> activate(region, 4));
+        var _ = router.endpoint(ACTIVATE_4, (_, _, _) -> "");
         this.activation = router.endpoint(ACTIVATE, (region, _, format) -> activate(region, Math.toIntExact(format)));
         this.finalization = router.endpoint(FINALIZE,
                 (region, _, format) -> decide(led(region), Math.toIntExact(format)));
@@ -95,8 +94,7 @@ public final class FormatActivation {
      * gateway can commit in a region without calling the leader of the root.
      */
     public int requiredProtocol() {
-        int marked = directory.marked();
-        return marked > StorageFormat.OLDEST ? marked : active.get();
+        return Math.max(directory.marked(), active.get());
     }
 
     /** Returns null if the format is active, and otherwise the reason why it is not. Waits for the coordinator until this node knows that it is. */
@@ -129,9 +127,7 @@ public final class FormatActivation {
             NodeStatus leader = address == null ? null : peers.status(address, Peers.STATUS_MILLIS);
             return leader != null && leader.protocol() < format
                     ? reasonFor(route.leader(), leader)
-                    : format == 4
-                            ? activation4.once(route, true, patience)
-                            : endpoint.once(route, (long) format, patience);
+                    : endpoint.once(route, (long) format, patience);
         });
         if (!reason.isEmpty()) {
             return reason;
@@ -142,14 +138,17 @@ public final class FormatActivation {
 
     /** Reads the decision as the new leader of the root, and keeps trying to activate the format while that leadership lasts. */
     public void lead(LedRegion led) {
-        byte[] stored = RootRows.of(led.engine()).get(KEY);
-        if (stored != null) {
-            active.accumulateAndGet(stored[0], Math::max);
-        }
+        active.accumulateAndGet(recorded(led), Math::max);
         root = led;
-        if (active.get() < Releases.PROTOCOL) {
+        if (active.get() < StorageFormat.NEWEST) {
             ports.scheduler().execute("format-activation", () -> retry(led, false));
         }
+    }
+
+    /** Returns the format in the root, or 0 if none is recorded. */
+    private static int recorded(LedRegion led) {
+        byte[] stored = RootRows.of(led.engine()).get(KEY);
+        return stored == null ? 0 : stored[0];
     }
 
     /** Continues while the operator's step is pending, because a failed request may have left a mark. */
@@ -189,8 +188,8 @@ public final class FormatActivation {
     /** Activates as much as the nodes support, up to {@code format} or the highest mark. Returns the response of {@link #ACTIVATE}. */
     private String decide(LedRegion led, int format) {
         WaitFree.refuse();
-        if (directory.marked() > StorageFormat.OLDEST && active.get() == Releases.OLDEST_PROTOCOL) {
-            // An upgrade records a format before its first mark, so this cluster was founded or restored with the mark.
+        if (recorded(led) < StorageFormat.OLDEST) {
+            // A finalization records a format before its first mark, so this cluster was founded, restored or migrated with the mark.
             record(led, directory.marked());
         }
         if (active.get() >= StorageFormat.NEWEST) {
@@ -214,7 +213,6 @@ public final class FormatActivation {
             }
         }
         // The coordinator admits no new node below its own mark, so the members cannot change for the worse.
-        record(led, Math.min(supported, StorageFormat.OLDEST));
         if (wanted > active.get() && wanted <= supported) {
             String failure = markAll(led, wanted);
             if (failure != null) {
@@ -254,7 +252,7 @@ public final class FormatActivation {
     private void record(LedRegion led, int format) {
         recording.acquire();
         try {
-            if (format > active.get()) {
+            if (format > recorded(led)) {
                 WriteBatch batch = new WriteBatch();
                 batch.put(Family.LOCAL, KEY, new byte[]{(byte) format});
                 led.engine().submit(batch).awaitDurable();

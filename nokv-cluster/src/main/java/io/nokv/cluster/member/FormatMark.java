@@ -43,6 +43,11 @@ public record FormatMark(int format, boolean isNode) {
         return mark;
     }
 
+    /** Returns whether a directory has a mark with the newest format. */
+    static boolean isNewest(Vfs directory) {
+        return directory.exists(FILE) && read(directory).format == StorageFormat.NEWEST;
+    }
+
     /** Returns the mark that the data has once this release has opened it, as a node or as a single server. */
     public FormatMark migrated(boolean asNode) {
         return new FormatMark(Math.max(format, StorageFormat.OLDEST), asNode);

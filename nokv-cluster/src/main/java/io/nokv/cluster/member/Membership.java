@@ -74,7 +74,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         this.follower = follower;
         this.format = new DirectoryFormat(ports, true);
         this.progress = new DirectoryProgress(identity, this::clusterId, format, engine, ports);
-        this.fence = new ClusterFence(this::clusterId, progress, ports, onRefused);
+        this.fence = new ClusterFence(this::clusterId, progress, format, ports, onRefused);
         this.storing = new FairMutex(ports.scheduler());
     }
 
@@ -169,6 +169,17 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         return named != null ? named : known != null ? known.address() : identity.members().get(id);
     }
 
+    @Override
+    public int nodeProtocol() {
+        return Releases.PROTOCOL;
+    }
+
+    /** The previous release states no protocol, so it is required only once the mark excludes that release. */
+    @Override
+    public int requiredNodeProtocol() {
+        return format.marked() > StorageFormat.OLDEST ? format.marked() : 0;
+    }
+
     /** Returns every address that this node knows for a member, its own included. */
     public List<String> knownAddresses() {
         List<String> addresses = new ArrayList<>(identity.members().values());
@@ -213,7 +224,7 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         for (int round = 0; !closed; round++) {
             Map<Long, NodeStatus> answers = peers.statusOfAll(others, Peers.STATUS_MILLIS, ports.scheduler());
             // A machine that has replaced an initial member has another id, and speaks for its cluster all the same.
-            answers.entrySet().removeIf(answer -> Releases.isOlder(answer.getValue())
+            answers.entrySet().removeIf(answer -> Releases.isOutdated(answer.getValue()) || answer.getValue().isMigrating()
                     || (answer.getValue().id() != answer.getKey() && answer.getValue().clusterId().isEmpty()));
             foundersRespond = answers.size() == others.size();
             if (foundersRespond

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeSettings(long node, SortedMap<Long, String> members, @Nullable String address,
         String defaultAddress, List<String> join, boolean isSpare) {
+    /** Returns the configured address of this node, or {@code usual} if there is none. */
+    String addressOr(String usual) {
+        return address != null ? address : members.getOrDefault(node, usual);
+    }
+
     /** Returns whether nothing in the configuration mentions a cluster. */
     boolean isAlone() {
         return members.isEmpty() && address == null && join.isEmpty();

@@ -5,7 +5,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Ports;
 import io.nokv.control.members.Member;
-import io.nokv.control.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.store.RaftStore;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Finds out which node this is: what its data directory says, else what the configuration or the cluster that it joins says. Every refusal is
@@ -47,13 +45,15 @@ public final class NodeStart {
      *
      * @param engine the node's engine, whose lock keeps other processes out of the directory
      * @param accept runs once the directory is known to fit the configuration, before the engine is changed; it may throw
-     * @throws NokvException UNSUPPORTED_VERSION if another member runs a release before 0.3.0; TIMEOUT if no node of the cluster responds
+     * @throws NokvException UNSUPPORTED_VERSION if another member is {@linkplain Releases#isOutdated outdated}; TIMEOUT if no node of the cluster responds
      */
     public NodeIdentity run(Engine engine, Contents contents, Consumer<NodeIdentity> accept) {
         // A recovery may have committed before the engine was locked.
         NodeFiles.requireNoRecovery(ports.vfs());
         NodeIdentity identity = identity(contents, !RaftStore.regionsIn(engine).isEmpty());
-        Releases.requireNoOlder(peers, knownAddresses(identity, engine), ports.scheduler());
+        if (!FormatMark.isNewest(ports.vfs())) {
+            Releases.requireCurrent(peers, knownAddresses(identity, engine), ports.scheduler());
+        }
         accept.accept(identity);
         ReplicaCopy.adopt(engine);
         return identity.node() == 0 ? join(identity) : identity;
@@ -91,8 +91,8 @@ public final class NodeStart {
         }
         NodeIdentity identity = stored == null
                 ? NodeIdentity.drawn(ports.entropy().nextLong(),
-                        addressOr(cluster.defaultAddress()))
-                : stored.at(addressOr(stored.address()));
+                        cluster.addressOr(cluster.defaultAddress()))
+                : stored.at(cluster.addressOr(stored.address()));
         if (identity.node() == 0 && cluster.join().isEmpty()) {
             identity = identity.founding(Math.max(1, cluster.node()), founders(identity));
             if (stored == null && hasReplicas) {
@@ -116,11 +116,6 @@ public final class NodeStart {
         return members;
     }
 
-    private String addressOr(String usual) {
-        String configured = cluster.members().get(cluster.node());
-        return cluster.address() != null ? cluster.address() : configured != null ? configured : usual;
-    }
-
     /** Asks the cluster to take {@code identity} in. */
     private NodeIdentity join(NodeIdentity identity) {
         long end = ports.clock().monotonicNanos() + JOIN_PATIENCE_NANOS;
@@ -128,10 +123,19 @@ public final class NodeStart {
         while (true) {
             String last = "";
             for (String seed : cluster.join()) {
+                // An outdated cluster would admit this node.
+                if (peers.status(seed, Peers.STATUS_MILLIS) instanceof NodeStatus node && Releases.isOutdated(node)) {
+                    last = Releases.describeOutdated(seed, node);
+                    continue;
+                }
                 switch (peers.join(seed, identity, cluster.node(), cluster.isSpare())) {
                     case JoinResult.Admitted answer -> {
+                        if (answer.format() < StorageFormat.OLDEST) {
+                            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "cannot join the cluster at " + seed
+                                    + ", whose format is before " + StorageFormat.OLDEST + "; upgrade that cluster first");
+                        }
                         // The directory has no rows yet, so this may lower the mark of an earlier attempt.
-                        new FormatMark(answer.format(), true).migrated(true).write(ports.vfs());
+                        new FormatMark(answer.format(), true).write(ports.vfs());
                         NodeIdentity joined = joined(identity, answer);
                         joined.write(ports.vfs());
                         return joined;
@@ -175,11 +179,8 @@ public final class NodeStart {
 
     /** Where other members may be, before this node has heard from any. */
     private List<String> knownAddresses(NodeIdentity identity, Engine engine) {
-        Map<Long, String> members = new TreeMap<>(identity.members());
-        MemberList.read(range -> ReplicaCopy.localRows(engine, range)).present()
-                .forEach(member -> members.put(member.id(), member.address()));
-        members.putAll(cluster.members());
-        members.remove(identity.node());
-        return Stream.concat(members.values().stream(), cluster.join().stream()).toList();
+        return identity.node() == 0
+                ? cluster.join()
+                : List.copyOf(StoredMembers.others(identity, StoredMembers.rows(engine), cluster).values());
     }
 }

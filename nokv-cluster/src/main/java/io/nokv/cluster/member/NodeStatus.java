@@ -12,7 +12,8 @@ import java.util.Map;
  * @param leaderId the leader of the root region; 0 if the node knows none
  * @param problem why the node does not count towards a majority; empty if it does
  * @param progress how far its own data directory and those of its peers have come, by directory id; see {@link DirectoryProgress}
+ * @param isMigrating whether the node waits in a {@link ClusterMigration}, and takes no part yet
  */
 public record NodeStatus(long id, int protocol, int format, String clusterId, String directoryId, long leaderId,
         String problem,
-        Map<String, DirectoryProgress.Mark> progress) {}
+        Map<String, DirectoryProgress.Mark> progress, boolean isMigrating) {}

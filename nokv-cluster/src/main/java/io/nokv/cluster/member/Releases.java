@@ -4,36 +4,58 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Scheduler;
+import io.nokv.control.members.Member;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Keeps nodes apart whose protocols differ. Releases 0.1.0 and 0.2.0 name none: they commit over regions and issue versions in another way, so all
- * their nodes stop before the first one is upgraded.
- */
+/** The upgrade window of a cluster: only nodes of the previous release, in its own format, run beside this release. */
 public final class Releases {
     /** The protocol between nodes that this release speaks. It has the number of the storage format. */
     public static final int PROTOCOL = StorageFormat.NEWEST;
-    /** That of release 0.3.0, with which this one can run until a {@linkplain FormatActivation later format is active}. */
-    public static final int OLDEST_PROTOCOL = StorageFormat.OLDEST_SERVED;
-    static final String UPGRADE = "runs release 0.2.0 or earlier; stop all nodes, then start each with the new release";
 
     private Releases() {}
 
-    static boolean isOlder(NodeStatus node) {
-        return node.protocol() < OLDEST_PROTOCOL;
+    /** Returns whether a node runs in a format before {@link StorageFormat#OLDEST}. */
+    public static boolean isOutdated(NodeStatus node) {
+        // A gateway has no directory, and a new node gets its format when it enters a cluster.
+        boolean hasData = !Member.isGatewayId(node.id()) && !node.clusterId().isEmpty();
+        return node.protocol() < StorageFormat.OLDEST
+                || (hasData && !node.isMigrating() && node.format() < StorageFormat.OLDEST);
     }
 
-    /** UNSUPPORTED_VERSION if a node of an earlier release answers at one of {@code addresses}. */
-    public static void requireNoOlder(Peers peers, Collection<String> addresses, Scheduler scheduler) {
+    /** Returns the message for an {@linkplain #isOutdated outdated} node, with both ways to upgrade its cluster. */
+    public static String describeOutdated(String address, NodeStatus node) {
+        String current = StorageFormat.releaseOf(StorageFormat.NEWEST);
+        String previous = StorageFormat.releaseOf(StorageFormat.OLDEST);
+        return "release " + current + " cannot run beside node " + node.id() + " at " + address + ", which "
+                + (node.protocol() < StorageFormat.OLDEST
+                        ? "runs a release before " + previous
+                        : "has format " + node.format())
+                + "; either run release " + previous + " on every node and finalize that upgrade with nokv upgrade,"
+                + " or stop all nodes and then start each with release " + current;
+    }
+
+    /**
+     * Checks the nodes that respond at {@code addresses}. A cluster with the newest format rejects outdated nodes itself,
+     * so such a node does not keep others from starting.
+     *
+     * @return the number of nodes that have responded
+     * @throws NokvException UNSUPPORTED_VERSION if a node is outdated, and none has the newest format
+     */
+    public static int requireCurrent(Peers peers, Collection<String> addresses, Scheduler scheduler) {
         Map<String, String> all = new TreeMap<>();
         addresses.forEach(address -> all.put(address, address));
-        peers.statusOfAll(all, Peers.STATUS_MILLIS / 2, scheduler).forEach((address, node) -> {
-            if (isOlder(node)) {
-                throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                        "the node at " + address + " " + UPGRADE + ". This node's data is unchanged");
-            }
-        });
+        Map<String, NodeStatus> nodes = peers.statusOfAll(all, Peers.STATUS_MILLIS / 2, scheduler);
+        if (nodes.values().stream().noneMatch(node -> node.format() == StorageFormat.NEWEST)) {
+            nodes.forEach(Releases::requireCurrent);
+        }
+        return nodes.size();
+    }
+
+    static void requireCurrent(String address, NodeStatus node) {
+        if (isOutdated(node)) {
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, describeOutdated(address, node));
+        }
     }
 }

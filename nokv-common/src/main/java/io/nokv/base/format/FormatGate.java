@@ -29,11 +29,7 @@ public interface FormatGate {
 
     /** Returns the newest format whose rows may be written. */
     default int activeFormat() {
-        int format = StorageFormat.NEWEST;
-        while (format > StorageFormat.OLDEST_SERVED && pendingUpgrade(format) != null) {
-            format--;
-        }
-        return format;
+        return pendingUpgrade(StorageFormat.NEWEST) == null ? StorageFormat.NEWEST : StorageFormat.OLDEST;
     }
 
     /** Returns whether the active format has a feature. May wait, like {@link #pendingUpgrade}. */
@@ -55,11 +51,8 @@ public interface FormatGate {
     default void requireFormat(int format, String subject) {
         String reason = pendingUpgrade(format);
         if (reason != null) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, format > StorageFormat.OLDEST
-                    ? subject + " requires storage format " + format + ", but " + reason
-                            + "; an administrator can finalize the upgrade with nokv upgrade"
-                    : subject + " requires release " + StorageFormat.releaseOf(format) + " or later on every node, but "
-                            + reason);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, subject + " requires storage format " + format
+                    + ", but " + reason + "; an administrator can finalize the upgrade with nokv upgrade");
         }
     }
 }

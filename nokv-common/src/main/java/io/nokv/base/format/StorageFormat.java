@@ -6,8 +6,6 @@ public final class StorageFormat {
     public static final int NEWEST = 9;
     /** The oldest format in which this release runs: that of the previous release. Earlier data is migrated to it. */
     public static final int OLDEST = 8;
-    /** The oldest format that this release can serve without rewriting rows. */
-    public static final int OLDEST_SERVED = 3;
 
     private StorageFormat() {}
 

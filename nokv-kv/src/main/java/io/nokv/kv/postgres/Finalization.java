@@ -16,17 +16,21 @@ public final class Finalization {
      * support the format, and need no change before the operator's step.
      */
     static final String ID_SUFFIX = "-f" + StorageFormat.NEWEST;
+    private static final String UNDEFINED_TABLE = "42P01";
     private static final int MAX_ATTEMPTS = 10;
     private static final long PAUSE_NANOS = 200_000_000L;
 
     private Finalization() {}
 
-    /** Returns the format of a store. It makes one attempt, takes no lease and changes nothing. */
+    /** Returns the format of a store, or the newest one if it has no tables. It makes one attempt, takes no lease and changes nothing. */
     public static int readFormat(PostgresAddress address, @Nullable String password, Ports ports) {
         try (Connections connections = new Connections(address, password, ports)) {
             return connections.renewal(connection -> new Query("SELECT format FROM nokv.store")
                     .execute(connection, Query.ANY_FORMAT, row -> row.getInt(1))).rows().getFirst();
         } catch (SQLException e) {
+            if (UNDEFINED_TABLE.equals(e.getSQLState())) {
+                return StorageFormat.NEWEST;
+            }
             throw PostgresFailure.of(e, address);
         }
     }

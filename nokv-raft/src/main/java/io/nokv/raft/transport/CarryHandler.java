@@ -73,6 +73,8 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
                 refuse(Refusal.OTHER_PROTOCOL,
                         "this store uses protocol " + Carry.PROTOCOL + ", not " + hello.getProtocol()
                                 + "; check that all nodes run the same release");
+            } else if (!net.acceptsNodeProtocol(hello.getNodeProtocol())) {
+                refuse(Refusal.OTHER_PROTOCOL, "the cluster has been upgraded and rejects earlier releases");
             } else if (!net.fits(hello.getClusterId())) {
                 refuse(Refusal.OTHER_CLUSTER, "this store belongs to another cluster");
             } else if (hello.getToStore() != net.store()) {
@@ -91,7 +93,7 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
                     before.replace();
                 }
                 call.sendHeaders(new Metadata());
-                call.sendMessage(Welcome.newBuilder().setStore(net.store()).build());
+                call.sendMessage(Welcome.newBuilder().setStore(net.store()).setNodeProtocol(net.nodeProtocol()).build());
                 call.request(FRAMES_AHEAD);
             }
         }

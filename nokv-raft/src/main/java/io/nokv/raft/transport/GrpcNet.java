@@ -298,6 +298,15 @@ public final class GrpcNet implements Net, AutoCloseable {
         return own.isEmpty() || id.equals(own);
     }
 
+    int nodeProtocol() {
+        return addresses.nodeProtocol();
+    }
+
+    /** Returns whether a store that has stated this {@link StoreAddresses#nodeProtocol} is accepted. */
+    boolean acceptsNodeProtocol(int protocol) {
+        return protocol >= addresses.requiredNodeProtocol();
+    }
+
     String addressOf(long peer) {
         return peer == store ? null : addresses.addressOf(peer);
     }

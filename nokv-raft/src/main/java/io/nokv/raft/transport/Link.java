@@ -63,7 +63,8 @@ final class Link extends ClientCall.Listener<Welcome> {
             call.start(this, new Metadata());
             call.request(2); // the second would be one too many
             call.sendMessage(Frame.of(Hello.newBuilder().setProtocol(Carry.PROTOCOL).setClusterId(net.clusterId())
-                    .setFromStore(net.store()).setToStore(outlet.store()).setLane(Carry.wire(outlet.lane())).build()));
+                    .setFromStore(net.store()).setToStore(outlet.store()).setLane(Carry.wire(outlet.lane()))
+                    .setNodeProtocol(net.nodeProtocol()).build()));
             timeout = loop.schedule(this::late, timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (IllegalArgumentException e) {
             fail("'" + address + "' is not a valid address: " + e.getMessage());
@@ -125,6 +126,10 @@ final class Link extends ClientCall.Listener<Welcome> {
     public void onMessage(Welcome message) {
         here(() -> {
             if (over) {
+                return;
+            }
+            if (!outlet.net().acceptsNodeProtocol(message.getNodeProtocol())) {
+                fail("store " + outlet.store() + " runs an earlier release than the cluster");
                 return;
             }
             timeout.cancel(false);

@@ -16,4 +16,14 @@ public interface StoreAddresses {
     default String clusterId() {
         return null;
     }
+
+    /** Returns the version of the protocol that the layers above Raft speak. Stores exchange it in their handshake. */
+    default int nodeProtocol() {
+        return 0;
+    }
+
+    /** Returns the lowest {@link #nodeProtocol} of a store with which this one opens or accepts a connection. */
+    default int requiredNodeProtocol() {
+        return 0;
+    }
 }

@@ -15,6 +15,7 @@ import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.sql.api.SqlEngine;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** A running node of a cluster. Thread-safe. */
 public final class ClusterNode implements AutoCloseable {
@@ -38,7 +39,7 @@ public final class ClusterNode implements AutoCloseable {
 
     /**
      * Opens what the node has in {@code directory}, or begins as the configuration says, and takes part. It answers clients as soon as one of
-     * the nodes leads, which takes a majority of them.
+     * the nodes leads, which takes a majority of them. With a directory of an earlier format, it first waits for all other members.
      */
     public static ClusterNode start(Path directory, NokvConfig config) {
         return start(directory, config, new SystemClock());
@@ -46,17 +47,21 @@ public final class ClusterNode implements AutoCloseable {
 
     /** As {@link #start(Path, NokvConfig)}, with a clock of its own. */
     public static ClusterNode start(Path directory, NokvConfig config, Clock clock) {
-        return start(directory, config, clock, false);
+        ServerSupervisor server = ServerSupervisor.start(directory, config,
+                new MigratingDeployment(opening -> NodeDatabase.open(opening, config, clock, false)));
+        try {
+            server.serving().join();
+        } catch (CompletionException e) {
+            server.close();
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+        return of(server);
     }
 
     /** Starts a gateway that serves only this process, through {@link #database} and {@link #sql}. */
     public static ClusterNode startEmbedded(NokvConfig config) {
-        return start(Path.of(""), config, new SystemClock(), true);
-    }
-
-    private static ClusterNode start(Path directory, NokvConfig config, Clock clock, boolean isEmbedded) {
-        return of(ServerSupervisor.start(directory, config,
-                server -> NodeDatabase.open(server, config, clock, isEmbedded)));
+        return of(ServerSupervisor.start(Path.of(""), config,
+                server -> NodeDatabase.open(server, config, new SystemClock(), true)));
     }
 
     /** Settled with the reason when this node can take no part any more; it is to be closed then. */

@@ -39,7 +39,7 @@ public final class DirectoryDeployment implements Deployment {
 
     /** Starts a server that uses {@code clock} while it is a cluster node. */
     public static ServerSupervisor start(Path directory, NokvConfig config, Clock clock) {
-        return ServerSupervisor.start(directory, config, new DirectoryDeployment(clock));
+        return ServerSupervisor.start(directory, config, new MigratingDeployment(new DirectoryDeployment(clock)));
     }
 
     @Override

@@ -3,8 +3,11 @@ package io.nokv.server.cluster;
 import io.grpc.StatusRuntimeException;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Ports;
+import io.nokv.cluster.member.FormatMark;
 import io.nokv.cluster.member.NodeIdentity;
+import io.nokv.cluster.member.NodeStatus;
 import io.nokv.cluster.member.Releases;
 import io.nokv.control.members.Member;
 import io.nokv.lsm.vfs.RealVfs;
@@ -64,7 +67,7 @@ final class GatewayStart {
             throw NokvException.invalid(
                     "a gateway cannot start a new cluster; list nodes of an existing cluster in \"cluster.join\"");
         }
-        Releases.requireNoOlder(nodes, seeds, ports.scheduler());
+        Releases.requireCurrent(nodes, seeds, ports.scheduler());
         ListMembersResponse cluster = await(seeds);
         Map<Long, String> members = new TreeMap<>();
         cluster.getMembersList().forEach(member -> members.put(member.getId(), member.getAddress()));
@@ -91,10 +94,16 @@ final class GatewayStart {
                 try {
                     ListMembersResponse cluster = nodes.at(seed, CALL_MILLIS)
                             .listMembers(ListMembersRequest.getDefaultInstance());
-                    if (!cluster.getClusterId().isEmpty()) {
+                    NodeStatus node = nodes.status(seed, CALL_MILLIS);
+                    if (node == null || cluster.getClusterId().isEmpty()) {
+                        problem = seed + " does not belong to a cluster yet";
+                    } else if (Releases.isOutdated(node)) {
+                        problem = Releases.describeOutdated(seed, node);
+                    } else {
+                        // With the cluster's mark, the gateway rejects the same releases as the members.
+                        new FormatMark(Math.min(node.format(), StorageFormat.NEWEST), true).write(ports.vfs());
                         return cluster;
                     }
-                    problem = seed + " does not belong to a cluster yet";
                 } catch (StatusRuntimeException e) {
                     problem = seed + ": " + e.getStatus().getDescription();
                 }

@@ -43,7 +43,7 @@ record NodeStorage(NokvConfig config, NodeIdentity identity, RaftNode raft, Vers
         VersionFilter filter = new VersionFilter();
         if (directory == null || config.cluster().isGateway()) {
             NodeIdentity identity = new GatewayStart(directory, config, nodes, ports).identity();
-            NokvConfig complete = completed(config, identity);
+            NokvConfig complete = completed(config, identity.address());
             EngineOptions small = engineOptions(config, ports).withMemtableBytes(1 << 20).withBlockCacheBytes(1 << 20)
                     .withRowCacheBytes(0);
             RaftNode raft = RaftNode.open(DataDirectory.ENGINE, LocalKv.optionsOf(small, filter), ports);
@@ -73,18 +73,18 @@ record NodeStorage(NokvConfig config, NodeIdentity identity, RaftNode raft, Vers
                         }
                         DataDirectory.convert(ports.vfs(), true);
                     }
-                    completed(config, found);
+                    completed(config, found.address());
                     if (found.node() == 0) {
                         requireReachable(found.address(), config.cluster().join());
                     }
                 });
         RetentionFile.save(ports.vfs(), DatabaseOptions.of(config));
-        return new NodeStorage(completed(config, identity), identity, raft, filter);
+        return new NodeStorage(completed(config, identity.address()), identity, raft, filter);
     }
 
     /** Returns the configuration with the node's address. Throws if that would expose the database. */
-    private static NokvConfig completed(NokvConfig config, NodeIdentity identity) {
-        NokvConfig complete = config.withCluster(config.cluster().with(identity.address(), null));
+    static NokvConfig completed(NokvConfig config, String address) {
+        NokvConfig complete = config.withCluster(config.cluster().with(address, null));
         Exposure.check(complete);
         return complete;
     }

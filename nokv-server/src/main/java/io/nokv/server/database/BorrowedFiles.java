@@ -93,6 +93,10 @@ public final class BorrowedFiles extends ForwardingVfs {
         if (source == null) {
             below.rename(from, to);
             borrowed.remove(to);
+            // The borrowed files of a directory, such as a checkpoint, move with it.
+            for (String path : List.copyOf(borrowed.subMap(from + "/", from + (char) ('/' + 1)).keySet())) {
+                borrowed.put(to + path.substring(from.length()), borrowed.remove(path));
+            }
         } else {
             borrowed.put(to, source);
         }

@@ -22,6 +22,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rules of the data directory: who may write to it, and that it is one. */
 public final class DataDirectory {
@@ -30,6 +32,9 @@ public final class DataDirectory {
 
     /** Is there while a backup is being restored into the directory. */
     private static final String FILLING = "nokv.restoring";
+
+    /** The migration of an earlier format rewrites rows. */
+    private static final int FIRST_WITH_CURRENT_ROWS = 3;
 
     private DataDirectory() {}
 
@@ -201,7 +206,7 @@ public final class DataDirectory {
     public static boolean needsNoMigration(Path directory) {
         try {
             FormatMark mark = FormatMark.parse(Files.readString(directory.resolve(FORMAT_FILE)));
-            return mark != null && mark.format() >= StorageFormat.OLDEST_SERVED;
+            return mark != null && mark.format() >= FIRST_WITH_CURRENT_ROWS;
         } catch (IOException _) {
             return false;
         }
@@ -269,6 +274,25 @@ public final class DataDirectory {
         }
         String format = FormatMark.readText(new RealVfs(directory));
         return supports(format) ? null : format.strip();
+    }
+
+    /** Keeps other processes out of a directory without opening its engine. Throws LOCKED if one has it open. */
+    public static AutoCloseable lock(Vfs vfs, String shown) {
+        try {
+            return vfs.lock(ENGINE + "/LOCK");
+        } catch (NokvException e) {
+            throw e.code() == FailureCode.LOCKED
+                    ? new NokvException(FailureCode.LOCKED, "the database in " + shown + " is open in another process", e)
+                    : e;
+        }
+    }
+
+    /** Returns a view of a locked directory's database whose changes stay in memory. */
+    static Vfs borrow(Vfs vfs) {
+        return new BorrowedFiles(vfs, Stream
+                .concat(Stream.of(FORMAT_FILE, MigrationFile.FILE).filter(vfs::exists),
+                        vfs.list(ENGINE).stream().filter(name -> !name.equals("LOCK")).map(name -> ENGINE + "/" + name))
+                .collect(Collectors.toMap(path -> path, path -> path)));
     }
 
     /** Whether a process has the database in {@code directory} open. Keeps others out for a moment. */

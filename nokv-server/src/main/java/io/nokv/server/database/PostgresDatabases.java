@@ -1,13 +1,21 @@
 package io.nokv.server.database;
 
+import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
+import io.nokv.base.port.Ports;
+import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
+import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.runtime.SharedPostgresTxnRunner;
+import io.nokv.kv.postgres.Finalization;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.kv.postgres.SharedPostgresKv;
+import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.peer.ActiveNamespace;
 import io.nokv.server.peer.PeerOptions;
@@ -47,6 +55,24 @@ public final class PostgresDatabases {
             return builder.serve(new DatabaseBuilder.Store(builder.own(new SharedPostgresTxnRunner(kv)), null, kv),
                     options, 0, executor -> active.serve(kv, executor, builder.ports()));
         });
+    }
+
+    /** Returns the format of a store, or that of a new one if it has no tables yet. It takes no lease and changes nothing. */
+    public static int formatOf(PostgresStore store) {
+        try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
+            return Finalization.readFormat(store.address(), store.password(),
+                    new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MemVfs()));
+        }
+    }
+
+    /** Throws UNSUPPORTED_VERSION if opening the store would migrate it. */
+    public static void requireMigrated(PostgresStore store) {
+        int format = formatOf(store);
+        if (format < StorageFormat.OLDEST) {
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the store in " + store.address() + " has format "
+                    + format + ", and this command does not migrate it; run the command of the store's release, or"
+                    + " start a server of this release, which migrates the store to format " + StorageFormat.OLDEST);
+        }
     }
 
     private static Database build(PostgresStore store, Path directory, Function<DatabaseBuilder, Database> steps) {

@@ -12,8 +12,6 @@ import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.RealVfs;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +34,8 @@ public final class ReadOnlyDatabases {
     private ReadOnlyDatabases() {}
 
     /**
-     * Opens a copy of a stopped node's data. The directory of a single server is opened in place, as by {@link Database#open(Path, DatabaseOptions)}.
+     * Opens a copy of a stopped node's data. The directory of a single server is opened in place, as by {@link Database#open(Path, DatabaseOptions)},
+     * unless it has an earlier format: its migration then stays in memory.
      *
      * @throws NokvException LOCKED if the node or server is running
      */
@@ -44,7 +43,9 @@ public final class ReadOnlyDatabases {
         Path absolute = directory.toAbsolutePath().normalize();
         RealVfs files = new RealVfs(absolute);
         if (!DataDirectory.isNode(files)) {
-            return LocalDatabases.open(absolute, options);
+            return DataDirectory.holdsDatabase(absolute) && DataDirectory.isOlder(files)
+                    ? migratedInMemory(absolute, files, options)
+                    : LocalDatabases.open(absolute, options);
         }
         return DatabaseBuilder.build(absolute.toString(), files, builder -> {
             StoppedNode node = builder.own(StoppedNode.copy(builder.ports(), options.engine()));
@@ -66,17 +67,9 @@ public final class ReadOnlyDatabases {
         return version.equals(Timestamp.MAX) ? node.lastCommit().value() : version.value();
     }
 
-    /** Opens a directory like {@link #open}, but keeps the format of an earlier release: its conversion stays in memory. */
-    public static Database openUnchanged(Path directory, DatabaseOptions options) {
-        RealVfs real = new RealVfs(directory.toAbsolutePath().normalize());
-        if (DataDirectory.isNode(real) || !DataDirectory.isOlder(real)) {
-            return open(directory, options);
-        }
-        AutoCloseable lock = real.lock(DataDirectory.ENGINE + "/LOCK");
-        Map<String, String> files = new HashMap<>(Map.of(DataDirectory.FORMAT_FILE, DataDirectory.FORMAT_FILE));
-        real.list(DataDirectory.ENGINE).stream().filter(name -> !name.equals("LOCK"))
-                .map(name -> DataDirectory.ENGINE + "/" + name).forEach(path -> files.put(path, path));
-        return DatabaseBuilder.build(directory.toString(), new BorrowedFiles(real, files), builder -> {
+    private static Database migratedInMemory(Path directory, Vfs files, DatabaseOptions options) {
+        AutoCloseable lock = DataDirectory.lock(files, directory.toString());
+        return DatabaseBuilder.build(directory.toString(), DataDirectory.borrow(files), builder -> {
             builder.own(lock);
             return LocalDatabases.open(builder, options.withEngine(DatabaseOptions.toLook(options.engine())));
         });

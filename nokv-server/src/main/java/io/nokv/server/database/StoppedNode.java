@@ -1,6 +1,5 @@
 package io.nokv.server.database;
 
-import io.nokv.kv.store.ChangeLog;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
@@ -10,8 +9,10 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.ReplicaCut;
+import io.nokv.kv.store.ChangeLog;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.raft.node.RaftNode;
 import io.nokv.raft.storage.RaftLogOptions;
 import io.nokv.raft.storage.RaftLogs;
 import java.time.Instant;
@@ -77,6 +78,13 @@ public final class StoppedNode implements AutoCloseable {
             stopped.close();
             throw e;
         }
+    }
+
+    /** Opens the engine of a node whose directory the caller has locked. The directory does not change. */
+    public static RaftNode openInMemory(Ports ports, EngineOptions options) {
+        return RaftNode.open(DataDirectory.ENGINE,
+                LocalKv.optionsOf(DatabaseOptions.toLook(options), new VersionFilter()),
+                ports.withVfs(DataDirectory.borrow(ports.vfs())));
     }
 
     /** Makes a copy of what a node has a store that works alone. */

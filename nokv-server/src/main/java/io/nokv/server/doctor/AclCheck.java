@@ -47,7 +47,7 @@ final class AclCheck {
         if (config.store().isElsewhere() || !DataDirectory.needsNoMigration(directory)) {
             return List.of();
         }
-        try (Database database = ReadOnlyDatabases.openUnchanged(directory,
+        try (Database database = ReadOnlyDatabases.open(directory,
                 DatabaseOptions.of(config).keepingTrash())) {
             return Stream.of(list(from -> AclReport.read(database.store(), from)),
                     BlobCheck.findings(BlobOwners.unconfirmed(database.store().latest())),

@@ -4,15 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.format.StorageFormat;
-import io.nokv.base.port.Ports;
-import io.nokv.base.system.SystemClock;
-import io.nokv.base.system.SystemEntropy;
-import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.FormatStatus;
-import io.nokv.kv.postgres.Finalization;
-import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
+import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,20 +40,13 @@ final class FormatCheck {
     static List<Finding> check(Path directory, NokvConfig config) {
         try {
             if (config.store().isElsewhere()) {
-                return List.of(finding(new FormatStatus(read(PostgresStore.of(config.store())), StorageFormat.NEWEST)));
+                return List.of(finding(new FormatStatus(PostgresDatabases.formatOf(PostgresStore.of(config.store())), StorageFormat.NEWEST)));
             }
             return DataDirectory.holdsDatabase(directory) && DataDirectory.unknownLayout(directory) == null
                     ? List.of(finding(new FormatStatus(DataDirectory.formatOf(directory), StorageFormat.NEWEST)))
                     : List.of();
         } catch (NokvException e) {
             return List.of(notChecked(String.valueOf(e.getMessage())));
-        }
-    }
-
-    private static int read(PostgresStore store) {
-        try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-            return Finalization.readFormat(store.address(), store.password(),
-                    new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MemVfs()));
         }
     }
 
@@ -71,6 +59,10 @@ final class FormatCheck {
         if (format.active() > format.newest()) {
             return Finding.problem(CHECK, fact + ", which this release does not support",
                     "install the release that wrote it");
+        }
+        if (format.active() < StorageFormat.OLDEST) {
+            return Finding.warning(CHECK, fact + ", and is migrated to format " + StorageFormat.OLDEST
+                    + " when this release opens it for use", "take a backup with its own release first");
         }
         return format.isPending()
                 ? Finding.warning(CHECK, fact + ", and its upgrade to format " + format.newest() + " is pending",

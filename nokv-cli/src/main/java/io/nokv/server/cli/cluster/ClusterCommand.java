@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
                                 MemberCommands.Nodes.class, MemberCommands.Add.class, MemberCommands.Remove.class,
                                 MemberCommands.Drain.class, RegionCommands.Regions.class, RegionCommands.Split.class,
                                 RegionCommands.Merge.class, RegionCommands.Operators.class, EventsCommand.class,
-                                RecoverCommand.class})
+                                RecoverCommand.class, ClusterUpgradeCommand.class})
 public final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;

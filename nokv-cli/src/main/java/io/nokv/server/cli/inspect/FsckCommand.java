@@ -53,7 +53,7 @@ public final class FsckCommand implements Callable<Integer> {
         if (where.address() == null && !skipChecksums && !verifyChecksums(table)) {
             return ExitCode.FAILED;
         }
-        try (OpenNamespace open = where.openExistingOrNode()) {
+        try (OpenNamespace open = where.openToInspect()) {
             long[] listed = {0};
             DatabaseCheck report = open.namespace().checkDatabase(finding -> {
                 if (listed[0]++ < MAX_LISTED) {

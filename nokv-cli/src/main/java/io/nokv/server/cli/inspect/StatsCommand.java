@@ -62,7 +62,7 @@ public final class StatsCommand implements Callable<Integer> {
     }
 
     private String offline() {
-        try (Database database = where.openExistingDatabase()) {
+        try (Database database = where.openToRead()) {
             return StatsText.json(database.statsGroups(), names);
         }
     }

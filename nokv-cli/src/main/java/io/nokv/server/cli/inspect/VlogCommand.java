@@ -37,7 +37,7 @@ public final class VlogCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Database database = where.openExistingDatabase()) {
+        try (Database database = collect ? where.openExistingDatabase() : where.openToRead()) {
             if (collect) {
                 database.collectValues();
             }

@@ -213,7 +213,7 @@ public final class BlobsCommand implements Runnable {
     }
 
     /** A command that lists the findings of a {@link BlobCheck}. */
-    abstract static class CheckCommand extends StoreCommand {
+    abstract static class CheckCommand extends StoreCommand implements NamespaceCommand.Inspection {
         @Option(names = "--quick", description = "Checks only the sizes of the blobs, and does not read them.")
         private boolean quick;
 

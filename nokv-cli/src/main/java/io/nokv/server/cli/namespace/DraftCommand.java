@@ -182,7 +182,7 @@ public final class DraftCommand implements Runnable {
 
     @Command(name = "list", description = "Lists the drafts of a mount.", footer = {"",
             "Example: nokv draft list --mount datasets"})
-    static final class ListDrafts extends NamespaceCommand.InMount {
+    static final class ListDrafts extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
         ListDrafts(Terminal terminal) {
             super(terminal);
         }
@@ -204,7 +204,7 @@ public final class DraftCommand implements Runnable {
 
     @Command(name = "diff", description = "Lists the changes of a draft since its creation or last merge.", footer = {
             "", "Example: nokv draft diff /work/relabel"})
-    static final class Diff extends OnVersion {
+    static final class Diff extends OnVersion implements NamespaceCommand.Inspection {
         @Option(names = "--by-checksum", description = "Leaves out files that were only rewritten with the same checksum.")
         private boolean byChecksum;
 
@@ -223,7 +223,7 @@ public final class DraftCommand implements Runnable {
 
     @Command(name = "conflicts", description = "Lists the paths that a draft and its origin have changed differently.", footer = {
             "", "Example: nokv draft conflicts /work/relabel"})
-    static final class Conflicts extends OnVersion {
+    static final class Conflicts extends OnVersion implements NamespaceCommand.Inspection {
         Conflicts(Terminal terminal) {
             super(terminal);
         }

@@ -139,7 +139,7 @@ public final class MountCommand implements Runnable {
 
     @Command(name = "list", description = "Lists all mounts, including retired ones.", footer = {"",
             "Example: nokv mount list --json"})
-    static final class ListMounts extends NamespaceCommand {
+    static final class ListMounts extends NamespaceCommand implements NamespaceCommand.Inspection {
         ListMounts(Terminal terminal) {
             super(terminal);
         }

@@ -51,7 +51,7 @@ final class MountStorageCommands {
     @Command(name = "storage", description = "Shows the blob store, the location prefixes and the options of a mount.", footer = {
             "",
             "Example: nokv mount storage datasets"})
-    static final class Show extends NamespaceCommand {
+    static final class Show extends NamespaceCommand implements NamespaceCommand.Inspection {
         @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
         private String name = "";
 

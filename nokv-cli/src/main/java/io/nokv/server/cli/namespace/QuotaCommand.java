@@ -117,7 +117,7 @@ public final class QuotaCommand implements Runnable {
 
     @Command(name = "get", description = "Shows the limits and exact usage of a quota or of a whole mount.", footer = {
             "", "Example: nokv quota get /"})
-    static final class Get extends NamespaceCommand.InMount {
+    static final class Get extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
         @Mixin
         private final Scope scope = new Scope();
 
@@ -133,7 +133,7 @@ public final class QuotaCommand implements Runnable {
 
     @Command(name = "list", description = "Lists the quotas of a mount.", footer = {"",
             "Example: nokv quota list --json"})
-    static final class ListQuotas extends NamespaceCommand.InMount {
+    static final class ListQuotas extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
         ListQuotas(Terminal terminal) {
             super(terminal);
         }

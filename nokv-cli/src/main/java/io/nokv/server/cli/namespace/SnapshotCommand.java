@@ -137,7 +137,7 @@ public final class SnapshotCommand implements Runnable {
     @Command(name = "list", description = "Lists the snapshots of a mount, with an estimate of the space that each holds.", footer = {
             "",
             "Example: nokv snapshot list --json"})
-    static final class ListSnapshots extends NamespaceCommand.InMount {
+    static final class ListSnapshots extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
         ListSnapshots(Terminal terminal) {
             super(terminal);
         }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         "A renamed entry appears as removed and created. Use nokv snapshot diff to see the renames between two versions of "
                 + "one directory."}, footer = {"",
                         "Example: nokv snapshot compare /datasets/imagenet --from run-42"})
-final class SnapshotCompareCommand extends NamespaceCommand.InMount {
+final class SnapshotCompareCommand extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
     @Parameters(index = "0", paramLabel = "PATH", description = "The first directory.")
     private String path = "";
 

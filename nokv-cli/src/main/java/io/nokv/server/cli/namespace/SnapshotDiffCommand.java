@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         "It matches entries by inode number, so it shows renames. Use nokv snapshot compare for two different directories, "
                 + "or if the directory or its files were replaced by new ones."}, footer = {"",
                         "Example: nokv snapshot diff /datasets/imagenet run-42"})
-final class SnapshotDiffCommand extends NamespaceCommand.InMount {
+final class SnapshotDiffCommand extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
     @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
     private String path;
 

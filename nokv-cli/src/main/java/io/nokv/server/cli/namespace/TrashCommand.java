@@ -117,7 +117,7 @@ public final class TrashCommand implements Runnable {
 
     @Command(name = "list", description = "Lists the entries that can be restored.", footer = {"",
             "Example: nokv trash list --json"})
-    static final class ListTrash extends NamespaceCommand.InMount {
+    static final class ListTrash extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
         ListTrash(Terminal terminal) {
             super(terminal);
         }

@@ -206,12 +206,18 @@ public class ConfigArguments {
         return open(Database::open, DatabaseOptions.of(config()).keepingTrash());
     }
 
-    /** As {@link #openExistingDatabase}; that of a stopped node of a cluster as well. */
+    /** As {@link #openExistingDatabase}, but migrates nothing, and also opens a stopped node of a cluster. */
     public final Database openToRead() {
-        if (!isElsewhere()) {
+        return openToRead(DatabaseOptions.of(config()));
+    }
+
+    final Database openToRead(DatabaseOptions options) {
+        if (isElsewhere()) {
+            PostgresDatabases.requireMigrated(PostgresStore.of(config().store()));
+        } else {
             requireDatabase();
         }
-        return open(ReadOnlyDatabases::open);
+        return open(ReadOnlyDatabases::open, options);
     }
 
     /** Close it. */
@@ -221,12 +227,13 @@ public class ConfigArguments {
     }
 
     /** Opens the database with {@linkplain DatabaseOptions#forOnePass a small cache}. */
-    final Database openForOnePass(boolean mustExist) {
-        if (mustExist && !isElsewhere()) {
-            requireDatabase();
+    final Database openForOnePass(boolean isDryRun) {
+        DatabaseOptions options = DatabaseOptions.of(config()).forOnePass();
+        if (isDryRun) {
+            return openToRead(options);
         }
         announceCreation();
-        return open(Database::open, DatabaseOptions.of(config()).forOnePass());
+        return open(Database::open, options);
     }
 
     /** Verifies the checksums of the data directory. The report is empty if the rows are in PostgreSQL. */

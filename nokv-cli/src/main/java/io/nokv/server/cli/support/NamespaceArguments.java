@@ -3,6 +3,7 @@ package io.nokv.server.cli.support;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
 import java.time.Duration;
 import java.util.Objects;
 import picocli.CommandLine.Option;
@@ -42,9 +43,13 @@ public final class NamespaceArguments extends ConnectionArguments {
         return address() == null ? embedded(openExistingDatabase()) : remote();
     }
 
-    /** As {@link #openExisting}; that of a stopped node of a cluster as well. */
-    public OpenNamespace openExistingOrNode() {
-        return address() == null ? embedded(openToRead()) : remote();
+    /** Opens the namespace for a command that changes nothing; see {@link #openToRead}. */
+    public OpenNamespace openToInspect() {
+        return openToInspect(DatabaseOptions.of(config()));
+    }
+
+    public OpenNamespace openToInspect(DatabaseOptions options) {
+        return address() == null ? embedded(openToRead(options)) : remote();
     }
 
     private static OpenNamespace embedded(Database database) {

@@ -9,6 +9,9 @@ import picocli.CommandLine.Option;
 
 /** A command that asks a namespace something, embedded or remote, and prints a {@link Table}. */
 public abstract class NamespaceCommand implements Callable<Integer> {
+    /** The mark of a command that changes nothing, and therefore migrates no database. */
+    public interface Inspection {}
+
     private final Terminal terminal;
 
     @Option(names = "--json", description = "Prints JSON instead of a table.")
@@ -34,6 +37,9 @@ public abstract class NamespaceCommand implements Callable<Integer> {
 
     /** Opens the namespace on which the command works. */
     protected OpenNamespace open() {
+        if (this instanceof Inspection) {
+            return where.openToInspect();
+        }
         return makesDatabase() ? where.openOrCreate() : where.openExisting();
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.server.cli.transfer;
 
 import io.nokv.base.error.WarningCode;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.system.SystemClock;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -157,10 +158,12 @@ public final class BackupCommand implements Callable<Integer> {
                     "--keep requires a directory, because backups cannot be deleted from a tar file; "
                             + "start a new file and delete the old one instead");
         }
-        // A stopped node is read from a copy, which cannot store a hold.
-        boolean canHold = where.address() != null || where.isElsewhere()
-                || DataDirectory.kindOf(where.dataDirectory()) != DataDirectory.Kind.NODE;
-        try (OpenNamespace open = where.openExistingOrNode();
+        // A stopped node and a directory of an earlier format are read from a copy, which cannot store a hold.
+        boolean isLocal = where.address() == null && !where.isElsewhere()
+                && DataDirectory.holdsDatabase(where.dataDirectory());
+        boolean isNode = isLocal && DataDirectory.kindOf(where.dataDirectory()) == DataDirectory.Kind.NODE;
+        boolean canHold = !isNode && !(isLocal && DataDirectory.formatOf(where.dataDirectory()) < StorageFormat.OLDEST);
+        try (OpenNamespace open = where.openToInspect();
                 BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
             BackupJob.Result result = BackupJob.run(open.namespace(), backups,
                     new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0)
@@ -168,9 +171,11 @@ public final class BackupCommand implements Callable<Integer> {
                     new SystemClock(), new Pace(rate)::took);
             print(result);
             if (!canHold && holdMillis != 0 && !includesBlobs()) {
-                terminal.warn(WarningCode.BACKUP_PROTECTION,
-                        "a backup of a stopped node holds no blobs, so the bytes of its "
-                                + "files can be deleted by the cluster; back up a running node instead");
+                terminal.warn(WarningCode.BACKUP_PROTECTION, isNode
+                        ? "a backup of a stopped node holds no blobs, so the bytes of its "
+                                + "files can be deleted by the cluster; back up a running node instead"
+                        : "a backup of a directory with an earlier format holds no blobs, so the bytes of its files "
+                                + "can be deleted; add --blobs, or back up the running server");
             }
             result.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
             Path blobs = BlobDirectories.beside(where.dataDirectory());

@@ -96,7 +96,7 @@ public final class ExportCommand implements Callable<Integer> {
             return upload(directory, parquet);
         }
         long names;
-        try (OpenNamespace open = where.openExistingOrNode();
+        try (OpenNamespace open = where.openToInspect();
                 Destination destination = new Destination(file, parquet, terminal)) {
             try {
                 names = write(open.namespace(), directory, parquet, destination.stream());
@@ -112,7 +112,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private int upload(byte[] directory, boolean parquet) throws IOException {
-        try (S3Arguments _ = s3; OpenNamespace open = where.openExistingOrNode()) {
+        try (S3Arguments _ = s3; OpenNamespace open = where.openToInspect()) {
             S3Upload object = s3.connection(terminal).upload(file);
             try {
                 long names = write(open.namespace(), directory, parquet, object);

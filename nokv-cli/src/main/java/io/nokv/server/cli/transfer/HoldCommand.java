@@ -42,7 +42,7 @@ public final class HoldCommand implements Runnable {
 
     @Command(name = "list", description = "Lists the holds that have not expired.", footer = {"",
             "Example: nokv hold list --addr 127.0.0.1:8090"})
-    static final class ListHolds extends NamespaceCommand {
+    static final class ListHolds extends NamespaceCommand implements NamespaceCommand.Inspection {
         ListHolds(Terminal terminal) {
             super(terminal);
         }

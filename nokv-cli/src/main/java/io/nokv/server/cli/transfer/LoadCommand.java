@@ -100,7 +100,7 @@ public final class LoadCommand implements Callable<Integer> {
         }
         ListFiles.requireReadable(files);
         LoadSummary summary = new LoadSummary(terminal, counters, options);
-        try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate();
+        try (OpenNamespace open = write.dryRun ? where.openToInspect() : where.openOrCreate();
                 RejectedRows rejected = new RejectedRows(terminal, write.rejects);
                 PathList list = new PathList(write.scratch(), PathList.SORT_BYTES, rejected)) {
             try (StatusLine _ = new StatusLine(terminal, this::status)) {

@@ -9,7 +9,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Scheduler;
 import io.nokv.cluster.NodeRuntime;
 import io.nokv.cluster.member.Membership;
-import io.nokv.cluster.member.Releases;
 import io.nokv.cluster.region.BoundaryNames;
 import io.nokv.control.coordinator.Coordinator;
 import io.nokv.control.members.Member;
@@ -21,6 +20,8 @@ import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeImplBase;
+import io.nokv.proto.cluster.v1.DeclareLostRequest;
+import io.nokv.proto.cluster.v1.DeclareLostResponse;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.DrainMemberResponse;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
@@ -216,28 +217,35 @@ public final class ClusterService extends ClusterNodeImplBase {
 
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> out) {
-        if (!request.getDirectoryId().isEmpty() && request.getProtocol() < Releases.OLDEST_PROTOCOL) {
-            out.onError(Status.FAILED_PRECONDITION
-                    .withDescription(
-                            "the joining node runs release 0.2.0 or earlier, but the cluster runs a later release; "
-                                    + "upgrade the node")
-                    .asRuntimeException());
+        try {
+            requireProtocol(request);
+        } catch (StatusRuntimeException e) {
+            out.onError(e);
             return;
         }
         Member.State role = request.getSpare() ? Member.State.SPARE : Member.State.ACTIVE;
         answer(out, () -> calls.call(request.getPassedOn(), (coordinator, _) -> {
-            if (!request.getDirectoryId().isEmpty() && request.getProtocol() < membership.format().marked()
-                    && coordinator.members().list().present().stream()
-                            .noneMatch(member -> member.directory().equals(request.getDirectoryId()))) {
-                throw Status.FAILED_PRECONDITION
-                        .withDescription("the joining node runs an earlier release than the cluster; upgrade the node")
-                        .asRuntimeException();
-            }
+            requireProtocol(request);
             long id = done(coordinator.members().join(request.getDirectoryId(), request.getAddress(), request.getId(),
                     request.getGateway() ? Member.State.GATEWAY : role));
             return JoinResponse.newBuilder().setId(id).setClusterId(coordinator.members().list().clusterId())
                     .setFormat(membership.format().marked()).addAllMembers(members(true).getMembersList()).build();
         }, (leader, _) -> leader.join(request.toBuilder().setPassedOn(true).build())));
+    }
+
+    /** Rejects a node whose release lacks the format of this node's directory. A reservation states no protocol. */
+    private void requireProtocol(JoinRequest request) {
+        if (!request.getDirectoryId().isEmpty() && request.getProtocol() < membership.format().marked()) {
+            throw Status.FAILED_PRECONDITION
+                    .withDescription("the joining node runs an earlier release than the cluster; upgrade the node")
+                    .asRuntimeException();
+        }
+    }
+
+    @Override
+    public void declareLost(DeclareLostRequest request, StreamObserver<DeclareLostResponse> out) {
+        out.onError(Status.FAILED_PRECONDITION.withDescription("node " + membership.id()
+                + " is not waiting for a migration; remove a lost node with nokv cluster remove").asRuntimeException());
     }
 
     @Override

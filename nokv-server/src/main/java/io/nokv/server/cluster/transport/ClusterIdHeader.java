@@ -5,6 +5,8 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.member.ClusterIds;
 import io.nokv.cluster.member.Releases;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc;
@@ -20,8 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * Names the caller's cluster in every call between nodes, and rejects calls from another cluster. Only {@code GetNode} is exempt, because it is how
- * a node learns the other side's cluster. Commands send no id and are accepted. Once a format is active, calls from nodes of an earlier
- * release are rejected too, also on the streams that they have open.
+ * a node learns the other side's cluster. Commands send no id and are accepted. Calls from nodes of a release before the active format are
+ * rejected too, also on the streams that they have open, and no stream of calls is opened to such a node.
  */
 final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
     private static final Metadata.Key<String> KEY = Metadata.Key.of("nokv-cluster-id",
@@ -50,7 +53,7 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
                     headers.put(KEY, own);
                 }
                 headers.put(PROTOCOL, String.valueOf(Releases.PROTOCOL));
-                super.start(listener, headers);
+                super.start(isExchange(method) ? checkingCallee(listener) : listener, headers);
             }
         };
     }
@@ -69,9 +72,14 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
                     Status.UNAVAILABLE
                             .withDescription("this node belongs to the cluster " + own + ", not to " + caller));
         }
-        boolean isExchange = GrpcNodeCalls.SERVICE.equals(method.getServiceName());
+        boolean isExchange = isExchange(method);
         int protocol = protocolOf(headers);
-        if (protocol >= Releases.PROTOCOL || (caller == null && !isExchange)) {
+        if (protocol >= Releases.PROTOCOL) {
+            return next.startCall(isExchange ? statingProtocol(call) : call, headers);
+        }
+        // A join is rejected by its handler, with a status that ends the node.
+        if ((caller == null && !isExchange)
+                || method.getFullMethodName().equals(ClusterNodeGrpc.getJoinMethod().getFullMethodName())) {
             return next.startCall(call, headers);
         }
         if (activeFormat.getAsInt() > protocol) {
@@ -80,10 +88,36 @@ final class ClusterIdHeader implements ClientInterceptor, ServerInterceptor {
         return isExchange ? untilOutdated(next.startCall(call, headers), protocol) : next.startCall(call, headers);
     }
 
-    /** Release 0.3.0 sends no header. */
+    private static boolean isExchange(MethodDescriptor<?, ?> method) {
+        return GrpcNodeCalls.SERVICE.equals(method.getServiceName());
+    }
+
+    private static <Q, R> ServerCall<Q, R> statingProtocol(ServerCall<Q, R> call) {
+        return new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendHeaders(Metadata headers) {
+                headers.put(PROTOCOL, String.valueOf(Releases.PROTOCOL));
+                super.sendHeaders(headers);
+            }
+        };
+    }
+
+    /** Fails a stream before its first request if the callee's release is too old. The previous release states no protocol. */
+    private <R> ClientCall.Listener<R> checkingCallee(ClientCall.Listener<R> listener) {
+        return new SimpleForwardingClientCallListener<>(listener) {
+            @Override
+            public void onHeaders(Metadata headers) {
+                if (activeFormat.getAsInt() > Math.max(protocolOf(headers), StorageFormat.OLDEST)) {
+                    throw OUTDATED.asRuntimeException();
+                }
+                super.onHeaders(headers);
+            }
+        };
+    }
+
     private static int protocolOf(Metadata headers) {
         String protocol = headers.get(PROTOCOL);
-        return protocol == null ? Releases.OLDEST_PROTOCOL : Integer.parseInt(protocol);
+        return protocol == null ? 0 : Integer.parseInt(protocol);
     }
 
     /** Fails the stream at its first message after the activation of a later format. */

@@ -58,7 +58,7 @@ public final class GrpcNodeCalls implements NodeCalls {
     };
     private static final MethodDescriptor<byte[], byte[]> EXCHANGE = MethodDescriptor.newBuilder(BYTES, BYTES)
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING).setFullMethodName(SERVICE + "/Exchange").build();
-    /** Names the called node, because its former address can lead to another member. Nodes of release 0.3.0 neither send nor check it. */
+    /** Names the called node, because its former address can lead to another member. */
     private static final Metadata.Key<String> CALLED_NODE = Metadata.Key.of("nokv-called-node",
             Metadata.ASCII_STRING_MARSHALLER);
 
@@ -81,7 +81,7 @@ public final class GrpcNodeCalls implements NodeCalls {
     public ServerServiceDefinition service(LongSupplier ownId, UnaryOperator<byte[]> handler) {
         return ServerServiceDefinition.builder(SERVICE).addMethod(EXCHANGE, (call, headers) -> {
             String called = headers.get(CALLED_NODE);
-            if (called != null && !called.equals(Long.toString(ownId.getAsLong()))) {
+            if (!Long.toString(ownId.getAsLong()).equals(called)) {
                 call.close(Status.UNAVAILABLE.withDescription("this address belongs to another node"), new Metadata());
                 return new ServerCall.Listener<>() {};
             }

@@ -7,6 +7,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.member.DirectoryProgress;
 import io.nokv.cluster.member.JoinResult;
 import io.nokv.cluster.member.NodeIdentity;
@@ -68,7 +69,7 @@ public final class Nodes implements Peers {
 
     private volatile Supplier<String> clusterId = () -> "";
     private volatile BooleanSupplier isolated = () -> false;
-    private volatile IntSupplier activeFormat = () -> Releases.OLDEST_PROTOCOL;
+    private volatile IntSupplier activeFormat = () -> StorageFormat.OLDEST;
     private final ClusterIdHeader header = new ClusterIdHeader(() -> clusterId.get(),
             () -> activeFormat.getAsInt());
 
@@ -178,7 +179,8 @@ public final class Nodes implements Peers {
                         node.getProgressMap().entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
                                 entry -> new DirectoryProgress.Mark(entry.getValue().getRun(),
                                         entry.getValue().getStart(), entry.getValue().getDurable(),
-                                        entry.getValue().getRestoredNode()))));
+                                        entry.getValue().getRestoredNode()))),
+                        node.getMigrating());
     }
 
     @Override

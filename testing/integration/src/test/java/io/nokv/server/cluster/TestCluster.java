@@ -50,7 +50,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Integer, String> founders = new TreeMap<>();
     private final Map<Integer, NokvConfig> configs = new TreeMap<>();
     private final Map<Integer, ClusterNode> nodes = new ConcurrentSkipListMap<>();
-    private final Map<Integer, SteppedClock> clocks = new TreeMap<>();
+    private final Map<Integer, SteppedClock> clocks = new ConcurrentSkipListMap<>();
     /** By sending and receiving node; empty unless the links can be cut. */
     private final Map<List<Integer>, TestLink> links = new HashMap<>();
     private int joined;

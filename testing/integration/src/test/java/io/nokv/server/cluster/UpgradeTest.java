@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.nokv.base.error.Closer;
 import io.nokv.base.error.NokvException;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
@@ -15,9 +16,14 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
+import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Await;
+import io.nokv.testing.Directories;
+import io.nokv.testing.DirectoryDigest;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -27,13 +33,24 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clusters and backups of release 0.2.0 open whole. In the fixtures, three nodes held the mounts a and b in regions of their own. Each mount has eight
+ * The clusters of every earlier format, and the backups of release 0.2.0, open whole. For each later format, its release has grown the directory of
+ * {@link DataDirectoryRecipe} to three nodes, has run {@code nokv cluster split second}, and was killed.
+ *
+ * <p>In the fixtures of 0.2.0, three nodes held the mounts a and b in regions of their own. Each mount has eight
  * files of 1,000 bytes in /bank, a snapshot of them and a quota. Clients moved bytes from the files of a to those of b in transactions. The backup was
  * taken in a pause; then all nodes were killed during transfers, of which some had only one part.
  */
@@ -69,13 +86,62 @@ class UpgradeTest {
     @Tag(Tier.CLUSTER)
     void aClusterThatCrashedDuringTransactionsOverRegions() throws Exception {
         DataDirectoryRecipe.unpack("nokv-2-cluster", directory);
-        try (TestCluster cluster = new TestCluster(directory)) {
+        try (TestCluster cluster = migrateWithAnInterruption()) {
             for (ClusterNode node : cluster.running()) {
                 assertWhole("jdbc:nokv://" + node.jdbcAddress());
             }
         }
-        assertEquals("nokv 7 node\n", Files.readString(directory.resolve("n1/nokv.format")));
         CapturedRun.of("fsck", "--data", directory.resolve("n1").toString()).expect(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 6, 7})
+    @Tag(Tier.CLUSTER)
+    void aClusterOfEachLaterFormat(int format) throws Exception {
+        DataDirectoryRecipe.unpack("nokv-" + format + "-cluster", directory);
+        try (TestCluster cluster = migrateWithAnInterruption()) {
+            for (ClusterNode node : cluster.running()) {
+                DataDirectoryRecipe.checkNamespace("jdbc:nokv://" + node.jdbcAddress());
+            }
+            String address = cluster.node(1).grpcAddress();
+            assertTrue(CapturedRun.of("upgrade", "--addr", address).expect(0).out().contains("has format 9"));
+            CapturedRun.of("fsck", "--addr", address).expect(0);
+        }
+    }
+
+    private String mark(int node) throws IOException {
+        return Files.readString(directory.resolve("n" + node + "/nokv.format")).strip();
+    }
+
+    /** Stops all nodes when the first has marked its directory and the second cannot, and then starts them again. A waiting node writes nothing when it stops. */
+    private TestCluster migrateWithAnInterruption() throws IOException {
+        String earlier = mark(1);
+        TestCluster cluster = TestCluster.stopped(directory, 3);
+        try {
+            Path obstacle = Files.createDirectories(directory.resolve("n2/nokv.format.tmp/child"));
+            try (Closer waiting = new Closer()) {
+                List<ServerSupervisor> servers = new ArrayList<>();
+                for (int node : cluster.founderIds()) {
+                    servers.add(DirectoryDeployment.start(cluster.data(node), cluster.config(node)));
+                    waiting.register(servers.getLast());
+                }
+                Await.until("the first mark", () -> !mark(1).equals(earlier));
+                assertTrue(servers.stream().allMatch(server -> server.database() == null));
+            }
+            Directories.delete(obstacle.getParent());
+            assertEquals(List.of("nokv 8 node", earlier), List.of(mark(1), mark(2)));
+            try (ExecutorService threads = Executors.newCachedThreadPool()) {
+                CompletableFuture.allOf(cluster.founderIds().stream()
+                        .map(node -> CompletableFuture.runAsync(() -> cluster.start(node), threads))
+                        .toArray(CompletableFuture<?>[]::new)).join();
+            }
+            cluster.startAll().awaitReady();
+            assertEquals(Collections.nCopies(3, "nokv 8 node"), List.of(mark(1), mark(2), mark(3)));
+            return cluster;
+        } catch (IOException | RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
     }
 
     @Test
@@ -92,6 +158,7 @@ class UpgradeTest {
     @Tag(Tier.CLUSTER)
     void aNodeDoesNotStartBesideOneOfAnEarlierRelease() throws Exception {
         DataDirectoryRecipe.unpack("nokv-2-cluster", directory);
+        Map<String, Integer> before = DirectoryDigest.of(directory);
         Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new ClusterNodeGrpc.ClusterNodeImplBase() {
                     @Override
@@ -107,7 +174,7 @@ class UpgradeTest {
             String message = assertThrows(NokvException.class, () -> ClusterNode.start(directory.resolve("n1"), config))
                     .getMessage();
             assertTrue(message.contains("stop all nodes"), message);
-            assertEquals("nokv 2 node\n", Files.readString(directory.resolve("n1/nokv.format")));
+            assertEquals(before, DirectoryDigest.of(directory));
         } finally {
             older.shutdownNow().awaitTermination();
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
@@ -26,6 +27,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +90,18 @@ abstract class ReleasedStores {
         // The lease of the killed server has expired, whatever the date is.
         postgres.execute(address.database(), "UPDATE nokv.store SET until = now()");
         Path config = Files.writeString(directory.resolve("nokv.json"), "{\"store\": {\"url\": \"" + address + "\"}}");
-        checkServer(directory.resolve("data"), ConfigFile.find(config, directory));
+        long format = postgres.count(address.database(), "SELECT format FROM nokv.store");
+        if (format >= StorageFormat.OLDEST) {
+            checkServer(directory.resolve("data"), ConfigFile.find(config, directory));
+            return;
+        }
+        for (String command : List.of("status", "fsck")) {
+            String error = CapturedRun.of(command, "--config", config.toString()).expect(1).err();
+            assertTrue(error.contains("has format " + format + ", and this command does not migrate it"), error);
+        }
+        try (KilledMigration _ = new KilledMigration(address)) {
+            checkServer(directory.resolve("data"), ConfigFile.find(config, directory));
+        }
     }
 
     private void checkServer(Path data, NokvConfig config) throws Exception {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Release 0.7.0 can serve its database again until {@code nokv upgrade} has run, with each kind of store. */
+/** Release 0.8.0 can serve its database again until {@code nokv upgrade} has run, with each kind of store. */
 @Tag(Tier.CLUSTER)
 final class ReversibleUpgradeTest {
     private final Path directory;
@@ -56,7 +56,7 @@ final class ReversibleUpgradeTest {
             unblock(obstacle);
             Files.writeString(obstacle, "nokv");
             servers.restartAll(ClassArchive.nokv());
-            assertFormat(7);
+            assertFormat(8);
             finish();
         }
     }
@@ -72,19 +72,19 @@ final class ReversibleUpgradeTest {
             servers.add(ClassArchive.nokv(), "\"cluster\": {\"address\": \"127.0.0.1:%d\", \"join\": [\"%s\"]}"
                     .formatted(ports.get(3), founders.getFirst()));
             servers.awaitReady();
-            assertMarks("nokv 7 node");
+            assertMarks("nokv 8 node");
 
             // All nodes are killed when some directories have the new mark, and the root has no decision.
             Path obstacle = blockMark(3);
-            assertContains("node 4 has not stored format 8", nokv("upgrade").expect(1).err());
-            assertEquals("nokv 8 node", mark(servers.data(0)));
+            assertContains("node 4 has not stored format 9", nokv("upgrade").expect(1).err());
+            assertEquals("nokv 9 node", servers.mark(0));
             assertContains("pending", nokv("status").expect(0).out());
             servers.kill();
             unblock(obstacle);
             servers.restartAll(ClassArchive.nokv());
-            Await.until("the cluster to complete the upgrade", () -> mark(servers.data(3)).equals("nokv 8 node"));
+            Await.until("the cluster to complete the upgrade", () -> servers.mark(3).equals("nokv 9 node"));
             finish();
-            assertMarks("nokv 8 node");
+            assertMarks("nokv 9 node");
         }
     }
 
@@ -115,16 +115,16 @@ final class ReversibleUpgradeTest {
             }
             servers.restartAll(ClassArchive.nokv());
             finish();
-            // An active server of 0.7.0 joins with this statement, possibly after it has checked the format.
+            // An active server of 0.8.0 joins with this statement, possibly after it has checked the format.
             assertEquals("23514", assertThrows(SQLException.class, () -> postgres.execute(address.database(),
-                    "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0, 7)")).getSQLState());
+                    "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0, 8)")).getSQLState());
         }
     }
 
     private void goBackAndUpgradeAgain() throws Exception {
         servers.awaitReady();
         jobs.run(servers.get(0));
-        assertContains("requires a server of release 0.8.0", nokv("upgrade").expect(1).err());
+        assertContains("the server runs release 0.8.0", nokv("upgrade").expect(0).err());
         for (int server = 0; server < servers.size(); server++) {
             if (server > 0) {
                 assertContains("cannot finalize the upgrade", nokv("upgrade").expect(1).err());
@@ -133,8 +133,8 @@ final class ReversibleUpgradeTest {
             servers.awaitReady();
         }
         jobs.run(servers.get(0));
-        assertFormat(7);
-        ChildProcess.run(previous.command("restore", backUpAndRestore(7).toString(), "--data",
+        assertFormat(8);
+        ChildProcess.run(previous.command("restore", backUpAndRestore(8).toString(), "--data",
                 directory.resolve("restored-by-previous").toString()));
 
         servers.restartAll(previous);
@@ -146,24 +146,24 @@ final class ReversibleUpgradeTest {
     }
 
     private void finish() throws Exception {
-        assertContains("has format 8", nokv("upgrade").expect(0).out());
+        assertContains("has format 9", nokv("upgrade").expect(0).out());
         assertContains("nothing to finalize", nokv("upgrade").expect(0).out());
-        assertFormat(8);
+        assertFormat(9);
         jobs.run(servers.get(0));
-        backUpAndRestore(8);
+        backUpAndRestore(9);
         servers.kill();
         ChildProcess rejected = servers.replace(0, previous);
         assertNotEquals(0, rejected.await());
-        assertTrue(rejected.errors().matches("(?s).*(does not support: nokv 8|has format 8).*"), rejected::errors);
+        assertTrue(rejected.errors().matches("(?s).*(does not support: nokv 9|has format 9).*"), rejected::errors);
     }
 
     private void assertFormat(int format) {
         for (int server = 0; server < servers.size(); server++) {
             String status = ThreeJobs.nokv(servers.get(server), "status").expect(0).out();
             assertContains("format:        " + format, status);
-            assertEquals(format == 7, status.contains("pending; nokv upgrade"), status);
+            assertEquals(format == 8, status.contains("pending; nokv upgrade"), status);
         }
-        String finding = (format == 7 ? "warning " : "ok      ") + " format: the database has format " + format;
+        String finding = (format == 8 ? "warning " : "ok      ") + " format: the database has format " + format;
         assertContains(finding, CapturedRun.of("doctor", "--config", servers.config(0).toString()).out());
         assertContains(finding, CapturedRun.of("doctor", "--data", directory.resolve("none").toString(), "--http",
                 servers.get(0).address("http")).out());
@@ -175,12 +175,12 @@ final class ReversibleUpgradeTest {
         Path restored = directory.resolve("restored-" + format);
         nokv("backup", backup.toString()).expect(0);
         CapturedRun.of("restore", backup.toString(), "--data", restored.toString()).expect(0);
-        assertEquals("nokv " + format, mark(restored));
-        if (mark(servers.data(0)).endsWith("node")) {
+        assertEquals("nokv " + format, UpgradedServers.markOf(restored));
+        if (servers.mark(0).endsWith("node")) {
             Path node = directory.resolve("restored-node-" + format);
             CapturedRun.of("restore", backup.toString(), "--as-node", "--config", servers.config(0).toString(),
                     "--data", node.toString()).expect(0);
-            assertEquals("nokv " + format + " node", mark(node));
+            assertEquals("nokv " + format + " node", UpgradedServers.markOf(node));
         }
         return backup;
     }
@@ -197,13 +197,8 @@ final class ReversibleUpgradeTest {
 
     private void assertMarks(String expected) throws IOException {
         for (int server = 0; server < servers.size(); server++) {
-            assertEquals(expected, mark(servers.data(server)));
+            assertEquals(expected, servers.mark(server));
         }
-    }
-
-    private static String mark(Path data) throws IOException {
-        Path file = data.resolve("nokv.format");
-        return Files.exists(file) ? Files.readString(file).strip() : "";
     }
 
     private CapturedRun nokv(String... arguments) {

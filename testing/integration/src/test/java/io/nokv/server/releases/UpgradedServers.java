@@ -6,11 +6,12 @@ import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.ServerConfigs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The server processes of one database. Each can run the previous release or the current one. */
+/** The server processes of one database. Each can run an earlier release or the current one. */
 final class UpgradedServers implements AutoCloseable {
     private final Path directory;
     private final List<ChildProcess> processes = new ArrayList<>();
@@ -20,9 +21,13 @@ final class UpgradedServers implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Returns the command of the last release with format 7. */
+    /** Returns the command of the previous release. */
     static Jvm previous() throws IOException, InterruptedException {
-        return OtherVersion.in(Release.of("0.7.0").tree().toString()).nokv();
+        return commandOf(Release.previous());
+    }
+
+    static Jvm commandOf(Release release) throws IOException, InterruptedException {
+        return OtherVersion.in(release.tree().toString()).nokv();
     }
 
     /** Starts another server with further members of its configuration. Does not wait until it is ready. */
@@ -81,6 +86,17 @@ final class UpgradedServers implements AutoCloseable {
 
     Path data(int server) {
         return directory.resolve("data-" + server);
+    }
+
+    /** Returns the text of a server's {@code nokv.format}. */
+    String mark(int server) throws IOException {
+        return markOf(data(server));
+    }
+
+    /** Returns the text of a directory's {@code nokv.format}, or an empty string if it has none. */
+    static String markOf(Path data) throws IOException {
+        Path file = data.resolve("nokv.format");
+        return Files.exists(file) ? Files.readString(file).strip() : "";
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.nokv.server.process;
+package io.nokv.server.releases;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,11 +20,6 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.gateway.s3.S3Server;
 import io.nokv.gateway.s3.S3ServerOptions;
-import io.nokv.load.tree.LoadCounters;
-import io.nokv.load.tree.LoadOptions;
-import io.nokv.load.tree.TargetDirectory;
-import io.nokv.load.tree.TreeEdits;
-import io.nokv.server.releases.Release;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,17 +27,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The gateway and the follower of this release keep working, and keep the protection of entries, while nodes of release 0.5.0 remain. */
-@Tag(Tier.CLUSTER)
-class MixedClusterGatewayTest {
+/** The S3 gateway and the content library of this release keep working, and keep the protection of entries, with a server of release 0.5.0. */
+@Tag(Tier.SYSTEM)
+class GatewayOnEarlierServerTest {
     private static final String MOUNT = "objects";
     private static final XattrName ACCESS = XattrName.of("system.posix_acl_access");
     /** user::rw-, user:7:r--, group::---, mask::r--, other::--- */
@@ -53,24 +46,13 @@ class MixedClusterGatewayTest {
     Path directory;
 
     @Test
-    void uploadsAndDeletionsWorkThroughBothReleases() throws Exception {
-        try (StormCluster cluster = new StormCluster(directory,
-                OtherVersion.in(Release.of("0.5.0").tree().toString()))) {
-            cluster.upgrade(0);
-            cluster.leadAllFrom(1);
-            try (NamespaceClient upgraded = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().get(0));
-                    NamespaceClient earlier = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().get(1))) {
-                earlier.registerMount(MOUNT);
-                useGateway(upgraded, "/upgraded");
-                useGateway(earlier, "/earlier");
-                replaceWithUid(earlier, 1002, "640 1000:1002");
-                replaceWithUid(earlier, 1000, "600 1000:1000");
-                TreeEdits follower = new TreeEdits(earlier,
-                        TargetDirectory.existing(earlier, MOUNT, new byte[]{'/'}, false),
-                        LoadOptions.DEFAULTS, (_, _) -> {}, new LoadCounters());
-                assertEquals(List.of(),
-                        follower.removeImplied(Map.of("earlier/team", entry(earlier, "/earlier/team"))));
-            }
+    void uploadsAndDeletionsWork() throws Exception {
+        try (ReleasedServer server = new ReleasedServer(Release.of("0.5.0"), directory);
+                NamespaceClient earlier = NamespaceClient.connect(ThreeJobs.optionsFor(server.endpoints().grpc()))) {
+            earlier.registerMount(MOUNT);
+            useGateway(earlier, "/earlier");
+            replaceWithUid(earlier, 1002, "640 1000:1002");
+            replaceWithUid(earlier, 1000, "600 1000:1000");
         }
     }
 
