@@ -40,7 +40,8 @@ final class UpgradeCommand implements Callable<Integer> {
                     : "nothing to finalize: the database has format " + before.active());
             if (before.newest() < StorageFormat.NEWEST) {
                 terminal.err().println("note: the server runs release " + StorageFormat.releaseOf(before.newest())
-                        + "; format " + StorageFormat.NEWEST + " needs this command again after every server is upgraded");
+                        + "; format " + StorageFormat.NEWEST
+                        + " needs this command again after every server is upgraded");
             }
         }
         return ExitCode.OK;

@@ -224,8 +224,9 @@ public final class Membership implements StoreAddresses, AutoCloseable {
         for (int round = 0; !closed; round++) {
             Map<Long, NodeStatus> answers = peers.statusOfAll(others, Peers.STATUS_MILLIS, ports.scheduler());
             // A machine that has replaced an initial member has another id, and speaks for its cluster all the same.
-            answers.entrySet().removeIf(answer -> Releases.isOutdated(answer.getValue()) || answer.getValue().isMigrating()
-                    || (answer.getValue().id() != answer.getKey() && answer.getValue().clusterId().isEmpty()));
+            answers.entrySet()
+                    .removeIf(answer -> Releases.isOutdated(answer.getValue()) || answer.getValue().isMigrating()
+                            || (answer.getValue().id() != answer.getKey() && answer.getValue().clusterId().isEmpty()));
             foundersRespond = answers.size() == others.size();
             if (foundersRespond
                     && answers.entrySet().stream().allMatch(answer -> answer.getValue().id() == answer.getKey())

@@ -131,8 +131,10 @@ public final class NodeStart {
                 switch (peers.join(seed, identity, cluster.node(), cluster.isSpare())) {
                     case JoinResult.Admitted answer -> {
                         if (answer.format() < StorageFormat.OLDEST) {
-                            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "cannot join the cluster at " + seed
-                                    + ", whose format is before " + StorageFormat.OLDEST + "; upgrade that cluster first");
+                            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                                    "cannot join the cluster at " + seed
+                                            + ", whose format is before " + StorageFormat.OLDEST
+                                            + "; upgrade that cluster first");
                         }
                         // The directory has no rows yet, so this may lower the mark of an earlier attempt.
                         new FormatMark(answer.format(), true).write(ports.vfs());

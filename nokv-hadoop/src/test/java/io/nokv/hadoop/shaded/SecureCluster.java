@@ -126,7 +126,8 @@ final class SecureCluster implements AutoCloseable {
         Path own = Files.createDirectories(file("operator"));
         Files.copy(cluster.config(leader), own.resolve("nokv.json"));
         ChildProcess
-                .run(ClassArchive.nokv().command(List.of("cluster", "split", place, "--addr", cluster.addresses().get(leader)))
+                .run(ClassArchive.nokv()
+                        .command(List.of("cluster", "split", place, "--addr", cluster.addresses().get(leader)))
                         .directory(own.toFile()));
     }
 

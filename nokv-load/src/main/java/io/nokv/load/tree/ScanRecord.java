@@ -86,7 +86,8 @@ public final class ScanRecord {
     public static void requireSupport(Namespace namespace) {
         if (!namespace.capabilities().contains(Capability.RECORDED_SCANS)) {
             throw new NamespaceException(Reason.UNSUPPORTED,
-                    Capability.RECORDED_SCANS.requirement() + "; upgrade the server, or use the command of its release");
+                    Capability.RECORDED_SCANS.requirement()
+                            + "; upgrade the server, or use the command of its release");
         }
         int active = namespace.storageFormat().active();
         if (active < FIRST_FORMAT) {

@@ -93,7 +93,8 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
                     before.replace();
                 }
                 call.sendHeaders(new Metadata());
-                call.sendMessage(Welcome.newBuilder().setStore(net.store()).setNodeProtocol(net.nodeProtocol()).build());
+                call.sendMessage(
+                        Welcome.newBuilder().setStore(net.store()).setNodeProtocol(net.nodeProtocol()).build());
                 call.request(FRAMES_AHEAD);
             }
         }

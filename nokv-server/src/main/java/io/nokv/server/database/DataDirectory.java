@@ -282,7 +282,8 @@ public final class DataDirectory {
             return vfs.lock(ENGINE + "/LOCK");
         } catch (NokvException e) {
             throw e.code() == FailureCode.LOCKED
-                    ? new NokvException(FailureCode.LOCKED, "the database in " + shown + " is open in another process", e)
+                    ? new NokvException(FailureCode.LOCKED, "the database in " + shown + " is open in another process",
+                            e)
                     : e;
         }
     }

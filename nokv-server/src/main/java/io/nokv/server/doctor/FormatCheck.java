@@ -40,7 +40,8 @@ final class FormatCheck {
     static List<Finding> check(Path directory, NokvConfig config) {
         try {
             if (config.store().isElsewhere()) {
-                return List.of(finding(new FormatStatus(PostgresDatabases.formatOf(PostgresStore.of(config.store())), StorageFormat.NEWEST)));
+                return List.of(finding(new FormatStatus(PostgresDatabases.formatOf(PostgresStore.of(config.store())),
+                        StorageFormat.NEWEST)));
             }
             return DataDirectory.holdsDatabase(directory) && DataDirectory.unknownLayout(directory) == null
                     ? List.of(finding(new FormatStatus(DataDirectory.formatOf(directory), StorageFormat.NEWEST)))

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The command {@code nokv cluster upgrade}. */
-@Command(name = "upgrade", description = {"Checks whether a cluster can be upgraded node by node, or continues a migration without lost nodes.",
+@Command(name = "upgrade", description = {
+        "Checks whether a cluster can be upgraded node by node, or continues a migration without lost nodes.",
         "A cluster with a format before that of the previous release must be stopped for its upgrade. Its nodes then wait for all other members."}, footer = {
                 "", "Example: nokv cluster upgrade --check --addr 10.0.0.1:7300"})
 final class ClusterUpgradeCommand extends MemberCommands.OnMembers {

@@ -66,8 +66,10 @@ class FullStoreTest {
 
     private void fillThroughS3(LocalServer server) throws Exception {
         String metrics = "127.0.0.1:" + HeldPorts.reserve();
-        ChildProcess gateway = new ChildProcess(ClassArchive.nokv().command("s3", "--anonymous", "--port", "0", "--addr",
-                server.grpcAddress(), "--metrics", metrics), scratch.resolve("log"));
+        ChildProcess gateway = new ChildProcess(
+                ClassArchive.nokv().command("s3", "--anonymous", "--port", "0", "--addr",
+                        server.grpcAddress(), "--metrics", metrics),
+                scratch.resolve("log"));
         try (HttpClient http = HttpClient.newHttpClient()) {
             String bucket = gateway.awaitLine("").replaceFirst(".* at ", "") + "/bucket";
             send(http, "PUT", bucket, new byte[0]);

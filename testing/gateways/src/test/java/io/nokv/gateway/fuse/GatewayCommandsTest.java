@@ -121,14 +121,16 @@ class GatewayCommandsTest {
             Path mounted = Files.createDirectory(scratch.resolve("mounted"));
             Path readOnly = Files.createDirectory(scratch.resolve("read-only"));
             try {
-                String line = start(minio.environment(), server.arguments("gateway"), ClassArchive.nokv(), "s3", "--addr",
+                String line = start(minio.environment(), server.arguments("gateway"), ClassArchive.nokv(), "s3",
+                        "--addr",
                         addresses,
                         "--port", "0", "--key-file", server.keyFile().toString(), "--tls-cert",
                         SecuredServer.TLS.resolve("server.crt").toString(), "--tls-key",
                         SecuredServer.TLS.resolve("server.key").toString());
                 S3Client s3 = SecuredServer.s3(line.substring(line.indexOf("https://")), server.createKey("ada"));
                 assertEquals("mounted on " + readOnly + " (read-only)", start(minio.environment(),
-                        server.arguments("reader"), ClassArchive.nokv(), "fuse", readOnly.toString(), "--addr", addresses,
+                        server.arguments("reader"), ClassArchive.nokv(), "fuse", readOnly.toString(), "--addr",
+                        addresses,
                         "--path",
                         "/data"));
                 assertEquals("mounted on " + mounted,
@@ -163,7 +165,8 @@ class GatewayCommandsTest {
                                 ClassArchive.nokv(), "fuse", mounted.toString(), "--addr", addresses, "--path", "/data",
                                 "--snapshot", "v1"));
                 assertEquals("through FUSE", Files.readString(mounted.resolve("file")));
-                line = start(minio.environment(), server.arguments("reader"), ClassArchive.nokv(), "s3", "--addr", addresses,
+                line = start(minio.environment(), server.arguments("reader"), ClassArchive.nokv(), "s3", "--addr",
+                        addresses,
                         "--port", "0", "--anonymous", "--snapshot", "data-v1=/data@v1");
                 try (S3Client snapshot = SecuredServer.s3(line.substring(line.indexOf("http://")),
                         new SecuredServer.Key("any", "any"))) {

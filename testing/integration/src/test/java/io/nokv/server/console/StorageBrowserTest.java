@@ -78,7 +78,8 @@ class StorageBrowserTest {
         browser = BROWSER.get();
         server = LocalServer.start(directory.resolve("data"));
         String tree = Files.createDirectory(directory.resolve("tree")).toString();
-        ProcessBuilder command = ClassArchive.nokv().command("import", tree, "--path", "/nfs", "--addr", server.grpcAddress());
+        ProcessBuilder command = ClassArchive.nokv().command("import", tree, "--path", "/nfs", "--addr",
+                server.grpcAddress());
         List<String> words = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", IMPORT, tree));
         words.addAll(command.command());
         ChildProcess.run(command.command(words));

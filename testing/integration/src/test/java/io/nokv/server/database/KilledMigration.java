@@ -13,13 +13,14 @@ final class KilledMigration implements AutoCloseable {
 
     KilledMigration(PostgresAddress address) throws SQLException {
         this.address = address;
-        InstalledPostgres.shared().execute(address.database(), """
-                CREATE SEQUENCE public.attempts;
-                CREATE FUNCTION public.kill_first() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-                  IF nextval('public.attempts') = 1 THEN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); END IF;
-                  RETURN NEW;
-                END $$;
-                CREATE TRIGGER kill_first AFTER UPDATE OF format ON nokv.store FOR EACH ROW EXECUTE FUNCTION public.kill_first()""");
+        InstalledPostgres.shared().execute(address.database(),
+                """
+                        CREATE SEQUENCE public.attempts;
+                        CREATE FUNCTION public.kill_first() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                          IF nextval('public.attempts') = 1 THEN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); END IF;
+                          RETURN NEW;
+                        END $$;
+                        CREATE TRIGGER kill_first AFTER UPDATE OF format ON nokv.store FOR EACH ROW EXECUTE FUNCTION public.kill_first()""");
     }
 
     private long count(String query) throws SQLException {

@@ -288,7 +288,8 @@ class ScanInvariantsTest {
         importTree("a");
         shell("rm a/z a/team/f a/lost+found/x");
         // Without these capabilities, root is subject to the modes of other users' directories.
-        ProcessBuilder unprivileged = ClassArchive.nokv().command("import", directory.resolve("a").toString(), "--delete",
+        ProcessBuilder unprivileged = ClassArchive.nokv().command("import", directory.resolve("a").toString(),
+                "--delete",
                 "--addr", server.grpcAddress());
         unprivileged.command(Stream.concat(Stream.of("setpriv", "--bounding-set", "-dac_override,-dac_read_search"),
                 unprivileged.command().stream()).toList());

@@ -26,7 +26,8 @@ final class RestoreIntoReleaseTest {
             String[] restore = {"restore", backups, "--mount", "default", "--to-mount", "old", "--addr", address};
             String error = CapturedRun.of(restore).expect(1).err();
             assertTrue(error.contains("requires a server of release 0.6.0"), error);
-            assertFalse(CapturedRun.of("mount", "list", "--json", "--addr", address).expect(0).out().contains("\"old\""));
+            assertFalse(
+                    CapturedRun.of("mount", "list", "--json", "--addr", address).expect(0).out().contains("\"old\""));
 
             CapturedRun.of("sql", url + "default", "-e", "DROP TABLE t").expect(0);
             CapturedRun.of("backup", backups, "--addr", address).expect(0);

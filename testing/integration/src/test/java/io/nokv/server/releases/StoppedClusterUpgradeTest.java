@@ -215,8 +215,9 @@ final class StoppedClusterUpgradeTest {
 
     /** Registers a mount, and repeats that through elections. */
     private void create(int server, String mount) {
-        Await.until("the mount " + mount, () -> ThreeJobs.nokv(servers.get(server), "mount", "register", mount).code() == 0
-                || ThreeJobs.nokv(servers.get(server), "mount", "list").out().contains(mount));
+        Await.until("the mount " + mount,
+                () -> ThreeJobs.nokv(servers.get(server), "mount", "register", mount).code() == 0
+                        || ThreeJobs.nokv(servers.get(server), "mount", "list").out().contains(mount));
     }
 
     /** Returns the mounts in the directory of a stopped node. */
