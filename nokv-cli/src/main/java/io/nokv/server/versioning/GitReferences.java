@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,7 +38,10 @@ public final class GitReferences {
     /** The versions in the valid pointers of each dataset. */
     public final Map<Place, Set<Long>> datasets = new TreeMap<>(
             Comparator.comparing(Place::mount).thenComparing(Place::dataset));
-    private final Set<String> blobs = new TreeSet<>();
+    /** The paths of the pointers that name no version, in any commit or work tree. */
+    public final Set<String> unreadable = new TreeSet<>();
+    /** The paths of the pointers by the ids of their blobs. */
+    private final Map<String, Set<String>> blobs = new TreeMap<>();
 
     /** Reads the repository around a directory. It fails for a shallow or single-branch clone, which lacks commits. */
     public GitReferences(Environment environment) throws IOException {
@@ -67,9 +71,19 @@ public final class GitReferences {
                 git.run(commits, withPaths("diff-tree", "--stdin", "-r", "-m", "--root", "--raw", "-z",
                         "--no-abbrev", "--no-renames", "--no-commit-id")),
                 UTF_8);
-        Stream.of(changes.split("\0", -1)).map(CHANGE::matcher).filter(Matcher::matches)
-                .forEach(change -> blobs.add(change.group(1)));
+        // Each change is followed by its path.
+        String[] fields = changes.split("\0", -1);
+        for (int at = 0; at + 1 < fields.length; at += 2) {
+            Matcher change = CHANGE.matcher(fields[at]);
+            if (change.matches()) {
+                addBlob(change.group(1), fields[at + 1]);
+            }
+        }
         readBlobs(git);
+    }
+
+    private void addBlob(String id, String path) {
+        blobs.computeIfAbsent(id, _ -> new TreeSet<>()).add(path);
     }
 
     /** Fails if a remote is set up to fetch only some branches. A formerly shallow clone keeps that setting. */
@@ -95,14 +109,15 @@ public final class GitReferences {
     private String readWorkTree(GitCommand git) throws IOException {
         for (String entry : git.records(withPaths("ls-files", "--stage", "-z").toArray(String[]::new))) {
             if (entry.startsWith("100")) {
-                blobs.add(entry.split(" ", 3)[1]);
+                addBlob(entry.split(" ", 3)[1], entry.substring(entry.indexOf('\t') + 1));
             }
         }
         // Without an option for the ignore rules, this includes the ignored files.
         for (String name : git.records(withPaths("ls-files", "--cached", "--others", "-z").toArray(String[]::new))) {
             Path file = git.directory().resolve(name);
-            if (Files.isRegularFile(file) && Files.size(file) <= FolderTarget.MAX_BYTES) {
-                add(new String(Files.readAllBytes(file), UTF_8));
+            if (Files.isRegularFile(file) && (Files.size(file) > FolderTarget.MAX_BYTES
+                    || !add(new String(Files.readAllBytes(file), UTF_8)))) {
+                unreadable.add(name);
             }
         }
         List<String> arguments = new ArrayList<>(List.of("rev-list", "--no-walk", "--ignore-missing"));
@@ -119,7 +134,7 @@ public final class GitReferences {
 
     private void readBlobs(GitCommand git) throws IOException {
         StringBuilder small = new StringBuilder();
-        for (String line : new String(git.run(String.join("\n", blobs), List.of("cat-file", "--batch-check")), UTF_8)
+        for (String line : new String(git.run(String.join("\n", blobs.keySet()), List.of("cat-file", "--batch-check")), UTF_8)
                 .lines()
                 .toList()) {
             String[] fields = line.split(" ", -1);
@@ -127,6 +142,8 @@ public final class GitReferences {
                 throw new IOException("Git cannot read a pointer: " + line + "; fetch the repository again");
             } else if (Long.parseLong(fields[2]) <= FolderTarget.MAX_BYTES) {
                 small.append(fields[0]).append('\n');
+            } else {
+                unreadable.addAll(Objects.requireNonNull(blobs.get(fields[0])));
             }
         }
         byte[] output = git.run(small.toString(), List.of("cat-file", "--batch"));
@@ -135,13 +152,17 @@ public final class GitReferences {
             while (output[at] != '\n') {
                 at++;
             }
-            int size = Integer.parseInt(new String(output, start, at - start, UTF_8).split(" ", -1)[2]);
-            add(new String(output, at + 1, size, UTF_8));
+            String[] header = new String(output, start, at - start, UTF_8).split(" ", -1);
+            int size = Integer.parseInt(header[2]);
+            if (!add(new String(output, at + 1, size, UTF_8))) {
+                unreadable.addAll(Objects.requireNonNull(blobs.get(header[0])));
+            }
             at += size + 2;
         }
     }
 
-    private void add(String text) {
+    /** Adds the versions of a pointer, and returns whether it names any. */
+    private boolean add(String text) {
         List<Long> named = VERSION.matcher(text).results().map(line -> Long.parseUnsignedLong(line.group(1))).toList();
         versions.addAll(named);
         try {
@@ -152,5 +173,6 @@ public final class GitReferences {
         } catch (IllegalArgumentException _) {
             // A damaged pointer keeps its versions, but adds no dataset.
         }
+        return !named.isEmpty();
     }
 }

@@ -17,6 +17,8 @@ import java.util.Map;
 final class IgnoreRules {
     static final String FILE = ".nokvignore";
     static final String GIT = ".git";
+    /** A lone CR ends a line too, except in the two patterns for the icon file of macOS, whose name ends with one. */
+    private static final String LINE_END = "\r?\n|\r(?!\r\n|])";
     private record Rule(Glob pattern, boolean isNegated, boolean needsDirectory) {}
 
     private final Map<String, List<Rule>> byDirectory = new HashMap<>();
@@ -65,7 +67,7 @@ final class IgnoreRules {
     }
 
     private void addLines(String directory, String text) {
-        for (String raw : text.replaceFirst("^\uFEFF", "").split("\r?\n", -1)) {
+        for (String raw : text.replaceFirst("^\uFEFF", "").split(LINE_END, -1)) {
             String line = withoutTrailingSpaces(asBytes(raw));
             if (!line.isEmpty() && !line.startsWith("#")) {
                 byDirectory.computeIfAbsent(directory, _ -> new ArrayList<>()).addAll(parse(line));

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One pull. It merges a version of the dataset into the folder, by the rules of {@link MergePlan}. */
@@ -118,15 +120,30 @@ public final class Pull {
                         .map(Item::size).toList()
                 : write(stored, differences.navigableKeySet(), files, localByDigest);
         kept.removeAll(differences.keySet());
-        if (!kept.isEmpty() && conflicts.isEmpty()) {
-            transfers.listener.notice("keeping local changes of " + Report.sample(kept)
-                    + "; nokv status lists them, and nokv pull --force discards them");
+        if (conflicts.isEmpty()) {
+            reportKept(kept);
         }
         Report report = new Report(version, differences, conflicts, downloads.size(),
                 downloads.stream().mapToLong(Long::longValue).sum(), differing - differences.size());
         boolean hasNewRules = !options.dryRun && conflicts.isEmpty()
                 && differences.keySet().stream().anyMatch(path -> RelativePaths.hasName(path, IgnoreRules.FILE));
         return hasNewRules ? pullUncovered(stored, report) : report;
+    }
+
+    /** Lists the local changes that the pull has kept, with the commands that undo them. */
+    private void reportKept(Set<String> kept) {
+        Map<Boolean, List<String>> byPresence = kept.stream()
+                .collect(Collectors.partitioningBy(folder.items::containsKey));
+        List<String> changed = Objects.requireNonNull(byPresence.get(true));
+        List<String> deleted = Objects.requireNonNull(byPresence.get(false));
+        if (!changed.isEmpty()) {
+            transfers.listener.notice("keeping local changes of " + Report.sample(changed)
+                    + "; nokv status lists them, and nokv pull --force discards them");
+        }
+        if (!deleted.isEmpty()) {
+            transfers.listener.notice("keeping local deletions of " + Report.sample(deleted)
+                    + "; nokv status lists them, and nokv pull --only PATH restores a file or a directory");
+        }
     }
 
     /** Pulls the stored paths that only the replaced rules have ignored, and returns the report of the whole pull. */
@@ -236,21 +253,12 @@ public final class Pull {
         }
     }
 
-    /** Returns the former paths of the files that the user has moved, with their directories. Restoring them would turn a move into a copy. */
-    private static Set<String> movedAway(NavigableMap<String, Item> recorded, NavigableMap<String, Item> local) {
-        Map<String, Item> gone = new TreeMap<>();
-        Map<String, Item> arrived = new TreeMap<>();
-        RelativePaths.join(recorded, local, (path, was, is) -> {
-            if (is == null && was != null && was.isFile()) {
-                gone.put(path, was);
-            } else if (was == null && is != null && is.isFile()) {
-                arrived.put(path, is);
-            }
-        });
-        Set<String> paths = new HashSet<>();
-        new Moves(gone, arrived).byEvidence().found.keySet()
-                .forEach(path -> paths.addAll(RelativePaths.withAncestors(path)));
-        return paths;
+    /**
+     * Returns whether a missing file is fetched again. Otherwise its deletion is a local change. The base of a replaced
+     * folder has already lost its missing entries.
+     */
+    private boolean restoresMissingFiles() {
+        return !options.only.isEmpty() || (state.isTracked() && folder.items.isEmpty());
     }
 
     /** Finds the conflicts, and removes the paths that keep their local state from {@code differing}. */
@@ -258,11 +266,9 @@ public final class Pull {
         NavigableMap<String, Item> known = recorded;
         NavigableMap<String, Item> local = selected(folder.items);
         NavigableMap<String, Item> version = selected(stored.items);
-        if (!options.only.isEmpty() || state.isTracked()) {
-            // The user wants the missing files back.
+        if (restoresMissingFiles()) {
             known = new TreeMap<>(recorded);
-            Set<String> moved = options.only.isEmpty() ? movedAway(recorded, local) : Set.of();
-            known.keySet().removeIf(path -> !local.containsKey(path) && !moved.contains(path));
+            known.keySet().retainAll(local.keySet());
         }
         if (RelativePaths.differing(known, local).isEmpty()) {
             return;

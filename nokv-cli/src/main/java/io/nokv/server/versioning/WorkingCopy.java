@@ -172,7 +172,7 @@ public final class WorkingCopy implements AutoCloseable {
                 transfers);
     }
 
-    /** Moves the folder to a version. It keeps the user's changes, except that it restores missing files. */
+    /** Moves the folder to a version. It keeps the user's changes, including deletions, unless the folder has no entries. */
     public Report pull(SnapshotInfo version, Pull.Options options) throws IOException {
         if (isFile) {
             requireFile(version);

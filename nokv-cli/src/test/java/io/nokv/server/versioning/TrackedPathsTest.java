@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,52 @@ class TrackedPathsTest {
         checkOut("HEAD~1");
         assertEquals(large("one"), Files.readString(repo.file("models/best [1].pt")));
         assertContains("cat/2", repo.cd("data/cat").ok("snapshot diff /datasets/data v1").out());
+    }
+
+    @Test
+    void aPullKeepsDeletionsUntilTheUserUndoesThem() throws IOException {
+        write(data, "bad.png", "bad");
+        write(data, "part-a", "rows");
+        commit("v1", "good.png", "good");
+        commit("v2", "more.png", "more");
+        checkOut("v1");
+        Files.delete(data.resolve("bad.png"));
+        Files.delete(data.resolve("part-a"));
+        write(data, "part-b", "rewritten rows");
+        git("checkout -q main");
+        repo.fails(2, "run nokv pull", "push");
+
+        assertContains("keeping local deletions of bad.png, part-a; nokv status lists them, and nokv pull --only",
+                repo.ok("pull").err());
+        Map<String, String> curated = Map.of("good.png", "good", "more.png", "more", "part-b", "rewritten rows");
+        assertEquals(curated, read(data));
+        repo.ok("push --label v3");
+        git("commit -q -a -m v3");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        assertEquals(curated, read(clone.file("data")));
+
+        Files.delete(data.resolve("good.png"));
+        repo.ok("pull --only good.png");
+        assertEquals(curated, read(data));
+        for (String file : curated.keySet()) {
+            Files.delete(data.resolve(file));
+        }
+        repo.ok("pull");
+        assertEquals(curated, read(data));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\r", "\r\n", "\n"})
+    void ignoreRulesHaveAnyLineEnd(String end) throws IOException {
+        write(data, ".nokvignore", String.join(end, "# secrets", "", "*.env", "Icon[\r]", "") + "Thumbs\r\r\n");
+        for (String ignored : List.of("secret.env", "Icon\r", "Thumbs\r")) {
+            write(data, ignored, "private");
+        }
+        commit("v1", "a", "one");
+        UserShell clone = team.cloneOf(repo, "ben");
+        clone.ok("pull");
+        assertEquals(Set.of(".nokvignore", "a"), Set.of(clone.file("data").toFile().list()));
     }
 
     @Test

@@ -228,14 +228,14 @@ class VersionHistoryTest {
     }
 
     @Test
-    void aPullKeepsAMoveAndRestoresADeletedFile() throws IOException {
+    void aPullKeepsAMoveAndADeletion() throws IOException {
         write(data, "train/y", "two");
         write(data, "z", "three");
         commit("v1", "train/x", "one");
         Files.move(data.resolve("train/x"), Files.createDirectory(data.resolve("test")).resolve("x"));
         Files.delete(data.resolve("z"));
         repo.ok("pull");
-        assertEquals(Map.of("test/x", "one", "train/y", "two", "z", "three"), read(data));
+        assertEquals(Map.of("test/x", "one", "train/y", "two"), read(data));
     }
 
     @Test
@@ -308,6 +308,22 @@ class VersionHistoryTest {
         clone.fails(1, "only some branches of origin", "prune --retire side");
         Git.run(clone.directory(), "remote set-branches origin *; fetch -q origin");
         clone.fails(1, "side is needed", "prune --retire side");
+    }
+
+    @Test
+    void pruneStopsAtAPointerThatAFilterHasStored() throws IOException {
+        commit("v1", "a", "one");
+        write(data, "b", "two");
+        repo.ok("push --label filtered");
+        String pointer = Files.readString(repo.file("data.nokv"));
+        write(repo.directory(), "data.nokv", "version https://git-lfs.github.com/spec/v1\noid sha256:" + "0".repeat(64)
+                + "\nsize " + pointer.length() + "\n");
+        git("commit -q -a -m filtered");
+        write(repo.directory(), "data.nokv", pointer);
+        commit("v3", "c", "three");
+
+        repo.fails(1, "cannot read the pointer data.nokv", "prune --retire filtered");
+        assertContains("filtered", repo.ok("prune --skip data.nokv").out());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.GitReferences;
+import io.nokv.server.versioning.Report;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -44,6 +45,9 @@ public final class PruneCommand implements Callable<Integer> {
 
     @Option(names = "--retire", paramLabel = "[DATASET@]LABEL", description = "Retires this listed label without a prompt. It can be repeated.")
     private List<String> confirmed = new ArrayList<>();
+
+    @Option(names = "--skip", paramLabel = "PATH", description = "Continues although the pointer at this path of the repository is unreadable in some commit. It can be repeated.")
+    private List<String> skipped = new ArrayList<>();
 
     @Option(names = "--json", description = "Prints JSON instead of a table, and shows no prompt.")
     private boolean json;
@@ -90,6 +94,12 @@ public final class PruneCommand implements Callable<Integer> {
 
     private List<Unneeded> find(TrackedSession session) throws IOException {
         GitReferences references = new GitReferences(terminal.environment());
+        List<String> unreadable = references.unreadable.stream().filter(path -> !skipped.contains(path)).toList();
+        if (!unreadable.isEmpty()) {
+            throw new IOException("cannot read the pointer " + Report.sample(unreadable)
+                    + " in a commit or a work tree, so any label may be needed; a filter such as Git LFS may have stored it;"
+                    + " if no commit needs its versions, pass --skip PATH");
+        }
         Set<String> mounts = session.namespace().mounts().stream().map(Mount::name).collect(Collectors.toSet());
         List<Unneeded> found = new ArrayList<>();
         for (Map.Entry<GitReferences.Place, Set<Long>> named : references.datasets.entrySet()) {

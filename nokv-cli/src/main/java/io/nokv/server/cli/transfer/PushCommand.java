@@ -100,7 +100,7 @@ public final class PushCommand extends FolderCommand {
                 new Push.Options(TrackedSession.label(label, message), force, verify, dryRun), label != null, fact -> {
                     if (!replace && !dryRun) {
                         progress.confirm(fact, "Publish it as it is?",
-                                "run nokv pull, which keeps your changes and restores missing files, or publish it as it is with --replace");
+                                "run nokv pull, which keeps your changes and restores a missing or empty folder, or publish it as it is with --replace");
                     } else if (!replace) {
                         progress.warn(WarningCode.STALE_FOLDER, fact + ", so the push needs --replace");
                     }
