@@ -71,9 +71,8 @@ public final class ClusterMigration {
 
     /** Returns whether a directory belongs to a member of a cluster, and its migration has not ended. */
     public static boolean isPending(Vfs directory) {
-        if (!directory.exists(FormatMark.FILE)
-                || !(FormatMark.parse(FormatMark.readText(directory)) instanceof FormatMark mark) || !mark.isNode()
-                || (mark.format() >= StorageFormat.OLDEST && !directory.exists(FILE))) {
+        FormatMark mark = directory.exists(FormatMark.FILE) ? FormatMark.parse(FormatMark.readText(directory)) : null;
+        if (mark == null || !mark.isNode() || (mark.format() >= StorageFormat.OLDEST && !directory.exists(FILE))) {
             return false;
         }
         NodeIdentity identity = NodeIdentity.read(directory);
@@ -191,7 +190,8 @@ public final class ClusterMigration {
 
     private void requireCurrent(SortedMap<Long, NodeStatus> nodes) {
         others.forEach((id, address) -> {
-            if (nodes.get(id) instanceof NodeStatus node) {
+            NodeStatus node = nodes.get(id);
+            if (node != null) {
                 Releases.requireCurrent(address, node);
             }
         });

@@ -4,6 +4,7 @@ import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.lsm.Engine;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,7 +28,8 @@ final class StoredMembers {
             }
         }
         others.remove(identity.node());
-        others.replaceAll(settings.members()::getOrDefault);
+        Map<Long, String> configured = settings.members();
+        others.replaceAll(configured::getOrDefault);
         return others;
     }
 }

@@ -35,7 +35,8 @@ final class MigratingDeployment implements Deployment {
                 && ClusterMigration.isPending(new RealVfs(server.directory()))) {
             node = MigratingNode.open(server);
         }
-        if (node != null && node.advance() instanceof String reason) {
+        String reason = node == null ? null : node.advance();
+        if (reason != null) {
             throw new MigrationPendingException("this node " + reason);
         }
         closeNode();
