@@ -39,6 +39,7 @@ public final class BucketImport {
     private final Consumer<Rejection> rejects;
     private final Consumer<String> notices;
 
+    private Consumer<String> onReplacedSource = _ -> {};
     private long rejected;
     private boolean isResumed;
     private byte[] previous = new byte[0];
@@ -58,6 +59,12 @@ public final class BucketImport {
         this.notices = objects.notices();
     }
 
+    /** Sets the receiver of the warnings of {@link ScanRecord#beginImport}. */
+    public BucketImport onReplacedSource(Consumer<String> warnings) {
+        onReplacedSource = warnings;
+        return this;
+    }
+
     /** Runs the import, and returns the number of keys that were rejected, including those before the checkpoint. */
     public long run(String mount, byte[] path) {
         String startAfter = checkpoint(TargetDirectory.existing(namespace, mount, path, true).progress());
@@ -75,7 +82,7 @@ public final class BucketImport {
         ScanRecord scan = target.scanWith(namespace,
                 new ScanRecord.Settings(source.toString(), Import.Kind.IMPORT, options, true, notices));
         scan.kept().setImported(ObjectEntries.ATTRIBUTES);
-        scan.begin(ScanRecord.NO_TOP);
+        scan.beginImport(ScanRecord.NO_TOP).forEach(onReplacedSource);
         PathList chunk = newChunk();
         try {
             for (List<BucketListing.Item> page = first; page != null; page = listing.next()) {

@@ -120,7 +120,8 @@ public final class TreeImport {
                                     notices.add(notice);
                                 }
                             }));
-            scan.begin(IdentityMap.identityOf(top.status()));
+            scan.beginImport(IdentityMap.identityOf(top.status()))
+                    .forEach(warning -> tally.warn(WarningCode.REPLACED_SOURCE, warning));
             return scan;
         }
     }

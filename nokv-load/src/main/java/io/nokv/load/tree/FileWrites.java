@@ -184,6 +184,16 @@ final class FileWrites implements Runnable {
                                 && match.entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs()));
     }
 
+    /** Drops the checksum of an indexed file that has been rewritten with the same size. A file tree shows that only by the mtime. */
+    private void dropOutdatedChecksum(PathEntry entry, Attributes stored, Content content) {
+        boolean isIndexed = content.kind() == Content.Kind.NONE || content.kind() == Content.Kind.LOCATION;
+        if (isIndexed && !content.checksum().isEmpty() && context.source().pinsMtimes()
+                && entry.get(EntryField.SIZE, stored.size()) == stored.size()
+                && entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs()) {
+            entry.content = (entry.content == null ? Content.none(0) : entry.content).withChecksum("");
+        }
+    }
+
     private void update(Match match, List<Xattr> xattrs) {
         PathEntry entry = match.entry;
         Attributes stored = match.stored.attributes();
@@ -194,8 +204,14 @@ final class FileWrites implements Runnable {
             return;
         }
         if (content != null) {
+            if (entry.content != null && entry.content.kind() == Content.Kind.NONE && size == stored.size()
+                    && !entry.has(EntryField.MTIME)) {
+                // A checksum alone changes no bytes. A new mtime would look like a rewrite to the next import.
+                entry.set(EntryField.MTIME, stored.mtimeNs());
+            }
             context.source().adjustContent(entry, content);
             entry.keepPin(content);
+            dropOutdatedChecksum(entry, stored, content);
         }
         // Another size would clear the checksum.
         boolean writesContent = entry.content != null && stored.type() == FileType.FILE

@@ -106,6 +106,31 @@ public final class ScanRecord {
         }
     }
 
+    /**
+     * Starts an import like {@link #begin}.
+     *
+     * @return the warning for each source with another address whose entries the import takes over
+     */
+    public List<String> beginImport(Sources.Identity identity) {
+        List<Import> before = top == 0 || !settings.options.delete()
+                ? List.of()
+                : TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().imports(mount, 0));
+        begin(identity);
+        return before.stream()
+                .filter(source -> source.directory() == top
+                        && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
+                        && !place(source.address()).equals(place(settings.address)))
+                .map(source -> settings.address + " replaces the source " + source.address()
+                        + " of the target directory, so the import deletes the entries that only that source has;"
+                        + " to index both, import each with a --path of its own")
+                .toList();
+    }
+
+    /** Returns an address without the host of a file tree, and without a final slash. */
+    private static String place(String address) {
+        return address.replaceFirst("^file://[^/]*", "file://").replaceFirst("/$", "");
+    }
+
     /** Starts a scan of the whole source. A follower calls it for each comparison. */
     public void begin(Sources.Identity identity) {
         coverage.reset();

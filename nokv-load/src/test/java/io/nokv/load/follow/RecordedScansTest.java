@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.BoundGrant;
@@ -109,6 +110,24 @@ class RecordedScansTest {
 
     private List<String> addresses() {
         return tree.namespace.sources().imports(MOUNT, 0).stream().map(Import::address).toList();
+    }
+
+    @Test
+    void anImportThatDeletesNeverReplacesARunningFollowersSource() throws IOException {
+        index(Way.EVENTS, "touch kept; mkdir ../scratch; touch ../scratch/other");
+        Path scratch = tree.top.resolveSibling("scratch");
+        NamespaceException error = assertThrows(NamespaceException.class, () -> tree.runImport(scratch, true));
+        assertTrue(error.getMessage().contains("a running follower keeps another source"), error::getMessage);
+        assertEquals(Set.of("kept"), tree.items().keySet());
+        assertEquals(List.of(), tree.runImport(true).warnings());
+
+        tree.stop();
+        assertEquals(List.of(WarningCode.REPLACED_SOURCE + " true"),
+                tree.runImport(scratch, true).warnings().stream()
+                        .map(warning -> warning.code() + " " + warning.text().contains("source file://" + tree.top))
+                        .toList());
+        assertEquals(Set.of("other"), tree.items().keySet());
+        assertEquals(List.of(), tree.runImport(scratch, true).warnings());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.BucketImport;
 import io.nokv.load.bucket.ObjectEntries;
@@ -23,6 +24,7 @@ record BucketImportRun(Terminal terminal, WriteArguments write) {
                     "importing: %,d objects listed, %,d entries processed", counters.read.sum(),
                     counters.merged.sum()))) {
                 rejected = new BucketImport(objects, namespace, options, counters, write.scratch(), rejects)
+                        .onReplacedSource(warning -> terminal.warn(WarningCode.REPLACED_SOURCE, warning))
                         .run(mount, NamespacePath.bytes(path));
             }
             summary.print(path, rejected, write.json);

@@ -125,6 +125,7 @@ record ImportRows(NamespaceReads reads, long top) {
         long last = counter == null ? 0 : NumberRecord.decode(counter, RowKind.SOURCE);
         List<ImportRecord> others = rows(reads);
         ImportRecord old = continued(others.stream().filter(row -> row.source().directory() == top).toList(), begin);
+        requireNotFollowed(old, begin, nowMillis);
         ImportRecord own = updated(old, begin, txn == null ? 0 : last + 1, nowMillis);
         others.remove(old);
         prefetch(reads, others);
@@ -164,6 +165,26 @@ record ImportRows(NamespaceReads reads, long top) {
                 row -> rows.size() == 1 && (begin.deletes() || isLoad || row.source().kind() == Import.Kind.LOAD));
         return evidence.stream().flatMap(test -> rows.stream().filter(test).sorted(LATEST_FIRST)).findFirst()
                 .orElse(null);
+    }
+
+    /** Rejects an import that would delete the entries of another source while its follower runs. The follower would not notice that. */
+    private void requireNotFollowed(@Nullable ImportRecord continued, ScanStep.Begin begin, long nowMillis) {
+        if (begin.kind() != Import.Kind.IMPORT || !(begin.deletes() || begin.mirrors())) {
+            return;
+        }
+        byte[] key = SourceRecord.key(reads.mount, top);
+        byte[] stored = reads.view.get(key);
+        SourceRecord follower = stored == null ? null : NamespaceReads.decoded(key, stored, SourceRecord::decode);
+        if (follower == null || !follower.isActive(nowMillis) || follower.address.equals(Origin.of(begin).address)) {
+            return;
+        }
+        boolean continuesFollowed = continued != null && continued.source().address().equals(follower.address);
+        boolean isSameTree = continued != null && continued.top().equals(begin.top()) && begin.top().birthNs() != 0;
+        if (continuesFollowed ? !isSameTree : begin.mirrors()) {
+            throw new NamespaceException(Reason.ALREADY_EXISTS, "cannot import " + Origin.of(begin).address
+                    + " with deletions, because a running follower keeps another source in the target directory;"
+                    + " choose another directory with --path, or stop that follower");
+        }
     }
 
     private ImportRecord updated(@Nullable ImportRecord old, ScanStep.Begin begin, long newNumber, long nowMillis) {
