@@ -11,7 +11,7 @@ public final class Tier {
     public static final String INTEGRATION = "integration";
     /** Tag of tests that open sockets, start processes, or wait in real time. */
     public static final String SYSTEM = "system";
-    /** Tag of system tests that start a cluster. At most two of them run at a time, and the second needs idle CPU time to start. */
+    /** Tag of system tests that start a cluster. At most two of them run at a time. */
     public static final String CLUSTER = "cluster";
     /** Tag of tests of which only some cases call {@link #requireSystem}. They run in the default tier without those, and whole in the system tier. */
     public static final String SYSTEM_CASES = "system-cases";

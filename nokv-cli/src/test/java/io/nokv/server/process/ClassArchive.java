@@ -31,7 +31,7 @@ public final class ClassArchive {
             .of(System.getProperty("java.class.path").split(File.pathSeparator));
     private static final List<String> JARS = productJars();
     private static final Jvm QUIET = Jvm.nokv().with("-Xlog:cds=off", "-Xlog:aot=off");
-    /** The test class path with the product's jars first, because an archive is valid only for a class path that begins with its jars. */
+    /** The product's jars come first, because an archive is valid only for a class path that begins with its jars. */
     private static final String CLASS_PATH = Stream.concat(JARS.stream(), ENTRIES.stream()).distinct()
             .collect(Collectors.joining(File.pathSeparator));
 

@@ -40,10 +40,10 @@ public final class ShuffledCluster implements AutoCloseable {
     private Runnable afterSpread = () -> {};
     private Runnable stop = () -> {};
 
-    /** Starts the nodes and waits until each serves. Their data and logs are stored in {@code directory}. */
-    public ShuffledCluster(Path directory) throws IOException {
+    /** Starts the nodes with {@code nokv}, and waits until each serves. {@code directory} gets their data and logs. */
+    public ShuffledCluster(Path directory, Jvm nokv) throws IOException {
         try {
-            start(directory);
+            start(directory, nokv);
         } catch (IOException | RuntimeException | Error e) {
             close();
             throw e;
@@ -63,8 +63,8 @@ public final class ShuffledCluster implements AutoCloseable {
         shuffler = new RegionShuffler(stores, address(0, "grpc"), List.of(), MAX_PAUSE_MILLIS, seed);
     }
 
-    private void start(Path directory) throws IOException {
-        NodeProcesses cluster = NodeProcesses.start(directory, NODES, List.of(), Jvm.nokv()::command);
+    private void start(Path directory, Jvm nokv) throws IOException {
+        NodeProcesses cluster = NodeProcesses.start(directory, NODES, List.of(), nokv::command);
         stop = cluster::close;
         processes.addAll(cluster.nodes());
         for (int node = 0; node < NODES; node++) {

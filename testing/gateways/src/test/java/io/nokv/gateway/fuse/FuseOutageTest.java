@@ -17,6 +17,7 @@ import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.HostPort;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
@@ -138,7 +139,7 @@ class FuseOutageTest {
     @Tag(Tier.CLUSTER)
     void callsWaitForAnElection() throws Exception {
         Path mounted = scratch.resolve("mounted");
-        try (ShuffledCluster cluster = new ShuffledCluster(scratch.resolve("cluster"));
+        try (ShuffledCluster cluster = new ShuffledCluster(scratch.resolve("cluster"), ClassArchive.nokv());
                 NamespaceClient client = cluster.connect(0);
                 TestMount mount = TestMount.on(mounted, client, scratch.resolve("blobs"));
                 Descriptor log = Descriptor.open(Files.createFile(mounted.resolve("log")), Descriptor.READ_WRITE);

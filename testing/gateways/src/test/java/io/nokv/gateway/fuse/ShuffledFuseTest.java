@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.fsmeta.cluster.ShuffledCluster;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class ShuffledFuseTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        cluster = new ShuffledCluster(directory);
+        cluster = new ShuffledCluster(directory, ClassArchive.nokv());
         cluster.spread(MountedNamespace.MOUNT);
     }
 

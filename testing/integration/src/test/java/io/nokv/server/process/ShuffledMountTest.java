@@ -16,6 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ShuffledMountTest extends ShuffledMountCases {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        use(new ShuffledCluster(directory));
+        use(new ShuffledCluster(directory, ClassArchive.nokv()));
     }
 }

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.process.ClassArchive;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ServerConfigs;
 import io.nokv.testing.SourceTree;
@@ -125,7 +126,7 @@ class EveryScriptTest {
     }
 
     ShuffledCluster startCluster(Path in) throws IOException {
-        return new ShuffledCluster(in);
+        return new ShuffledCluster(in, ClassArchive.nokv());
     }
 
     private static Connection connect(String address) throws SQLException {

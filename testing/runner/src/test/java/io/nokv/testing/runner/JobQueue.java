@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * The jobs that have not started, shared by the lanes. A lane stays with its module, because changing it starts a new JVM, and joins the module of
- * another lane only when nothing else is left and a core is free. Only every second lane takes cluster tests, and it takes them first.
- * Thread-safe.
+ * another lane only when nothing else is left and a core is free. Only every second lane takes cluster tests, and it
+ * takes them first. Thread-safe.
  */
 final class JobQueue {
     private static final double GOLDEN_RATIO = 1.618033988749895;
