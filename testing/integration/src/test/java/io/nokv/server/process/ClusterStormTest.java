@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Half an hour: {@code ./nokv test --all ClusterStormTest -Dnokv.chaos.seconds=1800}.
  *
  * <p>With {@code -Dnokv.chaos.before=TREE} the nodes run the release in that source tree for the first quarter, and are then upgraded together.
- * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it. With {@code -Dnokv.chaos.rolling=true}, for a release after 0.2.0, they
+ * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it. With {@code -Dnokv.chaos.rolling=true}, for the previous release, they
  * are upgraded one by one.
  */
 @Tag(Tier.CLUSTER)
