@@ -9,6 +9,7 @@ import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointOptions;
+import io.nokv.testing.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -244,5 +245,11 @@ class ConfigFileTest {
 
     private void write(String name, String text) throws Exception {
         Files.writeString(directory.resolve(name), text);
+    }
+
+    @Test
+    void thePackagedServerBacksUpTheBlobsThatItStores() {
+        Path file = SourceTree.resolve("build-tools/package/nokv.json");
+        assertTrue(ConfigFile.find(file, file.getParent()).backup().blobs());
     }
 }
