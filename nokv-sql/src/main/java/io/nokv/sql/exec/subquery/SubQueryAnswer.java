@@ -138,30 +138,9 @@ public abstract class SubQueryAnswer {
         };
     }
 
-    /** {@code left comparison SOME (subquery)} of one column: its least and its greatest value decide. */
+    /** Returns the collector for {@code left comparison SOME (subquery)}, where the left side is a value or a row. */
     public static Supplier<Collector> some(SqlKind comparison) {
-        return () -> new Collector() {
-            private Object least;
-            private Object greatest;
-            private boolean nulls;
-
-            @Override
-            public boolean add(Object[] row, Execution x) {
-                Object value = row[0];
-                if (value == null) {
-                    nulls = true;
-                    return true;
-                }
-                least = least == null || Values.compare(value, least) < 0 ? value : least;
-                greatest = greatest == null || Values.compare(value, greatest) > 0 ? value : greatest;
-                return true;
-            }
-
-            @Override
-            public SubQueryAnswer answer() {
-                return new Extremes(comparison, least, greatest, nulls);
-            }
-        };
+        return comparison == SqlKind.NOT_EQUALS ? ColumnExtremes::new : () -> new ExtremeRows(comparison);
     }
 
     private static final class Constant extends SubQueryAnswer {
@@ -218,40 +197,6 @@ public abstract class SubQueryAnswer {
                 }
             }
             return false;
-        }
-    }
-
-    private static final class Extremes extends SubQueryAnswer {
-        private final SqlKind comparison;
-        private final Object least;
-        private final Object greatest;
-        private final boolean nulls;
-
-        Extremes(SqlKind comparison, Object least, Object greatest, boolean nulls) {
-            super(Values.weight(least) + Values.weight(greatest) + 48);
-            this.comparison = comparison;
-            this.least = least;
-            this.greatest = greatest;
-            this.nulls = nulls;
-        }
-
-        @Override
-        Object of(Object[] left) {
-            if (least == null && !nulls) {
-                return false;
-            }
-            return left[0] == null ? null : least != null && holds(left[0]) ? Boolean.TRUE : nulls ? null : false;
-        }
-
-        private boolean holds(Object value) {
-            return switch (comparison) {
-                case LESS_THAN -> Values.compare(value, greatest) < 0;
-                case LESS_THAN_OR_EQUAL -> Values.compare(value, greatest) <= 0;
-                case GREATER_THAN -> Values.compare(value, least) > 0;
-                case GREATER_THAN_OR_EQUAL -> Values.compare(value, least) >= 0;
-                case NOT_EQUALS -> Values.compare(value, least) != 0 || Values.compare(value, greatest) != 0;
-                default -> throw new AssertionError(comparison);
-            };
         }
     }
 }

@@ -15,6 +15,7 @@ import io.nokv.sql.plan.rel.SortedChoice;
 import io.nokv.sql.plan.rel.VolatileColumns;
 import io.nokv.sql.plan.rel.WorkTables;
 import io.nokv.sql.plan.rewrite.LongConditions;
+import io.nokv.sql.plan.rewrite.NullSafeEqualities;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.TypedCall;
@@ -149,7 +150,7 @@ public final class TimedConverter extends SqlToRelConverter {
     @Override
     protected RelNode createJoin(Blackboard blackboard, RelNode left, RelNode right, RexNode written,
             JoinRelType type) {
-        RexNode condition = written.accept(new PaddedJoinKeys(rexBuilder));
+        RexNode condition = NullSafeEqualities.guard(written.accept(new PaddedJoinKeys(rexBuilder)), rexBuilder);
         RelNode lateral = nestedLaterals.join(left, right, condition, type);
         if (lateral == null && type.generatesNullsOnLeft() && !RelOptUtil.getVariablesUsed(right).isEmpty()
                 && super.createJoin(blackboard, left, right, rexBuilder.makeLiteral(true),

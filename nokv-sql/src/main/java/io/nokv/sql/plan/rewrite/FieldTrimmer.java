@@ -20,6 +20,7 @@ import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rel.logical.LogicalTableScan;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexPermuteInputsShuttle;
 import org.apache.calcite.sql2rel.RelFieldTrimmer;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -75,7 +76,12 @@ public final class FieldTrimmer extends RelFieldTrimmer {
     }
 
     public TrimResult trimFields(LogicalJoin node, ImmutableBitSet used, Set<RelDataTypeField> extra) {
-        return trimFields((Join) node, used, extra);
+        RexNode condition = NullSafeEqualities.guard(node.getCondition(), node.getCluster().getRexBuilder());
+        Join guarded = condition.equals(node.getCondition())
+                ? node
+                : node.copy(node.getTraitSet(), condition, node.getLeft(), node.getRight(), node.getJoinType(),
+                        node.isSemiJoinDone());
+        return trimFields(guarded, used, extra);
     }
 
     public TrimResult trimFields(LogicalTableScan node, ImmutableBitSet used, Set<RelDataTypeField> extra) {

@@ -55,7 +55,7 @@ final class LogicalRules {
     /** Several tables: besides, conditions move to where they cut most. */
     static final HepProgram FULL = HepProgram.builder()
             .addRuleCollection(List.of(FILTER_REDUCE_EXPRESSIONS, PROJECT_REDUCE_EXPRESSIONS,
-                    JOIN_REDUCE_EXPRESSIONS, CoreRules.FILTER_INTO_JOIN, CoreRules.JOIN_CONDITION_PUSH,
+                    JOIN_REDUCE_EXPRESSIONS, new NullSafeEqualities.FilterIntoJoin(), CoreRules.JOIN_CONDITION_PUSH,
                     CoreRules.FILTER_PROJECT_TRANSPOSE, CoreRules.FILTER_SORT_TRANSPOSE, CoreRules.FILTER_MERGE,
                     CoreRules.PROJECT_MERGE,
                     FILTER_AGGREGATE_TRANSPOSE, CoreRules.FILTER_SET_OP_TRANSPOSE,
