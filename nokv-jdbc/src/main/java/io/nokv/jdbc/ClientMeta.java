@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.calcite.avatica.AvaticaClientRuntimeException;
 import org.apache.calcite.avatica.AvaticaConnection;
@@ -41,7 +43,10 @@ final class ClientMeta extends MetaImpl {
     private final Map<Integer, MultiStatement> multiStatements = new ConcurrentHashMap<>();
     /** For each of those that runs, the id under which the server executes its current statement. */
     private final Map<Integer, Integer> runningParts = new ConcurrentHashMap<>();
-    /** Keeps the statements of other threads out of the transaction of a {@link MultiStatement}. */
+    /** The running batches, by the id of their JDBC statement. */
+    private final Map<Integer, Batch<?>> batches = new ConcurrentHashMap<>();
+    private final PendingAbort pendingAbort = new PendingAbort();
+    /** Keeps the statements of other threads out of the transaction of a {@link MultiStatement} or a {@link Batch}. */
     private final ReentrantLock changeLock = new ReentrantLock();
     /** Null until it is needed. */
     private volatile Boolean reportsStatus;
@@ -69,6 +74,24 @@ final class ClientMeta extends MetaImpl {
         return cache;
     }
 
+    PendingAbort pendingAbort() {
+        return pendingAbort;
+    }
+
+    /** Sends a request that prepares or executes a statement, or reads its rows. */
+    private <T> T callStatement(CallOptions options, Function<Service, T> request) {
+        return call(options, service -> {
+            try {
+                return request.apply(service);
+            } catch (RuntimeException e) {
+                if (cache.missedSession()) {
+                    pendingAbort.set();
+                }
+                throw e;
+            }
+        });
+    }
+
     private <T> T call(Function<Service, T> request) {
         return call(options(), request);
     }
@@ -82,7 +105,10 @@ final class ClientMeta extends MetaImpl {
             changeLock.lock();
         }
         try {
-            return current.call(options, request);
+            return current.call(options, service -> {
+                pendingAbort.deliver(service, connection.id);
+                return request.apply(service);
+            });
         } catch (AvaticaClientRuntimeException | AvaticaRuntimeException e) {
             throw Errors.ofServer(e);
         } catch (LinkFailure e) {
@@ -130,6 +156,19 @@ final class ClientMeta extends MetaImpl {
         }
     }
 
+    /** Returns the options for the next request of a call that has several. Fails with 57014 if it was cancelled or its time is up. */
+    CallOptions remaining(CallOptions options, long startNanos, boolean isCancelled) {
+        long millis = options.timeoutMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        if (isCancelled || (options.timeoutMillis() > 0 && millis <= 0)) {
+            pendingAbort.set();
+            throw new LinkFailure("57014", isCancelled
+                    ? "the statement was cancelled [CANCELLED]"
+                    : "the statements exceeded the time limit of " + options.timeoutMillis() + " ms", null);
+        }
+        return new CallOptions(Math.max(0, millis), options.maxRows(), options.networkTimeoutMillis(),
+                options.mayChange(), options.notices());
+    }
+
     /** Null unless the statement wants them. */
     private static GeneratedKeys keys(AvaticaStatement statement) {
         return statement instanceof GeneratedKeys.Owner owner && owner.keys().areWanted() ? owner.keys() : null;
@@ -148,6 +187,7 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public void closeConnection(ConnectionHandle ch) {
+        pendingAbort.clear();
         call(s -> s.apply(new Service.CloseConnectionRequest(ch.id)));
     }
 
@@ -170,6 +210,10 @@ final class ClientMeta extends MetaImpl {
         MultiStatement several = multiStatements.get(h.id);
         if (several != null) {
             several.cancel();
+        }
+        Batch<?> batch = batches.get(h.id);
+        if (batch != null) {
+            batch.cancel();
         }
         return link.cancel(h.connectionId, runningParts.getOrDefault(h.id, h.id));
     }
@@ -287,7 +331,8 @@ final class ClientMeta extends MetaImpl {
     }
 
     private StatementHandle prepareAtServer(String sql, long maxRowCount) {
-        StatementHandle h = call(s -> s.apply(new Service.PrepareRequest(connection.id, sql, maxRowCount))).statement;
+        StatementHandle h = callStatement(options(),
+                s -> s.apply(new Service.PrepareRequest(connection.id, sql, maxRowCount))).statement;
         prepared.add(h.id);
         cache.put(sql, h.signature);
         return h;
@@ -335,7 +380,7 @@ final class ClientMeta extends MetaImpl {
                 values.add(remaining.next());
             }
             requireAll(values);
-            MetaResultSet result = result(part, call(options, s -> part.signature == null
+            MetaResultSet result = result(part, callStatement(options, s -> part.signature == null
                     ? s.apply(new Service.PrepareAndExecuteRequest(part.connectionId, part.id, sql, -1, 0))
                     : s.apply(new Service.ExecuteRequest(part, values, 0)))).resultSets.get(0);
             return result.updateCount != -1
@@ -372,7 +417,7 @@ final class ClientMeta extends MetaImpl {
             multiStatements.compute(h.id, (id, earlier) -> several);
             ExecuteResult result = several != null
                     ? executeAll(h, several, List.of())
-                    : result(h, call(options(statement), s -> s.apply(
+                    : result(h, callStatement(options(statement), s -> s.apply(
                             new Service.PrepareAndExecuteRequest(h.connectionId, h.id, sql, maxRows, firstFrameRows))));
             MetaResultSet first = result.resultSets.get(0);
             callback.assign(first.signature, first.firstFrame, first.updateCount);
@@ -401,7 +446,7 @@ final class ClientMeta extends MetaImpl {
                 ? null
                 : new Signature(List.of(), unsent, List.of(), Map.of(), CursorFactory.LIST, StatementType.SELECT));
         prepared.add(h.id);
-        Service.ExecuteResponse response = call(options(statement(h)),
+        Service.ExecuteResponse response = callStatement(options(statement(h)),
                 s -> s.apply(new Service.ExecuteRequest(sent, values, maxRowsInFirstFrame)));
         if (unsentTexts.remove(h.id) != null && response.results.get(0).signature != null) {
             // Another client may have changed the columns since the signature was cached.
@@ -470,7 +515,7 @@ final class ClientMeta extends MetaImpl {
         int rows = statement(h) instanceof FetchSize size && size.hasDefaultFetchSize() ? 0 : fetchMaxRowCount;
         // The server keeps the last frame of a prepared statement, in case its response is lost.
         heldByServer.add(h.id);
-        Service.FetchResponse response = call(options,
+        Service.FetchResponse response = callStatement(options,
                 s -> s.apply(new Service.FetchRequest(h.connectionId, h.id, offset, rows)));
         if (response.missingStatement || response.missingResults) {
             throw new LinkFailure("24000", "the result set no longer exists on the server", null);
@@ -488,9 +533,8 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public ExecuteBatchResult prepareAndExecuteBatch(StatementHandle h, List<String> sqlCommands) {
-        return new ExecuteBatchResult(call(options(statement(h)),
-                s -> s.apply(
-                        new Service.PrepareAndExecuteBatchRequest(h.connectionId, h.id, sqlCommands))).updateCounts);
+        return executeBatch(h, Batch.ofStatements(this, sqlCommands), (part, options) -> callStatement(options,
+                s -> s.apply(new Service.PrepareAndExecuteBatchRequest(h.connectionId, h.id, part))).updateCounts);
     }
 
     @Override
@@ -499,17 +543,39 @@ final class ClientMeta extends MetaImpl {
             throw new LinkFailure("0A000", "a batch cannot execute a text with several statements", null);
         }
         rows.forEach(ClientMeta::requireAll);
-        long[] counts = call(options(statement(h)),
-                s -> s.apply(new Service.ExecuteBatchRequest(h.connectionId, h.id, rows))).updateCounts;
         GeneratedKeys keys = keys(statement(h));
-        if (keys != null && keys.areOfBatches() && !h.signature.columns.isEmpty()) {
+        boolean hasKeys = keys != null && keys.areOfBatches() && !h.signature.columns.isEmpty();
+        List<Object> keyRows = new ArrayList<>();
+        ExecuteBatchResult result = executeBatch(h, Batch.ofRows(this, rows), (part, options) -> {
+            long[] counts = callStatement(options,
+                    s -> s.apply(new Service.ExecuteBatchRequest(h.connectionId, h.id, part))).updateCounts;
             try {
-                keys.keep(h.signature, allRows(h, fetch(h, 0, 0)));
+                keyRows.addAll(hasKeys ? allRows(h, fetch(h, 0, 0)) : List.of());
             } catch (LinkFailure e) {
-                throw new LinkFailure("08007", "the batch was executed, but its keys were lost: " + e.getMessage(), e);
+                throw part.size() < rows.size()
+                        ? e
+                        : new LinkFailure("08007", "the batch was executed, but its keys were lost: " + e.getMessage(),
+                                e);
             }
+            return counts;
+        });
+        if (hasKeys) {
+            keys.keep(h.signature, keyRows);
         }
-        return new ExecuteBatchResult(counts);
+        return result;
+    }
+
+    private <T> ExecuteBatchResult executeBatch(StatementHandle h, Batch<T> batch,
+            BiFunction<List<T>, CallOptions, long[]> sender) {
+        CallOptions options = options(statement(h));
+        changeLock.lock();
+        batches.put(h.id, batch);
+        try {
+            return new ExecuteBatchResult(batch.execute(options, sender));
+        } finally {
+            batches.remove(h.id);
+            changeLock.unlock();
+        }
     }
 
     // Metadata

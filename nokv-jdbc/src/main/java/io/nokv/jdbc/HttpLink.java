@@ -25,7 +25,7 @@ import org.apache.calcite.avatica.remote.Service;
  */
 final class HttpLink implements DatabaseLink {
     /** The server has no such connection; of a commit, its transaction is gone. */
-    private static final Set<String> CONNECTION_GONE = Set.of("08003", "08006");
+    static final Set<String> CONNECTION_GONE = Set.of("08003", "08006");
 
     private static final String CANNOT_CONNECT_NOW = "57P03";
     /** The class of these SQLSTATEs. */

@@ -16,4 +16,9 @@ final class LinkFailure extends RuntimeException {
         this.sqlState = sqlState;
         this.vendorCode = vendorCode;
     }
+
+    /** Returns whether the server has rejected a request for its size, and so has executed none of it. */
+    boolean isRequestTooLarge() {
+        return "54000".equals(sqlState) && String.valueOf(getMessage()).endsWith("[REQUEST_TOO_LARGE]");
+    }
 }

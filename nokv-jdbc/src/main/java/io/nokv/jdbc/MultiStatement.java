@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.apache.calcite.avatica.AvaticaParameter;
 import org.apache.calcite.avatica.Meta;
@@ -36,6 +35,11 @@ final class MultiStatement {
     static List<String> split(@Nullable String sql) {
         List<String> statements = sql == null || sql.indexOf(';') < 0 ? List.of() : SqlLexer.split(sql);
         return statements.size() > 1 ? statements : List.of();
+    }
+
+    static boolean beginsOrEndsTransaction(String sql) {
+        String verb = SqlLexer.firstWord(sql);
+        return BEGINS.contains(verb) || ENDS.contains(verb);
     }
 
     /**
@@ -72,14 +76,14 @@ final class MultiStatement {
                 String sql = statements.get(i);
                 boolean isLast = i == statements.size() - 1;
                 String verb = SqlLexer.firstWord(sql);
-                boolean isControl = BEGINS.contains(verb) || ENDS.contains(verb);
+                boolean isControl = beginsOrEndsTransaction(sql);
                 if (!isControl && (mayBeOutside || (ownsTransaction && isLast))) {
                     ownsTransaction = client.continueText(isLast);
                 }
                 if (ownsTransaction && verb.equals("SAVEPOINT")) {
                     throw new LinkFailure("25P01", "SAVEPOINT can only be used in transaction blocks", null);
                 }
-                results.add(executor.apply(sql, remaining(options, startNanos)));
+                results.add(executor.apply(sql, client.remaining(options, startNanos, isCancelled)));
                 ownsTransaction &= !isControl;
                 mayBeOutside = isControl;
             }
@@ -94,23 +98,6 @@ final class MultiStatement {
             }
             throw e;
         }
-    }
-
-    /** Returns the options of the next statement. Fails with 57014 if the call was cancelled or its time is up. */
-    private CallOptions remaining(CallOptions options, long startNanos) {
-        if (isCancelled) {
-            throw new LinkFailure("57014", "the statement was cancelled [CANCELLED]", null);
-        }
-        if (options.timeoutMillis() == 0) {
-            return options;
-        }
-        long millis = options.timeoutMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        if (millis <= 0) {
-            throw new LinkFailure("57014",
-                    "the statements exceeded the time limit of " + options.timeoutMillis() + " ms", null);
-        }
-        return new CallOptions(millis, options.maxRows(), options.networkTimeoutMillis(), options.mayChange(),
-                options.notices());
     }
 
     /** Prevents the statements of the running call that have not started. Any thread may call it. */

@@ -47,6 +47,9 @@ final class NokvConnection extends RefusingConnection {
         hasDefaultFetchSize = !parsed.properties().containsKey("fetchSize");
         client = (ClientMeta) meta;
         client.attach(link);
+        if (isLikePostgres) {
+            client.pendingAbort().enable();
+        }
         if (link instanceof HttpLink http) {
             http.name(id);
         }

@@ -28,6 +28,8 @@ final class SessionCache {
     private final List<Integer> closedStatements = new ArrayList<>();
     private long definitionChanges;
     private boolean isKnown;
+    /** Whether any response has reported the state. */
+    private boolean isReported;
     private long requestNanos;
     private long validNanos;
     private boolean autoCommit;
@@ -64,6 +66,7 @@ final class SessionCache {
         }
         if (state != null) {
             isKnown = true;
+            isReported = true;
             validNanos = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words.get(0)));
             autoCommit = words.contains("autocommit");
             readOnly = words.contains("read-only");
@@ -71,6 +74,11 @@ final class SessionCache {
             hasNewModes = false;
             closedStatements.clear();
         }
+    }
+
+    /** Returns whether the last request may not have reached the session, because no response has reported its state. */
+    synchronized boolean missedSession() {
+        return isReported && !isKnown;
     }
 
     /** Makes all later calls reach the link, which reports that it is closed. */

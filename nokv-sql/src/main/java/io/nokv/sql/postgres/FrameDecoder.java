@@ -13,6 +13,10 @@ import java.util.List;
 final class FrameDecoder extends ByteToMessageDecoder {
     /** As in PostgreSQL. */
     static final int MAX_STARTUP_BYTES = 10_000;
+    /** As in PostgreSQL, a greater length is a violation of the protocol. */
+    private static final int MAX_VALID_BYTES = 1 << 30;
+    /** The messages that can be large: Query, Parse, Bind and CopyData. */
+    private static final String STATEMENT_TYPES = "QPBd";
     private static final int LENGTH_BYTES = 4;
     /** Smaller messages are not counted: connections are limited as well. */
     private static final int SMALL_BYTES = 16 << 10;
@@ -21,6 +25,8 @@ final class FrameDecoder extends ByteToMessageDecoder {
     private final MemoryPool memory;
     private boolean letters;
     private boolean broken;
+    /** The remaining bytes of a rejected message. */
+    private int bytesToDiscard;
     /** Counted in for the message that is coming. */
     private long taken;
     /** The body of a large message, which is collected on the heap because direct memory is scarce. Null between messages. */
@@ -51,6 +57,12 @@ final class FrameDecoder extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
+        if (bytesToDiscard > 0) {
+            int count = Math.min(in.readableBytes(), bytesToDiscard);
+            in.skipBytes(count);
+            bytesToDiscard -= count;
+            return;
+        }
         if (large != null) {
             collect(in, out);
             return;
@@ -62,11 +74,19 @@ final class FrameDecoder extends ByteToMessageDecoder {
         char type = letters ? (char) in.getUnsignedByte(in.readerIndex()) : Frame.STARTUP;
         int length = in.getInt(in.readerIndex() + head);
         check(type, length);
+        if (length > maxBytes) {
+            reject(type, length, in, out,
+                    new SqlFailure("54000", "REQUEST_TOO_LARGE", "the message has more than " + maxBytes + " bytes",
+                            null).withHint("send the data in several statements, or raise jdbc.maxRequestBytes"));
+            return;
+        }
         if (length > SMALL_BYTES) {
             // Once as an array, once decoded.
             long room = 2L * length;
             if (!memory.tryReserve(room)) {
-                throw broken("53000", "OVERLOADED", "the server has too many large requests; try again later");
+                reject(type, length, in, out, new SqlFailure("53000", "OVERLOADED",
+                        "the server has too many large requests; try again later", null));
+                return;
             }
             taken = room;
             in.skipBytes(head + LENGTH_BYTES);
@@ -125,9 +145,20 @@ final class FrameDecoder extends ByteToMessageDecoder {
         if (length < LENGTH_BYTES || !letters && length > MAX_STARTUP_BYTES) {
             throw broken("08P01", "BAD_REQUEST", "invalid length of " + (letters ? "message" : "startup packet"));
         }
-        if (length > maxBytes) {
-            throw broken("54000", "REQUEST_TOO_LARGE", "the message has more than " + maxBytes + " bytes");
+    }
+
+    /**
+     * Fails the statement of a message, and discards its body. The connection stays open, because a client reads the error
+     * only after it has sent the whole message.
+     */
+    private void reject(char type, int length, ByteBuf in, List<Object> out, SqlFailure reason) {
+        if (STATEMENT_TYPES.indexOf(type) < 0 || length > MAX_VALID_BYTES) {
+            broken = true;
+            throw reason;
         }
+        in.skipBytes(1 + LENGTH_BYTES);
+        bytesToDiscard = length - LENGTH_BYTES;
+        out.add(new Frame(type, new byte[0], 0, reason));
     }
 
     /** Where the next message begins is not known any more. */

@@ -194,7 +194,7 @@ final class PostgresSession implements AutoCloseable {
                 case Request.Flush _ -> out.send();
                 case Request.Sync _ -> sync();
                 case Request.Invalid r -> invalid(r);
-                case Request.Terminate _,Request.CopyData _,Request.CopyDone _,Request.CopyFail _ -> {
+                case Request.Terminate _,Request.CopyData _,Request.RejectedCopyData _,Request.CopyDone _,Request.CopyFail _ -> {
                     // The rest of a COPY that has failed.
                 }
             }
@@ -519,6 +519,7 @@ final class PostgresSession implements AutoCloseable {
                         Reply.complete(out.buffer(), tag);
                     }
                 }
+                case Request.RejectedCopyData r -> throw r.failure();
                 case Request.CopyFail r -> throw new SqlFailure("57014", "CANCELLED",
                         "COPY from stdin failed: " + r.why(), null);
                 case Request.Flush _,Request.Sync _ -> {

@@ -37,14 +37,18 @@ sealed interface Request {
     /** A piece of what COPY FROM STDIN reads, cut anywhere. */
     record CopyData(byte[] data) implements Request {}
 
-    /** Its end. */
+    /** A CopyData message that the server could not receive. */
+    record RejectedCopyData(SqlFailure failure) implements Request {}
+
+    /** The end of the data. */
     record CopyDone() implements Request {}
 
     /** The client gives up. @param why in its words */
     record CopyFail(String why) implements Request {}
 
     /**
-     * A well-formed message with invalid content, such as text that is not UTF-8. It fails like a statement, and the connection stays open.
+     * A well-formed message that is too large or has invalid content, such as text that is not UTF-8.
+     * It fails like a statement, and the connection stays open.
      *
      * @param simple whether it is a simple query
      */
@@ -52,6 +56,9 @@ sealed interface Request {
 
     /** 08P01 for what is none of them. */
     static Request of(Frame frame) {
+        if (frame.rejection() instanceof SqlFailure rejection) {
+            return frame.type() == 'd' ? new RejectedCopyData(rejection) : new Invalid(rejection, frame.type() == 'Q');
+        }
         try {
             return read(frame);
         } catch (SqlFailure e) {

@@ -288,9 +288,10 @@ class PostgresEndpointTest {
 
     @Test
     void lengthsThatCannotBeAreRefusedBeforeTheirBytesCome() throws IOException {
-        for (int length : new int[]{Integer.MAX_VALUE, MESSAGE_BYTES + 1}) {
+        for (char type : new char[]{'Q', 'E'}) {
             try (WireClient c = connect()) {
-                c.raw(ByteBuffer.allocate(5).put((byte) 'Q').putInt(length).array());
+                int length = type == 'Q' ? Integer.MAX_VALUE : MESSAGE_BYTES + 1;
+                c.raw(ByteBuffer.allocate(5).put((byte) type).putInt(length).array());
                 assertEquals("E 54000 the message has more than " + MESSAGE_BYTES + " bytes", c.next());
                 assertEquals("end", c.next());
             }
@@ -302,6 +303,34 @@ class PostgresEndpointTest {
                 assertEquals("end", c.next());
             }
         }
+    }
+
+    @Test
+    void anOversizedMessageFailsOnlyItsStatement() throws IOException {
+        String error = "E 54000 the message has more than " + MESSAGE_BYTES + " bytes";
+        try (WireClient c = connect()) {
+            c.raw(oversized('Q'));
+            assertEquals(List.of(error, "Z I"), c.untilReady());
+            for (char type : new char[]{'P', 'B'}) {
+                c.send('Q', "BEGIN").untilReady();
+                c.raw(oversized(type));
+                c.raw(oversized(type));
+                assertEquals(List.of(error, "Z E"), c.send('S').untilReady());
+                assertEquals(List.of("C ROLLBACK", "Z I"), c.send('Q', "COMMIT").untilReady());
+            }
+            c.send('Q', "CREATE TEMP TABLE copied (n int)").untilReady();
+            c.send('Q', "COPY copied FROM STDIN").next();
+            c.raw(oversized('d'));
+            c.raw(oversized('d'));
+            assertEquals(List.of(error, "Z I"), c.send('c').untilReady());
+            assertTrue(c.send('Q', "SELECT 1").untilReady().contains("C SELECT 1"));
+        }
+    }
+
+    /** Returns a message that is larger than the limit and the buffers of a socket. */
+    private static byte[] oversized(char type) {
+        int length = MESSAGE_BYTES + (8 << 20);
+        return ByteBuffer.allocate(1 + length).put((byte) type).putInt(length).array();
     }
 
     @Test
