@@ -1,5 +1,6 @@
 package io.nokv.sql.exec.subquery;
 
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
@@ -10,6 +11,9 @@ import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.Workspace;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.ValueCodec;
+import io.nokv.sql.type.Datum;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +69,7 @@ public final class SubQuery implements Expr {
             return run(plan, collector.get(), x).of(left);
         }
         SubQueryMemo memo = x.memos().ofSubQuery(slot, SubQueryMemo.class, SubQueryMemo::new);
-        RowKey key = new RowKey(outer);
+        RowKey key = keyOf(outer);
         SubQueryAnswer answer = memo.get(key);
         if (answer == null && groups != null && memo.runs() >= SINGLE_RUNS) {
             answer = memo.grouped(groups, collector, x);
@@ -77,6 +81,18 @@ public final class SubQuery implements Expr {
             session.keepDrawnSince(position);
         }
         return answer.of(left);
+    }
+
+    /** Returns a key that is equal only for arguments that no expression can tell apart. SQL's equality joins 1.0 and 1.00, and fails for json. */
+    private static RowKey keyOf(Object[] arguments) {
+        for (Object argument : arguments) {
+            if (argument instanceof BigDecimal || argument instanceof Double || argument instanceof Datum) {
+                ByteWriter bytes = new ByteWriter();
+                ValueCodec.writeLocalRow(bytes, arguments);
+                return new RowKey(new Object[]{bytes.toBytes()});
+            }
+        }
+        return new RowKey(arguments);
     }
 
     private SubQueryAnswer runAndCache(SubQueryMemo memo, RowKey key, Execution x) {
