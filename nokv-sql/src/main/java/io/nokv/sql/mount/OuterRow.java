@@ -3,11 +3,13 @@ package io.nokv.sql.mount;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.sql.SqlKind;
 
 /** The mapping from the fields of a correlation variable to the input row of the node that contains the subquery. */
 public final class OuterRow {
@@ -26,10 +28,23 @@ public final class OuterRow {
         }
         if (below instanceof LogicalAggregate aggregate && !names.equals(aggregate.getRowType().getFieldNames())) {
             // Above a GROUP BY, Calcite leaves some variables typed as the row before grouping.
-            return aggregate.getGroupSet().toList().indexOf(beforeGrouping(aggregate.getInput(), names, field));
+            return afterGrouping(aggregate, beforeGrouping(aggregate.getInput(), names, field));
         }
         int width = node.getInputs().stream().mapToInt(input -> input.getRowType().getFieldCount()).sum();
         return names.size() == width ? field : -1;
+    }
+
+    /** Returns the position of an input field that is a key, or that the aggregate carries because the keys determine it. */
+    private static int afterGrouping(LogicalAggregate aggregate, int field) {
+        List<AggregateCall> calls = aggregate.getAggCallList();
+        int key = aggregate.getGroupSet().toList().indexOf(field);
+        for (int i = 0; key < 0 && i < calls.size(); i++) {
+            if (calls.get(i).getAggregation().getKind() == SqlKind.ANY_VALUE
+                    && calls.get(i).getArgList().equals(List.of(field))) {
+                return aggregate.getGroupCount() + i;
+            }
+        }
+        return key;
     }
 
     /** The input of an aggregate is the variable's row or a projection of it. */

@@ -1,8 +1,10 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
@@ -21,6 +24,7 @@ import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.validate.SelectScope;
+import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorNamespace;
 import org.apache.calcite.sql.validate.SqlValidatorTable;
@@ -32,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * The columns that may be used without being grouped, because GROUP BY has the primary key of their table. Object mappers rely on this. It adds only
  * columns whose use would otherwise be an error.
  */
-final class GroupedKeys {
+public final class GroupedKeys {
     private static final Set<SqlKind> GROUPING_SETS = Set.of(SqlKind.ROLLUP, SqlKind.CUBE, SqlKind.GROUPING_SETS,
             SqlKind.GROUP_BY_DISTINCT, SqlKind.ROW);
 
@@ -63,6 +67,40 @@ final class GroupedKeys {
                 }
             }
         }
+        // The last keys can become the first aggregate calls without moving any field.
+        List<SqlNode> carried = group.stream().filter(key -> isCarried(key, select, validator)).toList();
+        if (!carried.isEmpty()) {
+            group.removeAll(carried);
+            group.addAll(carried);
+        }
+    }
+
+    /**
+     * Returns whether a key of a plain GROUP BY is a column that depends on a grouped primary key, and whose type has no
+     * equality. Each group takes its value from one row. Other dependent columns remain keys, so that conditions on them
+     * can reach an index.
+     */
+    public static boolean isCarried(SqlNode key, SqlSelect select, SqlValidator validator) {
+        SqlNodeList group = select.getGroup();
+        if (group == null || !(validator.getWhereScope(select) instanceof SelectScope scope)
+                || !(key instanceof SqlIdentifier column) || column.names.size() < 2) {
+            return false;
+        }
+        for (SqlValidatorNamespace child : scope.getChildren()) {
+            if (lacksEquality(child.getRowType().getField(column.names.getLast(), false, false))) {
+                GroupedKeys table = new GroupedKeys(child, group.stream().map(each -> resolved(each, select)).toList());
+                if (table.alias.equalsIgnoreCase(column.names.get(column.names.size() - 2)) && !table.isBuiltIn()) {
+                    return group.stream().noneMatch(each -> each.isA(GROUPING_SETS))
+                            && table.hasPrimaryKey(table.groupedColumns());
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean lacksEquality(@Nullable RelDataTypeField column) {
+        Column.Type type = column == null ? null : NamedType.idOf(column.getType());
+        return type == Column.Type.JSON || type == Column.Type.JSON_ARRAY;
     }
 
     /** Returns the expression of the select list that a position or an output name stands for, or else the key itself. */
@@ -83,14 +121,23 @@ final class GroupedKeys {
                 && as.operand(1).toString().equalsIgnoreCase(name.getSimple());
     }
 
-    private Set<String> dependents(SqlSelect select) {
+    private Set<String> groupedColumns() {
         Set<String> grouped = new HashSet<>();
         keys.stream().filter(SqlIdentifier.class::isInstance).forEach(key -> addColumns(key, null, grouped));
-        Set<String> used = new LinkedHashSet<>();
+        return grouped;
+    }
+
+    private boolean hasPrimaryKey(Set<String> columns) {
         List<String> key = table.getNode() instanceof SqlSelect projection
                 ? projectedKey(projection)
                 : primaryKey(table.getTable());
-        if (key.isEmpty() || !key.stream().allMatch(column -> grouped.stream().anyMatch(column::equalsIgnoreCase))) {
+        return !key.isEmpty() && key.stream().allMatch(column -> columns.stream().anyMatch(column::equalsIgnoreCase));
+    }
+
+    private Set<String> dependents(SqlSelect select) {
+        Set<String> grouped = groupedColumns();
+        Set<String> used = new LinkedHashSet<>();
+        if (!hasPrimaryKey(grouped)) {
             return used;
         }
         addColumns(select.getSelectList(), null, used);

@@ -1,9 +1,11 @@
 package io.nokv.sql.plan.convert;
 
+import com.google.common.collect.ImmutableList;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parameter.ParameterTypes;
 import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.GroupedKeys;
 import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.RowChoice;
 import io.nokv.sql.parse.RowCounts;
@@ -31,8 +33,11 @@ import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptTable;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.prepare.CalciteCatalogReader;
+import org.apache.calcite.rel.RelCollation;
+import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
+import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.core.Correlate;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.RepeatUnion;
@@ -62,8 +67,12 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.apache.calcite.sql.validate.AggregatingSelectScope;
+import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.RelBuilderFactory;
+import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +87,8 @@ public final class TimedConverter extends SqlToRelConverter {
 
     /** The comparisons with a subquery that Calcite is converting. Nodes are equal only to themselves. */
     private final Set<SqlNode> converting = new HashSet<>();
+    /** The queries that are being converted, and whose GROUP BY is still to come. */
+    private final Map<Blackboard, SqlSelect> ungrouped = new HashMap<>();
     private final Runnable deadline;
     private final ParameterTypes parameters;
     private final LockedTables lockedTables;
@@ -117,6 +128,9 @@ public final class TimedConverter extends SqlToRelConverter {
     @Override
     protected void convertSelectImpl(Blackboard blackboard, Blackboard measures, SqlSelect select) {
         lockedTables.resolve(select);
+        if (select.getGroup() != null) {
+            ungrouped.put(blackboard, select);
+        }
         ViewAlias.inDialectOf(select, typeFactory, () -> {
             super.convertSelectImpl(blackboard, measures, select);
             return select;
@@ -125,6 +139,30 @@ public final class TimedConverter extends SqlToRelConverter {
         if (!rows.equals(blackboard.root)) {
             blackboard.setRoot(rows, true);
         }
+    }
+
+    /** Turns the {@linkplain GroupedKeys#isCarried carried} keys into aggregate calls. Calcite calls it for GROUP BY, and then for DISTINCT. */
+    @Override
+    protected RelNode createAggregate(Blackboard blackboard, ImmutableBitSet keys, ImmutableList<ImmutableBitSet> sets,
+            List<AggregateCall> calls) {
+        SqlSelect select = ungrouped.remove(blackboard);
+        SqlValidator validator = blackboard.getValidator();
+        if (select == null || !(validator.getSelectScope(select) instanceof AggregatingSelectScope scope)) {
+            return super.createAggregate(blackboard, keys, sets, calls);
+        }
+        List<SqlNode> written = scope.resolved.get().groupExprList;
+        List<AggregateCall> all = new ArrayList<>(calls);
+        int count = written.size();
+        while (count > 0 && GroupedKeys.isCarried(written.get(count - 1), select, validator)) {
+            count--;
+            all.addFirst(AggregateCall.create(SqlParserPos.ZERO, SqlStdOperatorTable.ANY_VALUE, false, false, false,
+                    List.of(), List.of(count), -1, null, RelCollations.EMPTY, false, blackboard.root, null,
+                    blackboard.root.getRowType().getFieldNames().get(count)));
+        }
+        ImmutableBitSet compared = ImmutableBitSet.range(count);
+        return count == written.size()
+                ? super.createAggregate(blackboard, keys, sets, calls)
+                : super.createAggregate(blackboard, compared, ImmutableList.of(compared), all);
     }
 
     @Override
