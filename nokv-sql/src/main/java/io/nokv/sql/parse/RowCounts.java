@@ -3,6 +3,8 @@ package io.nokv.sql.parse;
 import io.nokv.sql.error.SqlState;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
@@ -13,11 +15,14 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlUtil;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.sql.type.ReturnTypes;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.util.SqlShuttle;
+import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.jspecify.annotations.Nullable;
 
 /** The counts of LIMIT, OFFSET and FETCH. Calcite plans only a literal or a parameter there, so any other expression is wrapped in a marker. */
@@ -46,8 +51,13 @@ public final class RowCounts {
         }
         SqlParserPos position = count.getParserPosition();
         if (!(plain instanceof SqlNumericLiteral number)) {
-            requireScalar(count, clause);
-            return COMPUTED.createCall(position, TreeRewriter.cast(count, SqlTypeName.BIGINT, 0));
+            requireNoAggregate(count, clause);
+            SqlNode rows = TreeRewriter.cast(count, SqlTypeName.BIGINT, 0);
+            // A column that is NULL means that the clause is absent.
+            return COMPUTED.createCall(position, names(count).isEmpty()
+                    ? rows
+                    : SqlStdOperatorTable.COALESCE.createCall(position, rows, SqlLiteral
+                            .createExactNumeric(clause.equals("OFFSET") ? "0" : MAX_COUNT.toString(), position)));
         }
         BigDecimal value = number.getValueAs(BigDecimal.class).min(MAX_COUNT).setScale(0, RoundingMode.HALF_UP);
         if (value.signum() < 0) {
@@ -56,17 +66,43 @@ public final class RowCounts {
         return SqlLiteral.createExactNumeric(value.toPlainString(), position);
     }
 
-    private static void requireScalar(SqlNode count, String clause) {
+    /** Returns whether a count has a name that is no function. */
+    public static boolean hasColumn(SqlNode count) {
+        return names(count).stream().anyMatch(name -> OperatorTable.named(name.toString()).isEmpty());
+    }
+
+    private static List<SqlIdentifier> names(SqlNode count) {
+        List<SqlIdentifier> names = new ArrayList<>();
         count.accept(new SqlShuttle() {
             @Override
             public SqlNode visit(SqlIdentifier name) {
-                if (OperatorTable.named(name.toString()).isEmpty()) {
-                    throw SqlState.INVALID_COLUMN_REFERENCE
-                            .failure("the argument of " + clause + " must not contain columns", name);
-                }
+                names.add(name);
                 return name;
             }
+        });
+        return names;
+    }
 
+    /** Qualifies the columns in a call of {@link #COMPUTED}. Fails with 42P10 unless they belong to outer queries. */
+    static void qualifyColumns(SqlCall count, String clause, SqlValidatorScope scope) {
+        SqlValidator validator = scope.getValidator();
+        List<SqlIdentifier> columns = names(count.operand(0)).stream()
+                .filter(name -> validator.makeNullaryCall(name) == null).toList();
+        for (SqlIdentifier column : columns) {
+            SqlValidatorScope.ResolvedImpl table = new SqlValidatorScope.ResolvedImpl();
+            scope.resolve(scope.fullyQualify(column).prefix(), validator.getCatalogReader().nameMatcher(), false, table);
+            if (table.count() != 1 || scope.equals(table.only().scope)) {
+                throw SqlState.INVALID_COLUMN_REFERENCE
+                        .failure("the argument of " + clause + " must not contain columns", column);
+            }
+        }
+        if (!columns.isEmpty()) {
+            count.setOperand(0, validator.expand(count.operand(0), scope));
+        }
+    }
+
+    private static void requireNoAggregate(SqlNode count, String clause) {
+        count.accept(new SqlShuttle() {
             @Override
             public @Nullable SqlNode visit(SqlCall call) {
 

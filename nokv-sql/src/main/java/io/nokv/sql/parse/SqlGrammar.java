@@ -154,8 +154,9 @@ public final class SqlGrammar {
             WholeRows.convert(select, this);
             SystemColumnRewriter.resolve(select, this, columns);
             GroupedKeys.addDependents(select, this, impliedKeys::add);
-            validateCount(select.getOffset());
-            validateCount(select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
+            validateCount(select, "OFFSET", select.getOffset());
+            validateCount(select, "LIMIT", select.getFetch() instanceof SqlCall choice
+                    && choice.getOperator() == RowChoice.OF_SORTED
                     ? choice.operand(2)
                     : LockingClauses.rows(select.getFetch()));
             super.validateWhereClause(select);
@@ -168,14 +169,16 @@ public final class SqlGrammar {
             super.validateValues(values, target, scope);
         }
 
-        private void validateCount(SqlNode count) {
+        private void validateCount(SqlSelect select, String clause, SqlNode count) {
             RelDataType bigint = typeFactory.createSqlType(SqlTypeName.BIGINT);
             if (count instanceof SqlDynamicParam) {
                 setValidatedNodeType(count, bigint);
             } else if (count instanceof SqlCall computed) {
+                SqlValidatorScope scope = getWhereScope(select);
+                RowCounts.qualifyColumns(computed, clause, scope);
                 SqlNode expression = computed.operand(0);
-                inferUnknownTypes(bigint, getEmptyScope(), expression);
-                expression.validateExpr(this, getEmptyScope());
+                inferUnknownTypes(bigint, scope, expression);
+                expression.validateExpr(this, scope);
             }
         }
 

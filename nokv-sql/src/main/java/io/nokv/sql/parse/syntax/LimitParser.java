@@ -3,12 +3,14 @@ package io.nokv.sql.parse.syntax;
 import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.sql.dataset.SelectionFunctions;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.RowChoice;
 import io.nokv.sql.parse.RowCounts;
 import io.nokv.sql.parse.TypeName;
 import io.nokv.sql.parse.TypeNames;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -97,6 +99,12 @@ final class LimitParser {
             if (limits.withTies || !limits.locks.isEmpty()) {
                 throw in.unsupported("a subquery in LIMIT or OFFSET together with WITH TIES or a locking clause",
                         start);
+            }
+            for (SqlNode count : Arrays.asList(limits.offset, limits.rows)) {
+                if (count != null && !hasSubquery(count) && RowCounts.hasColumn(count)) {
+                    throw SqlState.INVALID_COLUMN_REFERENCE.failure(
+                            "LIMIT and OFFSET must not contain columns if one of them has a subquery", count);
+                }
             }
             return byRowNumber(
                     keys.isEmpty()

@@ -96,6 +96,8 @@ public final class TimedConverter extends SqlToRelConverter {
     private final WithQueries withQueries;
     /** The lock for the item of FROM that is being converted, or null. */
     private LockedTables.Table lockOfItem;
+    /** The scope of the query whose LIMIT and OFFSET are being converted. */
+    private SqlValidatorScope countScope;
     private int choices;
     private final Map<RexNode, SetProjections.SplitFetch> splitFetches = new HashMap<>();
 
@@ -254,11 +256,18 @@ public final class TimedConverter extends SqlToRelConverter {
         }).toList());
     }
 
+    @Override
+    protected void convertOrder(SqlSelect select, Blackboard blackboard, RelCollation collation, List<SqlNode> keys,
+            @Nullable SqlNode offset, @Nullable SqlNode fetch) {
+        countScope = blackboard.getValidator().getWhereScope(select);
+        super.convertOrder(select, blackboard, collation, keys, offset, fetch);
+    }
+
     /** Of FETCH and OFFSET among others. */
     @Override
     public RexNode convertExpression(SqlNode node) {
         if (node instanceof SqlCall count && count.getOperator() == RowCounts.COMPUTED) {
-            RexNode value = super.convertExpression(count.operand(0));
+            RexNode value = createBlackboard(countScope, null, false).convertExpression(count.operand(0));
             return new ComputedCount(choices++,
                     RexUtil.isDeterministic(value) ? value : rexBuilder.makeCall(VolatileColumns.NEW_ROW, value));
         }

@@ -24,6 +24,7 @@ import org.apache.calcite.rel.logical.LogicalTableScan;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
+import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,14 @@ public final class LockingRel extends SingleRel {
     @Override
     public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
         return new LockingRel(sole(inputs), targets, offset, fetch);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Counts are equal if their numbers are.
+    public RelNode accept(RexShuttle shuttle) {
+        RexNode newOffset = shuttle.apply(offset);
+        RexNode newFetch = shuttle.apply(fetch);
+        return newOffset == offset && newFetch == fetch ? this : new LockingRel(input, targets, newOffset, newFetch);
     }
 
     @Override

@@ -2,11 +2,10 @@ package io.nokv.sql.plan.rel;
 
 import io.nokv.sql.mount.DistinctKeys;
 import org.apache.calcite.rel.type.RelDataType;
-import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexNode;
 
 /** What a sort gives beside the number of its rows, in the place of that number; to rules it is a number known later. */
-public final class SortedChoice extends RexDynamicParam implements DistinctKeys {
+public final class SortedChoice extends CountParameter implements DistinctKeys {
     /** Other than the indexes of '?' and of outer values. */
     private static final int FIRST_INDEX = 1 << 29;
 
@@ -21,10 +20,15 @@ public final class SortedChoice extends RexDynamicParam implements DistinctKeys 
      * @param rows null: all
      */
     public SortedChoice(RelDataType type, int number, int distinctKeys, boolean ties, RexNode rows) {
-        super(type, FIRST_INDEX + number);
+        super(type, FIRST_INDEX + number, rows);
         this.distinctKeys = distinctKeys;
         this.ties = ties;
         this.rows = rows;
+    }
+
+    @Override
+    CountParameter withCount(RexNode count) {
+        return new SortedChoice(getType(), getIndex() - FIRST_INDEX, distinctKeys, ties, count);
     }
 
     @Override
