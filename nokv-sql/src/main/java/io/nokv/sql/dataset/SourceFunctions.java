@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.SourceChange;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.EffectScope;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.typing.Computed;
@@ -113,9 +114,10 @@ final class SourceFunctions {
     }
 
     private static String drop(Execution x, String path) {
-        if (x.terms().effectsRefused() != null) {
+        if (x.terms().effectScope() != EffectScope.AUTOCOMMIT) {
             throw SqlState.ACTIVE_TRANSACTION
-                    .failure("cannot drop a source inside a transaction block or a read-only transaction");
+                    .failure("cannot drop a source inside a transaction block or a read-only transaction")
+                    .withHint(EffectScope.USE_AUTOCOMMIT + ", in a session that may write");
         }
         Followed at = resolve(x, path);
         x.acquireDeferredLocks();
@@ -124,9 +126,10 @@ final class SourceFunctions {
 
     /** Gives the suspended grants at or below a path to the directories that have their paths now, and returns their number. */
     private static long resumeGrants(Execution x, String path) {
-        if (x.terms().effectsRefused() != null) {
+        if (x.terms().effectScope() != EffectScope.AUTOCOMMIT) {
             throw SqlState.ACTIVE_TRANSACTION
-                    .failure("cannot resume grants inside a transaction block or a read-only transaction");
+                    .failure("cannot resume grants inside a transaction block or a read-only transaction")
+                    .withHint(EffectScope.USE_AUTOCOMMIT + ", in a session that may write");
         }
         Followed at = resolve(x, path);
         x.acquireDeferredLocks();

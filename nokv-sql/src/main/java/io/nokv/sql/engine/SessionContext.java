@@ -8,12 +8,12 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.StoredTables;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.EffectScope;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.SelectedPaths;
@@ -193,8 +193,10 @@ final class SessionContext {
                 uses.forEachRead(table -> transaction.reads.add(table, view.version()));
             }
         }
+        // Only a statement that writes to the transaction reads through it before its first change.
+        EffectScope effectScope = effectScope(run.plan().changes() || view instanceof NamespaceTxn, run.plan().locks());
         Execution execution = new Execution(namespace, view, engine.ports(),
-                terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
+                terms(run.timeoutMillis(), effectScope), run.parameters(), run.plan().outerSlots());
         if (assigned != null) {
             assigned.attachTo(execution);
         }
@@ -220,8 +222,8 @@ final class SessionContext {
     /** Starts an execution without a plan, which only checks for cancellation and the time limit. */
     Execution start(long statementId, long timeoutMillis, NamespaceView view) {
         return active.started(statementId,
-                new Execution(namespace, view, engine.ports(), terms(timeoutMillis, false), new Object[0],
-                        OuterSlots.NONE));
+                new Execution(namespace, view, engine.ports(), terms(timeoutMillis, effectScope(true, false)),
+                        new Object[0], OuterSlots.NONE));
     }
 
     /** Opens the view that a query reads. Returns null if it must read through the transaction. */
@@ -286,19 +288,24 @@ final class SessionContext {
         return state().lockTimeoutMillis();
     }
 
-    private Execution.Terms terms(long timeoutMillis, boolean locks) {
-        Supplier<SqlFailure> effectsRefused = transaction.isReadOnly()
-                ? () -> SqlState.READ_ONLY_TRANSACTION
-                        .failure(
-                                "cannot call a function that changes snapshots, trees or storage settings in a read-only transaction")
-                : transaction.inBlock() || locks
-                        ? () -> SqlState.ACTIVE_TRANSACTION
-                                .failure(
-                                        "cannot call a function that changes snapshots, trees or storage settings inside a transaction block or a statement that locks rows")
-                        : null;
+    /** @param changes whether the statement changes anything other than by its functions */
+    private EffectScope effectScope(boolean changes, boolean locks) {
+        if (transaction.isReadOnly()) {
+            return EffectScope.READ_ONLY;
+        }
+        if (!transaction.inBlock()) {
+            return locks ? EffectScope.LOCKING_STATEMENT : EffectScope.AUTOCOMMIT;
+        }
+        if (changes || locks || transaction.isDirty() || transaction.holdsRowLocks()) {
+            return EffectScope.AFTER_FIRST_CHANGE;
+        }
+        return keepsSnapshot() ? EffectScope.REPEATABLE_READ : EffectScope.BEFORE_FIRST_CHANGE;
+    }
+
+    private Execution.Terms terms(long timeoutMillis, EffectScope effectScope) {
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
                 rules().isPostgresMode(), rules()::usesRe2,
-                Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
+                Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectScope, longScan(), this::topology,
                 state().values(), administers, state(), advisoryLocks, backend,
                 new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations,
                         (query, view) -> new SessionPlans(this).withImpliedKeys(query, view)),

@@ -9,8 +9,8 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SessionLocks;
 import io.nokv.sql.api.SessionState;
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
@@ -36,7 +36,6 @@ public final class Execution implements Frame, AutoCloseable {
      * @param ofPostgres whether the client is one of PostgreSQL
      * @param timeoutNanos 0: none
      * @param memory of all statements
-     * @param effectsRefused why functions with an effect may not run; null when they may
      * @param longScan after so many rows the rest of a scan is divided between two threads
      * @param topology fails for those who may not see it
      * @param settings the session's settings by lower-case name
@@ -47,7 +46,7 @@ public final class Execution implements Frame, AutoCloseable {
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode,
             BooleanSupplier usesRe2, long timeoutNanos,
             MemoryPool memory,
-            Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
+            EffectScope effectScope, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
             BooleanSupplier administers, SessionState session, SessionLocks locks, Backend backend,
             ObjectNames objectNames,
@@ -332,9 +331,10 @@ public final class Execution implements Frame, AutoCloseable {
         memory.close();
     }
 
-    private void requireEffectsAllowed() {
-        if (terms.effectsRefused() != null) {
-            throw terms.effectsRefused().get();
+    private void requireEffectsAllowed(TableFunction function) {
+        terms.effectScope().admit(function);
+        if (terms.effectScope() == EffectScope.BEFORE_FIRST_CHANGE && !memos.hasRunEffect()) {
+            terms.session().notice(function + " commits by itself; a rollback of this transaction does not undo it");
         }
         acquireDeferredLocks();
         tickOfEffect();

@@ -1,11 +1,13 @@
 package io.nokv.sql.exec;
 
+import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ public final class Memos {
     }
 
     private final StatementMemory memory;
-    private final Runnable beforeEffect;
+    private final Consumer<TableFunction> beforeEffect;
     private final @Nullable Memo[] subQueries;
     private final IdentityHashMap<Object, @Nullable Object> states = new IdentityHashMap<>();
     private final List<Runnable> closers = new ArrayList<>(0);
@@ -26,7 +28,7 @@ public final class Memos {
     private boolean hasRunEffect;
 
     /** @param beforeEffect throws if a function with an effect may not run */
-    Memos(int slots, StatementMemory memory, Runnable beforeEffect) {
+    Memos(int slots, StatementMemory memory, Consumer<TableFunction> beforeEffect) {
         this.subQueries = new Memo[slots];
         this.memory = memory;
         this.beforeEffect = beforeEffect;
@@ -57,11 +59,11 @@ public final class Memos {
     }
 
     /** Runs a function with an effect. With constant arguments it runs only once, however often its operator is opened. */
-    public <T> T runEffect(Operator function, boolean constant, Supplier<T> effect) {
-        beforeEffect.run();
+    public <T> T runEffect(Operator operator, TableFunction function, boolean constant, Supplier<T> effect) {
+        beforeEffect.accept(function);
         hasRunEffect = true;
         effects += constant ? 0 : 1;
-        return constant ? stateOf(function, effect) : effect.get();
+        return constant ? stateOf(operator, effect) : effect.get();
     }
 
     /** Returns whether any function with an effect has been called. */

@@ -225,7 +225,39 @@ final class TransactionsTest {
         sql.session.setAutoCommit(false);
         assertEquals("25001", sql.state("INSERT INTO mounts (mount) VALUES ('x')"));
         assertEquals("25001", sql.state("INSERT INTO nokv.quotas (limit_bytes) VALUES (5)"));
-        assertEquals("25001", sql.state("SELECT * FROM SNAPSHOT_SUBTREE('/')"));
+        assertRejected("SELECT * FROM CLONE_SUBTREE('/', '/copy')", "autocommit mode");
+    }
+
+    private void assertRejected(String statement, String remedy) {
+        SqlFailure failure = assertThrows(SqlFailure.class, () -> sql.rows(statement));
+        assertEquals("25001", failure.sqlState());
+        assertTrue(failure.getMessage().contains(remedy), failure.getMessage());
+    }
+
+    @Test
+    void aSnapshotBeforeTheFirstChangeCommitsByItself() {
+        String snapshot = "SELECT * FROM SNAPSHOT_SUBTREE('/')";
+        List<String> notices = new ArrayList<>();
+        sql.session.sendNoticesTo(notices::add);
+        sql.session.setAutoCommit(false);
+        assertEquals(3L, count(sql.session));
+        assertEquals(1, sql.rows(snapshot).size());
+        assertEquals(List.of("SNAPSHOT_SUBTREE commits by itself; a rollback of this transaction does not undo it"),
+                notices);
+        sql.update(ADD, "d");
+        assertRejected(snapshot, "LABEL_COMMIT");
+        sql.session.rollback();
+
+        assertRejected("INSERT INTO dentries (parent, name) SELECT root_inode, 'e' FROM SNAPSHOT_SUBTREE('/')",
+                "LABEL_COMMIT");
+        sql.rows("SELECT name FROM entries WHERE parent = 16777216 AND name = 'a' FOR UPDATE");
+        assertRejected(snapshot, "LABEL_COMMIT");
+        sql.session.rollback();
+
+        sql.update("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        assertRejected(snapshot, "REPEATABLE READ");
+        sql.session.rollback();
+        assertEquals(List.of(List.of(1L)), sql.rows(other, "SELECT count(*) FROM nokv.snapshots"));
     }
 
     @Test

@@ -246,7 +246,8 @@ class PostgresSessionTest {
     @Test
     void changesOutsideTransactionsAreRejectedInsideOne() throws IOException {
         assertEquals("E 25001, Z I", query("CREATE USER ada; SELECT 1"));
-        assertEquals("C BEGIN, E 25001, Z E", query("BEGIN; SELECT * FROM SNAPSHOT_SUBTREE('/')").replace("T, ", ""));
+        assertEquals("C BEGIN, E 25001, Z E",
+                query("BEGIN; SELECT * FROM CLONE_SUBTREE('/', '/copy')").replace("T, ", ""));
         query("ROLLBACK; SET default_transaction_read_only = on");
         assertEquals("25006", rows("SELECT * FROM SNAPSHOT_SUBTREE('/')"));
         assertEquals("25006", rows("CREATE USER ada"));

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.EffectScope;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.OuterSlots;
@@ -136,8 +137,8 @@ public final class FragmentRunner implements RegionScans.Program {
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
                 ZoneId.of((String) session[2]), (Boolean) session[3], (Boolean) session[6],
                 () -> (Boolean) session[7],
-                TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,
-                FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
+                TIMEOUT_NANOS, memory, EffectScope.AUTOCOMMIT, Integer.MAX_VALUE, FragmentRunner::needsSession,
+                NO_SETTINGS, FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
                 OuterSlots.NONE)) {
             x.adopt((Long) session[4], (Long) session[5]);

@@ -70,19 +70,19 @@ public final class FunctionScans {
                     case DU -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(), DuScan.open(x, a));
                     case SNAPSHOT_DIFF -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
                             DiffScan.open(x, a));
-                    case SNAPSHOT_SUBTREE -> snapshots(x.memos().runEffect(this, call.constant, () -> publish(x, a)));
-                    case RETIRE_SNAPSHOT -> snapshots(x.memos().runEffect(this, call.constant, () -> retire(x, a)));
+                    case SNAPSHOT_SUBTREE -> snapshots(run(x, () -> publish(x, a)));
+                    case RETIRE_SNAPSHOT -> snapshots(run(x, () -> retire(x, a)));
                     case SCHEDULE_SNAPSHOTS ->
                         new Located("",
-                                Source.of(List.of(x.memos().runEffect(this, call.constant, () -> schedule(x, a)))));
+                                Source.of(List.of(run(x, () -> schedule(x, a)))));
                     case SNAPSHOT_SCHEDULES -> new Located("",
                             Source.of(x.namespace().mounts().stream()
                                     .flatMap(mount -> x.namespace().snapshotSchedules(mount.name()).stream())
                                     .toList()));
                     case RESTORE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
-                            Source.of(List.of(x.memos().runEffect(this, call.constant, () -> restore(x, a)))));
+                            Source.of(List.of(run(x, () -> restore(x, a)))));
                     case CLONE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
-                            Source.of(List.of(x.memos().runEffect(this, call.constant, () -> copy(x, a)))));
+                            Source.of(List.of(run(x, () -> copy(x, a)))));
                     case TREE_DIFF -> new Located("", DraftFunctions.treeDiff(x, a));
                     case DRAFT_DIFF -> new Located("", DraftFunctions.draftDiff(x, a));
                     case DRAFT_CONFLICTS -> new Located("", Source.of(DraftFunctions.conflicts(x, a)));
@@ -90,7 +90,7 @@ public final class FunctionScans {
                     case ROLLBACK_PATH -> effect(x, () -> DraftFunctions.rollback(x, a));
                     case CREATE_DRAFT -> effect(x, () -> DraftFunctions.create(x, a));
                     case ATTACH_DRAFT -> new Located("", DraftFunctions.preview(x,
-                            x.memos().runEffect(this, call.constant, () -> DraftFunctions.attach(x, a))));
+                            run(x, () -> DraftFunctions.attach(x, a))));
                     case MERGE_DRAFT -> new Located("", Source.of(List
                             .of(PublishingTransaction.call(x, this, call, txn -> DraftFunctions.merge(x, a, txn)))));
                     case LABEL_COMMIT -> new Located("", Source.of(List.of(
@@ -99,7 +99,7 @@ public final class FunctionScans {
                     case MOUNT_STORAGE -> new Located("", Source.of(List.of(StorageFunctions.get(x, a))));
                     case SET_MOUNT_STORAGE -> new Located("",
                             Source.of(List
-                                    .of(x.memos().runEffect(this, call.constant, () -> StorageFunctions.set(x, a)))));
+                                    .of(run(x, () -> StorageFunctions.set(x, a)))));
                     case TABLE_USAGE -> new Located("", Source.of(List.of(TableLimitFunctions.usage(x, a))));
                     case SET_TABLE_LIMIT -> effect(x, () -> TableLimitFunctions.setLimit(x, a));
                     case TABLE_RANGES -> new Located("", Source.of(TableRanges.of(x, a)));
@@ -122,7 +122,7 @@ public final class FunctionScans {
                     case DETACHED -> new Located("", Source.of(x.namespace().mounts().stream()
                             .flatMap(mount -> x.namespace().detachedObjects(mount.name()).stream()).toList()));
                     case DROP_DETACHED -> new Located("", Source.of(
-                            x.memos().<List<DetachedObject>>runEffect(this, call.constant, () -> dropDetached(x, a))));
+                            this.<List<DetachedObject>>run(x, () -> dropDetached(x, a))));
                     case GRANTS -> new Located("", Source.of(new GrantListing(x).list()));
                     case USERS -> new Located("", users(x.namespace().users().all()));
                     case ACCESS_KEYS -> new Located("", accessKeys(x.namespace().users().all()));
@@ -135,8 +135,12 @@ public final class FunctionScans {
                 return new SourceCursor(x, located.mount, located.source, readers, call.residual);
             }
 
+            private <T> T run(Execution x, Supplier<T> change) {
+                return x.memos().runEffect(this, call.function, call.constant, change);
+            }
+
             private Located effect(Execution x, Supplier<Object> change) {
-                return new Located("", Source.of(List.of(x.memos().runEffect(this, call.constant, change))));
+                return new Located("", Source.of(List.of(run(x, change))));
             }
         };
     }

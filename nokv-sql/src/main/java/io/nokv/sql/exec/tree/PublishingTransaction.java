@@ -19,7 +19,7 @@ public record PublishingTransaction(NamespaceTxn txn) {
             Function<@Nullable NamespaceTxn, Object> function) {
         if (!(x.memos()
                 .stateIfPresent(PublishingTransaction.class) instanceof PublishingTransaction(NamespaceTxn txn))) {
-            return x.memos().runEffect(operator, call.constant(), () -> function.apply(null));
+            return x.memos().runEffect(operator, call.function(), call.constant(), () -> function.apply(null));
         } else if (!call.constant()) {
             throw SqlState.NOT_SUPPORTED.failure("in a transaction, the arguments of " + call.function()
                     + " cannot refer to another table; use constants or parameters");
