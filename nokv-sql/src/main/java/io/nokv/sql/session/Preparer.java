@@ -11,6 +11,7 @@ import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.parse.syntax.DatabasePrefixes;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.setting.Settings;
 import io.nokv.sql.type.DataType;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The factory for a session's {@link Statement}s. It parses and plans, but executes nothing. */
-public record Preparer(SqlExecutor executor, Transaction transaction, Portals portals, PreparedStatements statements) {
+public record Preparer(SqlExecutor executor, String mount, Transaction transaction, Portals portals, PreparedStatements statements) {
     public static final int[] NO_TYPES = {};
     private static final Set<String> DEFERRED = Stream
             .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,
@@ -46,7 +47,8 @@ public record Preparer(SqlExecutor executor, Transaction transaction, Portals po
      *
      * @param declared the OIDs of the parameters that the client declared
      */
-    public Statement prepare(String text, int[] declared) {
+    public Statement prepare(String written, int[] declared) {
+        String text = DatabasePrefixes.remove(written, mount);
         SessionCommand command;
         try {
             command = StatementParser.sessionCommand(text);
@@ -93,7 +95,8 @@ public record Preparer(SqlExecutor executor, Transaction transaction, Portals po
     }
 
     /** Checks the syntax of a statement without preparing it. An unsupported statement fails only when its turn comes. */
-    public void checkSyntax(String text) {
+    public void checkSyntax(String written) {
+        String text = DatabasePrefixes.remove(written, mount);
         try {
             SessionCommand command = StatementParser.sessionCommand(text);
             String query = switch (command) {

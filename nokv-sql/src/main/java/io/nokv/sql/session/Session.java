@@ -12,6 +12,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.parse.syntax.DatabasePrefixes;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.setting.Settings;
 import java.time.ZoneId;
@@ -47,7 +48,7 @@ public final class Session implements SqlSession {
         this.executions = new Executions(executor, engine.clock());
         Portals portals = new Portals(memory);
         this.transaction = new Transaction(executor, executions, settings, portals);
-        this.preparer = new Preparer(executor, transaction, portals, new PreparedStatements(memory));
+        this.preparer = new Preparer(executor, mount, transaction, portals, new PreparedStatements(memory));
         this.commands = new Commands(preparer, settings, executions);
         settings.setReadOnlyConnection(executor.isReplica() && !options.ofPostgres());
         executor.attach(settings);
@@ -107,8 +108,9 @@ public final class Session implements SqlSession {
     // ---- statements -------------------------------------------------------------------------------------------
 
     @Override
-    public PreparedSql prepare(String sql, List<Column.Type> declared) {
+    public PreparedSql prepare(String written, List<Column.Type> declared) {
         requireOpen();
+        String sql = written == null ? null : DatabasePrefixes.remove(written, mount);
         SessionCommand command = sql == null ? null : StatementParser.sessionCommand(sql);
         if (command == null) {
             return executor.prepare(sql, declared);
@@ -135,7 +137,7 @@ public final class Session implements SqlSession {
 
     @Override
     public void checkSyntax(String sql) {
-        executor.checkSyntax(sql);
+        executor.checkSyntax(sql == null ? null : DatabasePrefixes.remove(sql, mount));
     }
 
     @Override

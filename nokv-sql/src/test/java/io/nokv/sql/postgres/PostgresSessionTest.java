@@ -244,6 +244,14 @@ class PostgresSessionTest {
     }
 
     @Test
+    void sessionCommandsAcceptTheCurrentDatabaseInNames() throws IOException {
+        String table = '"' + rows("SELECT current_database()") + "\".pg_temp.named";
+        assertEquals("C CREATE TABLE, C LOCK TABLE, C PREPARE, Z I", query("CREATE TABLE " + table
+                + " (n int); LOCK TABLE " + table + "; PREPARE counted AS SELECT count(*) FROM " + table));
+        assertEquals("0", rows("EXECUTE counted"));
+    }
+
+    @Test
     void changesOutsideTransactionsAreRejectedInsideOne() throws IOException {
         assertEquals("E 25001, Z I", query("CREATE USER ada; SELECT 1"));
         assertEquals("C BEGIN, E 25001, Z E",

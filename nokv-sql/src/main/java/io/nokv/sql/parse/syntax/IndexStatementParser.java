@@ -50,7 +50,7 @@ final class IndexStatementParser {
 
     private IndexStatement drop() {
         boolean ifExists = in.accept("IF", "EXISTS");
-        List<RelationStatement.Name> names = in.list(() -> RelationStatement.Name.of(in.qualifiedName()));
+        List<RelationStatement.Name> names = in.list(() -> RelationStatement.Name.of(in.objectName()));
         return new IndexStatement.Drop(names, ifExists, RelationStatementParser.behavior(in));
     }
 

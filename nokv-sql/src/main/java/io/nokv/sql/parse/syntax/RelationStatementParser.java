@@ -133,7 +133,7 @@ final class RelationStatementParser {
 
     private RelationStatement comment() {
         boolean ofColumn = in.next().key().equals("COLUMN");
-        SqlIdentifier written = in.tableName();
+        SqlIdentifier written = ofColumn ? in.columnName() : in.tableName();
         if (ofColumn && written.isSimple()) {
             throw in.invalid("the column must be qualified with its table", written.getParserPosition());
         }

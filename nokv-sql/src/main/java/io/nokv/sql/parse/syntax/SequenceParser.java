@@ -33,7 +33,7 @@ final class SequenceParser {
     SequenceOptions ofSequence() {
         while (!in.isEnd()) {
             if (in.accept("OWNED", "BY")) {
-                ownedBy = in.accept("NONE") ? List.of() : in.tableName().names;
+                ownedBy = in.accept("NONE") ? List.of() : in.columnName().names;
             } else {
                 option();
             }

@@ -52,7 +52,10 @@ public final class StatementParser {
         if (!isWithinLimit(sql)) {
             throw SqlState.LIMIT_EXCEEDED.failure("statement exceeds the limit of " + MAX_BYTES + " bytes");
         }
-        TokenStream in = new TokenStream(sql, deadline);
+        return parse(new TokenStream(sql, deadline));
+    }
+
+    static ParsedStatement parse(TokenStream in) {
         if (in.isEnd()) {
             throw SqlState.SYNTAX_ERROR.failure("the statement is empty");
         }

@@ -23,6 +23,7 @@ final class TokenStream {
     private final String sql;
     private final Tokenizer tokenizer;
     private final Runnable deadline;
+    private final @Nullable DatabasePrefixes prefixes;
     private final List<Token> tokens = new ArrayList<>();
     private int next;
     private SqlParserPos lastPosition = SqlParserPos.ZERO;
@@ -40,6 +41,12 @@ final class TokenStream {
 
     /** @param deadline runs for each token, and throws to end parsing */
     TokenStream(String sql, Runnable deadline) {
+        this(sql, deadline, null);
+    }
+
+    /** @param prefixes removes the current database from qualified names; null if the text has none */
+    TokenStream(String sql, Runnable deadline, @Nullable DatabasePrefixes prefixes) {
+        this.prefixes = prefixes;
         this.sql = sql;
         this.tokenizer = new Tokenizer(sql);
         this.deadline = deadline;
@@ -237,27 +244,51 @@ final class TokenStream {
         return label();
     }
 
-    /** Reads names that are joined by dots, optionally ending in {@code .*}. The first may be any word. */
+    /** Reads the name of a column or a function, whose parts are joined by dots. It may end in {@code .*}, and start with any word. */
     SqlIdentifier qualifiedName() {
+        return qualifiedName(true);
+    }
+
+    /** Works like {@link #qualifiedName()} for an object of a schema, such as a type or an index. */
+    SqlIdentifier objectName() {
+        return qualifiedName(false);
+    }
+
+    private SqlIdentifier qualifiedName(boolean mayBeColumn) {
+        Token start = peek();
         SqlIdentifier first = label();
         if (!is(".")) {
             return first;
         }
         List<String> names = new ArrayList<>(first.names);
-        List<SqlParserPos> positions = new ArrayList<>(List.of(first.getParserPosition()));
+        List<Token> parts = new ArrayList<>(List.of(start));
         while (!names.getLast().isEmpty() && accept(".")) {
             limit(names.size(), ExpressionParser.MAX_OPERATORS, "names joined by dots");
-            positions.add(position());
+            parts.add(peek());
             names.add(accept("*") ? "" : name());
         }
+        if (prefixes != null && names.size() == (mayBeColumn && !is("(") ? 4 : 3) && prefixes.removeFrom(parts)) {
+            names.removeFirst();
+            parts.removeFirst();
+        }
+        List<SqlParserPos> positions = parts.stream().map(Token::position).toList();
         return new SqlIdentifier(names, null, SqlParserPos.sum(positions), positions);
     }
 
     SqlIdentifier tableName() {
+        return tableOrColumnName(false);
+    }
+
+    /** Reads the name of a column that starts with its table, as in COMMENT ON COLUMN. */
+    SqlIdentifier columnName() {
+        return tableOrColumnName(true);
+    }
+
+    private SqlIdentifier tableOrColumnName(boolean ofColumn) {
         if (!isName(0)) {
             throw error("a table name");
         }
-        SqlIdentifier name = qualifiedName();
+        SqlIdentifier name = qualifiedName(ofColumn);
         if (name.isStar()) {
             throw invalid("expected a table name, not *", lastPosition);
         }

@@ -83,7 +83,7 @@ final class TypeParser {
             throw in.error("a type name");
         }
         String key = in.key();
-        String name = SYNONYMS.getOrDefault(key, String.join(".", in.qualifiedName().names));
+        String name = SYNONYMS.getOrDefault(key, String.join(".", in.objectName().names));
         if (key.equals("DOUBLE")) {
             in.accept("PRECISION");
         } else if (in.is("VARYING") && (name.equals("character") || name.equals("binary") || name.equals("bit"))) {
