@@ -65,3 +65,11 @@ SELECT size, count(*) OVER (w GROUPS BETWEEN CURRENT ROW AND 3 FOLLOWING), count
 SELECT k, b, int4range(1, 3, b) @> k, n <@ int4range(NULL, 20, b), int8range(1, k + 1, b) && int8range(k, 4, b), numrange(1, k, b) && numrange(1.5, NULL), int4range(1, 2, b) && int4range(NULL, NULL), int4range(1, 2) @> NULL::int FROM t, unnest(ARRAY['[)', '[]', '(]', '()']) b
 SELECT name FROM files WHERE daterange('2026-01-05', 'infinity', '(]') @> mtime::date AND tstzrange(mtime, mtime + INTERVAL '2 days') && tstzrange('2026-01-01', '2026-01-20') AND tsrange('2026-01-01', NULL) @> mtime::timestamp
 !SELECT int4range(2, 1) @> 1
+SELECT a.k, b.k FROM t a, LATERAL (SELECT k FROM t ORDER BY k DESC LIMIT nullif(a.k, 2) OFFSET nullif(a.k, 3) - 1) b
+SELECT a.k, b.uid FROM t a LEFT JOIN LATERAL (SELECT uid FROM files ORDER BY uid FETCH FIRST (a.k * 5) ROWS WITH TIES) b ON b.uid > 0
+SELECT k, ARRAY(SELECT DISTINCT ON (uid) uid FROM files ORDER BY uid LIMIT k), 2 IN (SELECT k FROM t b ORDER BY k LIMIT a.k - 1) FROM t a
+SELECT a.k, c.k FROM t a JOIN (t b JOIN LATERAL (SELECT k FROM t ORDER BY k LIMIT a.k - b.k + 2 FOR UPDATE SKIP LOCKED) c ON b.k = 3) ON TRUE
+SELECT uid, (SELECT count(*) FROM (SELECT 1 FROM t UNION ALL SELECT 2 LIMIT f.uid) u) FROM files f GROUP BY uid
+!SELECT * FROM t a, LATERAL (SELECT 1 FROM t LIMIT k) b
+CREATE TEMP TABLE u (id int PRIMARY KEY, extra json); INSERT INTO u VALUES (1, '{"a":  1}'), (2, '[]'); SELECT id, extra, count(*) FROM u, t GROUP BY id
+CREATE TEMP VIEW a AS SELECT k FROM t; CREATE TEMP VIEW b AS SELECT k FROM a; ALTER VIEW a RENAME TO c; ALTER TABLE b RENAME TO d; SELECT * FROM c, d

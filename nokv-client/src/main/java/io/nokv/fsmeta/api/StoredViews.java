@@ -43,6 +43,11 @@ public interface StoredViews {
         throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot change the owner of a view");
     }
 
+    /** Gives a view another name and query, and keeps its owner and readers. NOT_FOUND for the view; ALREADY_EXISTS for the name. */
+    default void rename(String mount, String name, String newName, String query) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace cannot rename a view");
+    }
+
     /** Returns the views of all of a mount's users, so that the change of a table can update those that depend on it. */
     default StoredViews forDependencies(String mount) {
         return this;

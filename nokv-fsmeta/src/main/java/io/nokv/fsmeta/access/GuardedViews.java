@@ -72,6 +72,15 @@ final class GuardedViews implements StoredViews {
         asUser.accept(mount, () -> all.setQuery(mount, name, query));
     }
 
+    @Override
+    public void rename(String mount, String name, String newName, String query) {
+        rights.requireWrite(mount);
+        if (!findOwn(mount, name)) {
+            throw new NamespaceException(Reason.NOT_FOUND, "there is no view " + name);
+        }
+        asUser.accept(mount, () -> all.rename(mount, name, newName, query));
+    }
+
     private boolean isVisible(StoredView view) {
         return owns(view) || view.readers().contains(StoredView.PUBLIC) || rights.isAmong(view.readers());
     }

@@ -213,7 +213,7 @@ class AccessControlTest {
                         "destroySession",
                         "journals.set", "journals.drop", "journals.createConsumer",
                         "txn.apply", "txn.applyAll", "txn.createParent", "txn.lockRows", "txn.rewrite",
-                        "txn.mergeDraft", "txn.labelCommit", "views.put", "views.setQuery",
+                        "txn.mergeDraft", "txn.labelCommit", "views.put", "views.rename", "views.setQuery",
                         "sources.change", "sources.scan", "journals.setOmitsLinkChanges", "rollback", "drafts.create",
                         "drafts.createPartial", "drafts.attach",
                         "drafts.merge", "drafts.drop", "drafts.stagePatch", "drafts.publishPatch",

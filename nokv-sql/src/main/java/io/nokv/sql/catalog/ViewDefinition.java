@@ -4,6 +4,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,12 @@ public record ViewDefinition(String name, List<Column> columns, String query, @N
     public ViewDefinition withDialect(Dialect dialect) {
         return new ViewDefinition(name, columns, query,
                 new Binding(Objects.requireNonNull(binding).label, dialect, sources()));
+    }
+
+    /** Returns the view under another name. It records the name's case if it has recorded that of the old one. */
+    public ViewDefinition renamed(String label) {
+        return new ViewDefinition(label.toLowerCase(Locale.ROOT), columns, query,
+                hasLabel() ? new Binding(label, dialect(), sources()) : binding);
     }
 
     public ViewDefinition withQuery(String text) {

@@ -53,6 +53,7 @@ final class Definitions {
             case RelationStatement.OfType _,RelationStatement.GrantSequences _,RelationStatement.SetOwner _,RelationStatement.ReassignOwned _ ->
                 false;
             case RelationStatement.DropViews drop -> drop.names().stream().anyMatch(temporary::isTemporary);
+            case RelationStatement.RenameView rename -> temporary.isTemporary(rename.name());
             case RelationStatement.Grant _,RelationStatement.GrantCreate _,RelationStatement.GrantImplied _ -> false;
             default -> true;
         };
@@ -60,8 +61,18 @@ final class Definitions {
 
     /** Executes any statement but CREATE TABLE AS. */
     SqlResult apply(RelationStatement written) {
-        RelationStatement statement = plans.dropTargets().narrowed(written);
+        RelationStatement statement = asViewStatement(plans.dropTargets().narrowed(written));
         return withTemporaryViews(statement, () -> dispatch(statement));
+    }
+
+    /** As in PostgreSQL, ALTER TABLE also renames a view. */
+    private RelationStatement asViewStatement(RelationStatement statement) {
+        return statement instanceof RelationStatement.AlterTable(Name name, boolean ifExists, List<Alteration> actions)
+                && actions.size() == 1 && actions.getFirst() instanceof Alteration.RenameTable(String label)
+                && plans.table(name) == null
+                && (temporary.isTemporary(name) || (name.mayBeStored() && plans.hasStoredView(name.name())))
+                        ? new RelationStatement.RenameView(statement.tag(), name, ifExists, label)
+                        : statement;
     }
 
     /** Executes a statement, and updates the session's views. Any of them can depend on a stored view to which the statement cascades. */

@@ -39,6 +39,7 @@ record RelationChange(RelationStatement statement, Set<String> names, Map<String
             case RelationStatement.CreateTable create -> names.add(create.table().name());
             case RelationStatement.CreateTableAs create -> names.add(create.table().name());
             case RelationStatement.CreateView create -> names.add(create.name());
+            case RelationStatement.RenameView rename -> renames.put(rename.name().name(), rename.newName());
             case RelationStatement.AlterSequence alter when alter.options().name() != null ->
                 renames.put(alter.name().name(), alter.options().name());
             case RelationStatement.AlterTable alter -> alter.alterations().forEach(action -> {

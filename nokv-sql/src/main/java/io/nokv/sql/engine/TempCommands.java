@@ -33,6 +33,7 @@ final class TempCommands {
             case RelationStatement.CreateTable table -> create(table);
             case RelationStatement.CreateIndex index -> create(index);
             case RelationStatement.CreateView view -> create(view);
+            case RelationStatement.RenameView rename -> rename(rename);
             case RelationStatement.DropTables drop -> drop(drop);
             case RelationStatement.DropViews drop -> drop(drop);
             case RelationStatement.Truncate truncate -> truncate(truncate);
@@ -244,6 +245,19 @@ final class TempCommands {
             isNew(statement.name(), false);
         }
         return tables.current().with(plans.viewDefiner().define(statement, old));
+    }
+
+    private TempSchema rename(RelationStatement.RenameView statement) {
+        ViewDefinition old = tables.current().definitions().views().get(statement.name().name());
+        if (old == null) {
+            throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + statement.name().name() + "\" is not a view");
+        }
+        ViewDefinition renamed = plans.viewDefiner().rename(old, statement.label(), true,
+                tables.current().definitions().views()::get);
+        if (!renamed.name().equals(old.name())) {
+            isNew(renamed.name(), false);
+        }
+        return tables.current().without(old.name()).with(renamed);
     }
 
     private TempSchema drop(RelationStatement.DropViews statement) {

@@ -2,7 +2,9 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.sql.catalog.ViewCodec;
 import io.nokv.sql.parse.syntax.StoredText;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -21,6 +23,11 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         StoredViews store = views.store();
         switch (statement) {
             case RelationStatement.CreateView view -> create(view);
+            case RelationStatement.RenameView rename
+            when plans.searchPath().hidesView(rename.name().schema(), rename.name().name()) ->
+                throw SqlState.NOT_SUPPORTED.failure(rename.name().name() + " is built in, so it cannot be renamed");
+            case RelationStatement.RenameView rename ->
+                owned(List.of(rename.name()), rename.ifExists()).forEach(name -> rename(name, rename));
             case RelationStatement.DropViews drop ->
                 owned(drop.names(), drop.ifExists()).forEach(name -> store.drop(views.mount(), name));
             case RelationStatement.Grant grant -> {
@@ -43,6 +50,19 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
             ViewDefinition bound = plans.viewDefiner().define(view, old);
             lockSources(bound);
             views.put(bound, view.orReplace());
+        } catch (NamespaceException e) {
+            throw e.reason() == Reason.ALREADY_EXISTS ? SqlState.DUPLICATE_TABLE.failure(e.getMessage(), e) : e;
+        }
+    }
+
+    private void rename(String name, RelationStatement.RenameView statement) {
+        if (plans.searchPath().hidesView(null, statement.newName())) {
+            throw ConstraintsDraft.taken(statement.newName());
+        }
+        ViewDefinition renamed = plans.viewDefiner().rename(Objects.requireNonNull(views.find(name)), statement.label(),
+                false, views::find);
+        try {
+            views.store().rename(views.mount(), name, renamed.name(), ViewCodec.encode(renamed));
         } catch (NamespaceException e) {
             throw e.reason() == Reason.ALREADY_EXISTS ? SqlState.DUPLICATE_TABLE.failure(e.getMessage(), e) : e;
         }

@@ -2,14 +2,21 @@ package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.SearchPath;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.parse.syntax.ViewBinder;
 import io.nokv.sql.relation.StatementRelations;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,6 +51,38 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
         // A source includes the argument of its AS OF, so the final text is bound again.
         return bind.apply(plans.constantsOfView(bind.apply(statement.query()), relations)
                 .withFixedTimes(context.state().zone(), OptionalLong.empty()));
+    }
+
+    /**
+     * Returns a view under another name. Fails with 42P16 if the view reads that name, which would then mean the view itself.
+     *
+     * @param views finds the views of the same kind, temporary or stored, by their lower-case names
+     */
+    ViewDefinition rename(ViewDefinition old, String label, boolean isTemporary,
+            Function<String, @Nullable ViewDefinition> views) {
+        ViewDefinition renamed = old.renamed(label);
+        if (renamed.label().equals(old.label())) {
+            throw ConstraintsDraft.taken(label);
+        }
+        Set<String> read = new HashSet<>();
+        for (Deque<ViewDefinition> pending = new ArrayDeque<>(List.of(old)); !pending.isEmpty();) {
+            ViewDefinition view = pending.remove();
+            Stream<String> names = view.binding() == null
+                    ? StoredText.ofQuery(view.query()).currentUserRelations().stream()
+                    : view.sources().stream()
+                            .filter(source -> source.isTemporary() == isTemporary
+                                    && source.reference().version().isEmpty())
+                            .flatMap(source -> Stream.of(source.reference().name(), source.current()));
+            names.filter(read::add).map(views).filter(Objects::nonNull).forEach(pending::add);
+        }
+        // The caller rejects a name that is taken.
+        if (read.contains(renamed.name()) && views.apply(renamed.name()) == null && plans.table(
+                new RelationStatement.Name(isTemporary ? TableDefinition.TEMP_SCHEMA : "public", renamed.name())) == null) {
+            throw SqlState.INVALID_TABLE_DEFINITION
+                    .failure("view " + renamed.name() + " would refer to itself, because it reads a relation by that name")
+                    .withHint("replace the view's query first");
+        }
+        return renamed;
     }
 
     /** Outside PostgreSQL mode, {@code nokv.changes} means a view of that name only if the user has accepted it. */

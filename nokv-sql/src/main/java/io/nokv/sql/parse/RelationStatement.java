@@ -99,6 +99,18 @@ public sealed interface RelationStatement extends ParsedStatement {
         }
     }
 
+    /**
+     * The renaming of a view.
+     *
+     * @param tag ALTER VIEW or ALTER TABLE
+     * @param label the new name as it was written
+     */
+    record RenameView(String tag, Name name, boolean ifExists, String label) implements RelationStatement {
+        public String newName() {
+            return label.toLowerCase(Locale.ROOT);
+        }
+    }
+
     /** CREATE TABLE AS. {@code columns} rename the first columns of the query. */
     record CreateTableAs(NewTable table, List<String> columns, TableDefinition.OnCommit onCommit,
             String query, boolean withData) implements RelationStatement {

@@ -224,6 +224,20 @@ final class TableRightsTest {
     }
 
     @Test
+    void aRenamedViewKeepsItsOwnerAndReaders() {
+        assertEquals(DONE, run(root, "GRANT ALL ON MOUNT m TO ann, bob"));
+        assertEquals(DONE, run(ann, "CREATE VIEW w AS SELECT 1"));
+        assertEquals(DONE, run(ann, "GRANT SELECT ON w TO bob"));
+        assertEquals(DONE, run(root, "CREATE VIEW hidden AS SELECT 2"));
+        assertEquals("42501", run(bob, "ALTER VIEW w RENAME TO x"));
+        assertEquals("42P07", run(ann, "ALTER VIEW w RENAME TO hidden"));
+        assertEquals(DONE, run(root, "ALTER VIEW w RENAME TO x"));
+        assertEquals("1", run(bob, "SELECT * FROM x"));
+        assertEquals("42P01", run(ann, "SELECT * FROM w"));
+        assertEquals(DONE, run(ann, "DROP VIEW x"));
+    }
+
+    @Test
     void reassignOwnedTransfersEveryKindOfRelation() {
         assertEquals(DONE, run(root, "GRANT ALL ON MOUNT m TO ann"));
         assertEquals(DONE, run(ann, "CREATE TYPE e AS ENUM ()"));

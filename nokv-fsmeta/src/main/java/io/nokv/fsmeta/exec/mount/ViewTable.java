@@ -157,10 +157,7 @@ public final class ViewTable implements StoredViews {
 
     private void put(String mount, StoredView view, Predicate<StoredView> mayReplace) {
         String name = view.name();
-        if (!isValidName(name)) {
-            throw new NamespaceException(Reason.INVALID_NAME,
-                    "a view name must be 1 to " + StoredView.MAX_NAME_BYTES + " bytes long");
-        }
+        requireValidName(name);
         write(mount, name, false, reads -> {
             StoredView old = find(reads, name).orElse(null);
             if (old != null && !mayReplace.test(old)) {
@@ -173,6 +170,30 @@ public final class ViewTable implements StoredViews {
             return old == null
                     ? view
                     : new StoredView(name, view.query(), view.columns(), old.owner(), old.readers());
+        });
+    }
+
+    private static void requireValidName(String name) {
+        if (!isValidName(name)) {
+            throw new NamespaceException(Reason.INVALID_NAME,
+                    "a view name must be 1 to " + StoredView.MAX_NAME_BYTES + " bytes long");
+        }
+    }
+
+    @Override
+    public void rename(String mount, String name, String newName, String query) {
+        requireValidName(newName);
+        changing.accept(txn -> {
+            write(txn, mount, newName, false, reads -> {
+                StoredView old = require(reads, name);
+                if (!newName.equals(name) && find(reads, newName).isPresent()) {
+                    throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + newName + "\" already exists");
+                }
+                return new StoredView(newName, query, old.columns(), old.owner(), old.readers());
+            });
+            if (!newName.equals(name)) {
+                txn.delete(Keys.view(mounts.number(txn, mount), name));
+            }
         });
     }
 
@@ -243,21 +264,24 @@ public final class ViewTable implements StoredViews {
 
     /** @param isAlwaysAllowed whether the change is also allowed in a retired mount and on a full disk */
     private void write(String mount, String name, boolean isAlwaysAllowed, Function<NamespaceReads, StoredView> next) {
-        changing.accept(txn -> {
-            NamespaceReads reads = mounts.reads(txn, mount);
-            if (!isAlwaysAllowed) {
-                mounts.admit(txn, reads.mount, mount);
-                requireNoTable(txn, reads.mount, name);
-                txn.addsData();
-            }
-            byte[] row = ViewRecord.encode(next.apply(reads));
-            if (row.length > StoredView.MAX_BYTES) {
-                throw new NamespaceException(Reason.TOO_LARGE,
-                        "the stored definition of view " + name + " is " + row.length + " bytes long; the limit is "
-                                + StoredView.MAX_BYTES + " bytes");
-            }
-            txn.put(Keys.view(reads.mount, name), row);
-            Topic.CATALOG.announce(txn, reads.mount);
-        });
+        changing.accept(txn -> write(txn, mount, name, isAlwaysAllowed, next));
+    }
+
+    private void write(Txn txn, String mount, String name, boolean isAlwaysAllowed,
+            Function<NamespaceReads, StoredView> next) {
+        NamespaceReads reads = mounts.reads(txn, mount);
+        if (!isAlwaysAllowed) {
+            mounts.admit(txn, reads.mount, mount);
+            requireNoTable(txn, reads.mount, name);
+            txn.addsData();
+        }
+        byte[] row = ViewRecord.encode(next.apply(reads));
+        if (row.length > StoredView.MAX_BYTES) {
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "the stored definition of view " + name + " is " + row.length + " bytes long; the limit is "
+                            + StoredView.MAX_BYTES + " bytes");
+        }
+        txn.put(Keys.view(reads.mount, name), row);
+        Topic.CATALOG.announce(txn, reads.mount);
     }
 }

@@ -74,6 +74,9 @@ record ObjectStatementParser(TokenStream in) {
         if (in.isEnd()) {
             throw in.error();
         }
+        if (kind.equals("VIEW") && in.accept("RENAME", "TO")) {
+            return new RelationStatement.RenameView("ALTER VIEW", name, ifExists, in.identifier().getSimple());
+        }
         if (kind.equals("VIEW") || in.is("SET")) {
             throw in.unsupported("this form of ALTER " + kind, start);
         }
