@@ -1,12 +1,17 @@
 package io.nokv.sql.exec.joinorder;
 
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ScanCost;
 import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.json.Json;
+import io.nokv.sql.type.RowValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -112,10 +117,20 @@ public final class CountedInput implements InputSize {
     private void addToSample(Object[] row) {
         int[] hashes = new int[row.length];
         for (int i = 0; i < row.length; i++) {
-            hashes[i] = Values.hash(row[i]);
+            hashes[i] = hashOf(row[i]);
         }
         sample.add(hashes);
         matches += plan.filter == null || Samples.mayHold(plan.filter, row, x) ? 1 : 0;
+    }
+
+    /** Hashes a value that need not be a key of the join. A json value has no hash, nor has an array or a record that contains one. */
+    private static int hashOf(Object value) {
+        if (value instanceof Json || value instanceof ArrayValue || value instanceof RowValue) {
+            ByteWriter bytes = new ByteWriter();
+            ValueCodec.write(bytes, value);
+            return Arrays.hashCode(bytes.toBytes());
+        }
+        return Values.hash(value);
     }
 
     @Override
