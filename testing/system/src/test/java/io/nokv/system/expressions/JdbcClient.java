@@ -31,7 +31,8 @@ final class JdbcClient implements AutoCloseable {
             Long::valueOf, "numeric", BigDecimal::new, "float8", Double::valueOf, "text", text -> text, "bytea",
             text -> parse(Column.Type.VARBINARY, text), "date",
             text -> LocalDate.ofEpochDay((Integer) parse(Column.Type.DATE, text)), "time",
-            text -> LocalTime.ofNanoOfDay((Integer) parse(Column.Type.TIME, text) * 1_000_000L));
+            text -> LocalTime.ofNanoOfDay(
+                    new BigDecimal(parse(Column.Type.TIME, text).toString()).movePointRight(6).longValueExact()));
 
     private final Connection connection;
     private final ZoneId zone;
