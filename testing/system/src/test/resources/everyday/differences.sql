@@ -13,9 +13,9 @@
 0A000 | a `*` that includes the tables of | DELETE FROM t USING manifest m WHERE m.size = t.k + 4 RETURNING *
 0A000 | A subquery or window function in `RETURNING` | DELETE FROM t RETURNING k, (SELECT count(*) FROM files WHERE uid = k)
 42703 | The column `ctid` | INSERT INTO t VALUES (4, 'd', 1); DELETE FROM t a USING t b WHERE a.ctid > b.ctid AND a.k % 2 = b.k % 2
-0A000 | An index on an expression, a partial index | CREATE INDEX ON manifest (lower(path))
-0A000 | An index on an expression, a partial index | CREATE INDEX ON manifest (size) WHERE size > 0
-0A000 | An index on an expression, a partial index | CREATE INDEX ON manifest USING hash (path)
+0A000 | An index on an expression | CREATE INDEX ON manifest (lower(path))
+0A000 | A partial index with other | CREATE INDEX ON manifest (size) WHERE length(path) > 0
+0A000 | An index on an expression | CREATE INDEX ON manifest USING hash (path)
 0A000 | `LOCK` of a view or a built-in table | LOCK TABLE files
 0A000 | Values of range types | SELECT tstzrange(mtime, NULL) FROM files
 

@@ -1,5 +1,6 @@
 package io.nokv.server.trees;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MountRestore;
@@ -77,6 +78,11 @@ final class RestoredDefinitions {
     /** Returns a table as the target must store it. Fails if it would have another meaning there. */
     StoredTable adapted(StoredTable stored) {
         TableDefinition table = DefinitionCodec.decode(source.name(), stored);
+        if (table.hasPartialIndex() && !targetHas(MountRestore.Describe.PARTIAL_INDEXES)) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "nothing was restored, because table " + table.name()
+                    + " has a partial index, which requires a superuser and storage format "
+                    + FormatFeature.PARTIAL_INDEXES.format() + "; finalize the target's upgrade with nokv upgrade");
+        }
         checkRegexes("table " + table.name(), Stream.concat(table.fields().stream().map(field -> field.initial()),
                 table.checks().stream().map(TableDefinition.Check::expression)));
         if (!mayChangeMode() && dialect == null) {

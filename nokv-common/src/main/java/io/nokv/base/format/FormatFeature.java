@@ -14,6 +14,8 @@ public enum FormatFeature {
     RESTORED_NODES(9, "the record of a restored node"),
     /** An earlier release would not update the record. */
     CONFIGURATION_RECORD(9, "the record of a data directory's configuration"),
+    /** An earlier release would take the table's definition for damaged. */
+    PARTIAL_INDEXES(9, "a partial index"),
     ;
 
     private final int format;

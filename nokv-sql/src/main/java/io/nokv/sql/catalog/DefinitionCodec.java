@@ -37,6 +37,8 @@ public final class DefinitionCodec {
     private static final int DEFAULT_DIALECT = 5;
     /** Since format 7: the position of a column that {@link TableColumn#isChar}. */
     private static final int CHAR_COLUMN = 20;
+    /** Since format 9: the position of an index, and its predicate. It follows the sections that complete the columns. */
+    private static final int INDEX_PREDICATE = 21;
 
     private DefinitionCodec() {}
 
@@ -115,6 +117,14 @@ public final class DefinitionCodec {
                 out.number(DEFAULT_DIALECT);
                 out.number(i);
                 out.text(dialect.name());
+            }
+        }
+        for (int i = 0; i < table.indexes().size(); i++) {
+            IndexPredicate predicate = table.indexes().get(i).predicate();
+            if (predicate != null) {
+                out.number(INDEX_PREDICATE);
+                out.number(i);
+                PredicateCodec.encode(predicate, table.columns(), out);
             }
         }
         return out.bytes.toByteArray();
@@ -231,10 +241,20 @@ public final class DefinitionCodec {
             case ENUM_COLUMN -> withEnum(table, in);
             case CHECK_DIALECTS -> withDialects(table, in);
             case DEFAULT_DIALECT -> withDefaultDialect(table, in);
+            case INDEX_PREDICATE -> withPredicate(table, in);
             case NOT_A_TABLE -> table;
             case REFERENCES -> table.with(references(in, table.columns().size()));
             default -> throw new IllegalArgumentException("unknown section " + tag);
         };
+    }
+
+    private static TableDefinition withPredicate(TableDefinition table, Input in) {
+        int position = in.integer();
+        List<Index> indexes = new ArrayList<>(table.indexes());
+        indexes.set(position, indexes.get(position).withPredicate(PredicateCodec.decode(table.columns(), in)));
+        return new TableDefinition(table.name(), table.label(), table.comment(), table.columns(), table.fields(),
+                List.copyOf(indexes), table.checks(), table.onCommit(), table.nextId(), table.references(),
+                table.stored());
     }
 
     private static TableDefinition withChar(TableDefinition table, int position) {

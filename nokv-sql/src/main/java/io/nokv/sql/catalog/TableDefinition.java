@@ -123,9 +123,24 @@ public record TableDefinition(String name, String label, String comment, List<Ta
      * @param columns positions in the table, from 0
      * @param descending those of the columns that were declared DESC; only the catalogs use them
      * @param constraint false if CREATE INDEX has made it
+     * @param predicate null unless it is a partial index
      */
     public record Index(int id, String name, List<Integer> columns, List<Integer> descending, boolean unique,
-            boolean primary, boolean constraint) {}
+            boolean primary, boolean constraint, @Nullable IndexPredicate predicate) {
+        /** Creates an index of all rows. */
+        public Index(int id, String name, List<Integer> columns, List<Integer> descending, boolean unique,
+                boolean primary, boolean constraint) {
+            this(id, name, columns, descending, unique, primary, constraint, null);
+        }
+
+        public boolean isPartial() {
+            return predicate != null;
+        }
+
+        Index withPredicate(IndexPredicate condition) {
+            return new Index(id, name, columns, descending, unique, primary, constraint, condition);
+        }
+    }
 
     /**
      * A CHECK constraint. A row violates it if the expression is false.
@@ -173,6 +188,25 @@ public record TableDefinition(String name, String label, String comment, List<Ta
 
     public List<Index> uniqueIndexes() {
         return indexes.stream().filter(Index::unique).toList();
+    }
+
+    /** Returns the unique indexes whose keys are unique among all rows. */
+    public List<Index> uniqueKeys() {
+        return indexes.stream().filter(index -> index.unique && !index.isPartial()).toList();
+    }
+
+    public boolean hasPartialIndex() {
+        return indexes.stream().anyMatch(Index::isPartial);
+    }
+
+    /** Returns whether an index has an entry for a row. */
+    public boolean isIndexed(Index index, Object[] row) {
+        return index.predicate == null || index.predicate.matches(columns, row);
+    }
+
+    /** Returns the condition of a partial index as SQL, or null for another index. */
+    public @Nullable String predicateOf(Index index) {
+        return index.predicate == null ? null : index.predicate.print(this);
     }
 
     /** Returns the primary key, or null if the table has none. */

@@ -59,6 +59,9 @@ public final class IndexBuilder {
         TableDefinition.Stored place = Objects.requireNonNull(table.stored());
         BitSet columns = new BitSet();
         index.columns().forEach(columns::set);
+        if (index.predicate() != null) {
+            index.predicate().columns().forEach(columns::set);
+        }
         RowCodec codec = new RowCodec(table, columns, 0);
         List<TableWriter.Write> writes = new ArrayList<>();
         byte[] previous = null;

@@ -48,8 +48,13 @@ final class TableChanges {
         Change.Conflict conflict = change.conflict();
         this.arbiters = conflict == null
                 ? List.of()
-                : table.uniqueIndexes().stream().filter(index -> conflict.key().isEmpty()
-                        || conflict.key().equals(index.columns().stream().map(columns::get).toList())).toList();
+                : table.uniqueIndexes().stream().filter(index -> isArbiter(index, conflict)).toList();
+    }
+
+    private boolean isArbiter(TableDefinition.Index index, Change.Conflict conflict) {
+        return conflict.key().isEmpty() || (index.isPartial()
+                ? index.equals(conflict.partialIndex())
+                : conflict.key().equals(index.columns().stream().map(columns::get).toList()));
     }
 
     Changes.Done apply(Operator query) {

@@ -1,5 +1,8 @@
 package io.nokv.sql.engine;
 
+import io.nokv.sql.catalog.IndexPredicate;
+import io.nokv.sql.parse.IndexPredicates;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.function.BiConsumer;
 import static io.nokv.sql.engine.TableDraft.lower;
 
@@ -27,11 +30,17 @@ final class ConstraintsDraft {
     /** A generated name has at most this many characters before its suffix, so that it fits into a stored name. */
     private static final int MAX_STEM = 60;
 
+    /** @param predicate the text of the condition of a partial index. It is converted for the final types of the columns */
     private record Key(int id, String name, List<String> columns, List<String> descending, boolean unique,
-            boolean primary, boolean constraint) {
+            boolean primary, boolean constraint, @Nullable String predicate) {
         Key with(String newName, UnaryOperator<String> rename) {
             return new Key(id, newName, columns.stream().map(rename).toList(), descending.stream().map(rename).toList(),
-                    unique, primary, constraint);
+                    unique, primary, constraint,
+                    predicate == null ? null : ExpressionText.withColumns(predicate, each -> rename.apply(lower(each))));
+        }
+
+        boolean uses(String column) {
+            return columns.contains(column) || (predicate != null && ExpressionText.columns(predicate).contains(column));
         }
     }
 
@@ -59,7 +68,8 @@ final class ConstraintsDraft {
                 .forEach(key -> references.add(new Reference(key.name(), names(table, key.columns()), key)));
         incoming = table.references().incoming();
         table.indexes().forEach(index -> keys.add(new Key(index.id(), index.name(), names(table, index.columns()),
-                names(table, index.descending()), index.unique(), index.primary(), index.constraint())));
+                names(table, index.descending()), index.unique(), index.primary(), index.constraint(),
+                table.predicateOf(index))));
         table.checks().forEach(check -> conditions
                 .add(new Condition(check.name(), check.expression(), names(table, check.columns()), false,
                         check.dialect())));
@@ -75,7 +85,7 @@ final class ConstraintsDraft {
         if (like.withIndexes()) {
             table.indexes().forEach(index -> copies.add(new RelationStatement.IndexSpec(null,
                     names(table, index.columns()), names(table, index.descending()), index.unique(), index.primary(),
-                    index.constraint())));
+                    index.constraint(), table.predicateOf(index))));
         }
         if (like.withChecks()) {
             table.checks()
@@ -99,7 +109,7 @@ final class ConstraintsDraft {
                 List<String> key = index.columns().stream().map(TableDraft::lower).distinct().toList();
                 requireColumns(key, columns, table);
                 keys.add(new Key(id, spelling.apply(nameOf(index, table)), key, index.descending(), index.unique(),
-                        index.primary(), index.constraint()));
+                        index.primary(), index.constraint(), index.predicate()));
             }
             case RelationStatement.ForeignKeySpec spec -> {
                 List<String> key = spec.columns().stream().map(TableDraft::lower).toList();
@@ -264,7 +274,7 @@ final class ConstraintsDraft {
 
     /** Drops the indexes and constraints that use a column. */
     void dropColumn(String column, boolean cascades) {
-        dropKeys(key -> key.columns.contains(column), cascades);
+        dropKeys(key -> key.uses(column), cascades);
         references.removeIf(reference -> reference.columns.contains(column));
         conditions.removeIf(condition -> condition.columns.contains(column));
     }
@@ -289,7 +299,17 @@ final class ConstraintsDraft {
             }
         }
         return keys.stream().map(key -> new TableDefinition.Index(key.id, key.name, positions(key.columns, names),
-                positions(key.descending, names), key.unique, key.primary, key.constraint)).toList();
+                positions(key.descending, names), key.unique, key.primary, key.constraint,
+                key.predicate == null ? null : predicate(key.name, key.predicate, columns))).toList();
+    }
+
+    private static IndexPredicate predicate(String index, String text, List<TableColumn> columns) {
+        try {
+            return IndexPredicates.of(StatementParser.expression(text), columns);
+        } catch (SqlFailure e) {
+            // ALTER TABLE also fails here, if it converts a column of the condition.
+            throw new SqlFailure(e.sqlState(), e.reason(), "in index \"" + index + "\": " + e.getMessage(), e);
+        }
     }
 
     List<TableDefinition.Check> checks(List<String> columns) {

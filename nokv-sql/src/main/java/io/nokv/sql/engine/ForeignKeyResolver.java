@@ -50,7 +50,7 @@ final class ForeignKeyResolver {
         }
         TableDefinition.Index index = columns.isEmpty()
                 ? parent.primaryKey()
-                : parent.uniqueIndexes().stream()
+                : parent.uniqueKeys().stream()
                         .filter(each -> each.columns().size() == columns.size() && columns.containsAll(each.columns()))
                         .findFirst().orElse(null);
         if (index == null) {

@@ -65,8 +65,8 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
             int position = 0;
             for (int column : index.columns()) {
                 indexes.add(
-                        new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(), null, ++position,
-                                index.descending().contains(column), index.unique()));
+                        new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(),
+                                table.predicateOf(index), ++position, index.descending().contains(column), index.unique()));
             }
         }
         TableDefinition.Index key = table.primaryKey();

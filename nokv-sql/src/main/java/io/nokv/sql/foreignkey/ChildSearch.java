@@ -3,6 +3,7 @@ package io.nokv.sql.foreignkey;
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.sql.catalog.RowCondition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.table.RowCodec;
@@ -60,9 +61,16 @@ final class ChildSearch {
                 .takeWhile(column -> link.childColumns.contains(column) && !link.variesInBlanks(column)).count();
     }
 
+    /** A row with a NULL in its foreign key has no parent, so a partial index may omit it. */
+    private boolean hasAllChildren(TableDefinition.Index index) {
+        return index.predicate() == null
+                || RowCondition.of(true, link.childColumns.stream().map(RowCondition::isNotNull).toList())
+                        .implies(RowCondition.of(index.predicate()));
+    }
+
     private void run() {
-        TableDefinition.Index index = link.child.indexes().stream().max(Comparator.comparingInt(this::usableColumns))
-                .orElse(null);
+        TableDefinition.Index index = link.child.indexes().stream().filter(this::hasAllChildren)
+                .max(Comparator.comparingInt(this::usableColumns)).orElse(null);
         int count = index == null ? 0 : usableColumns(index);
         if (index == null || count == 0) {
             scanRows(null, null);

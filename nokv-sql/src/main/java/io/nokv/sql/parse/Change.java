@@ -3,6 +3,7 @@ package io.nokv.sql.parse;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableDefinition;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The action of a change on each row of its query. The first columns of the query are those in {@link #known}, then one per name in {@link #given}.
@@ -41,9 +42,10 @@ public record Change(Verb verb, NamespaceTable table, TableDefinition definition
      * conflict, and by whether its WHERE holds.
      *
      * @param key the columns on which a conflict is handled; empty for every unique key
+     * @param partialIndex the index on those columns if the key is unique only among its rows; otherwise null
      * @param update null for DO NOTHING
      */
-    public record Conflict(List<String> key, Change update) {}
+    public record Conflict(List<String> key, TableDefinition.@Nullable Index partialIndex, Change update) {}
 
     /** Returns the values in a row of the query, or their types, that follow the known and given columns. RETURNING receives them. */
     public <T> List<T> joinedColumns(List<T> row) {

@@ -26,11 +26,12 @@ public record ChangeClauses(@Nullable SqlNode from, @Nullable OnConflict onConfl
      * ON CONFLICT.
      *
      * @param key the columns of the conflict target; empty if it has none
+     * @param predicate the WHERE of the conflict target, which selects partial indexes
      * @param constraint the name after ON CONSTRAINT
      * @param columns the columns that DO UPDATE sets; empty for DO NOTHING
      */
-    public record OnConflict(SqlParserPos position, List<String> key, @Nullable String constraint, SqlNodeList columns,
-            SqlNodeList values, @Nullable SqlNode where) {}
+    public record OnConflict(SqlParserPos position, List<String> key, @Nullable SqlNode predicate,
+            @Nullable String constraint, SqlNodeList columns, SqlNodeList values, @Nullable SqlNode where) {}
 
     /** The rows of the join that a WHEN clause applies to. */
     public enum Match {

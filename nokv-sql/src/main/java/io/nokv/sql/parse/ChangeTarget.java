@@ -296,13 +296,19 @@ final class ChangeTarget {
         return text == null ? null : relations.expression(text, List.of());
     }
 
+    /** Returns the condition of a partial index of the table. */
+    SqlNode predicateOf(TableDefinition.Index index) {
+        TableDefinition owner = Objects.requireNonNull(definition);
+        return relations.expression(Objects.requireNonNull(owner.predicateOf(index)), owner.columnNames());
+    }
+
     /** Returns the columns of each unique key by the name of its constraint. */
     Map<String, List<String>> keys() {
         Map<String, List<String>> keys = new LinkedHashMap<>();
         if (table != null) {
             keys.put(tableName() + "_pk", names(columns().subList(0, table.keyColumns())));
         } else {
-            Objects.requireNonNull(definition).uniqueIndexes().forEach(index -> keys.put(index.name(),
+            Objects.requireNonNull(definition).uniqueKeys().forEach(index -> keys.put(index.name(),
                     names(index.columns().stream().map(columns()::get).toList())));
         }
         return keys;

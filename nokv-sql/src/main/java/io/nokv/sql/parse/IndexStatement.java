@@ -43,7 +43,7 @@ public sealed interface IndexStatement extends ParsedStatement {
                 "this kind of index is not supported")
                 .withHint("use CREATE INDEX ON files (column, ...) with name, extension, size,"
                         + " mtime, uid or gid, or CREATE INDEX ON xattrs (value) WHERE name = 'user.label';"
-                        + " on your own tables, use a list of columns without WHERE");
+                        + " on your own tables, use a list of columns");
     }
 
     /** As PostgreSQL tells what was done. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.catalog.RowCondition;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
@@ -7,6 +8,7 @@ import io.nokv.sql.row.Trees;
 import io.nokv.sql.table.Constraints;
 import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -208,7 +210,10 @@ final class InsertRewriter {
     private Change.Conflict conflict(ChangeClauses.OnConflict clause) {
         Map<String, List<String>> keys = target.keys();
         List<String> key = List.of();
-        if (clause.constraint() != null) {
+        TableDefinition.Index partial = partialIndex(clause, keys.values());
+        if (partial != null) {
+            key = partial.columns().stream().map(column -> target.columns().get(column).name()).toList();
+        } else if (clause.constraint() != null) {
             key = keys.get(clause.constraint());
             TableDefinition table = target.definition();
             if (key == null && table != null
@@ -231,7 +236,7 @@ final class InsertRewriter {
                             clause.position()));
         }
         if (clause.columns().isEmpty()) {
-            return new Change.Conflict(key, null);
+            return new Change.Conflict(key, partial, null);
         }
         Change update = target.change(Change.Verb.UPDATE, target.updated(clause.columns()), false);
         if (target.table() != null && update.given().contains("parent")) {
@@ -240,7 +245,39 @@ final class InsertRewriter {
                     .withHint("use a"
                             + " separate UPDATE statement to move the entry");
         }
-        return new Change.Conflict(key, update);
+        return new Change.Conflict(key, partial, update);
+    }
+
+    /**
+     * Returns the unique partial index that has the columns of a conflict target and all rows of its WHERE. Returns null if
+     * there is none, or if these columns are one of the keys that are unique among all rows.
+     */
+    private TableDefinition.@Nullable Index partialIndex(ChangeClauses.OnConflict clause,
+            Collection<List<String>> keys) {
+        TableDefinition table = target.definition();
+        if (clause.predicate() == null) {
+            return null;
+        }
+        if (table == null) {
+            throw SqlState.NOT_SUPPORTED.failure("WHERE in a conflict target is not supported for a built-in table",
+                    clause.position());
+        }
+        RowCondition rows = RowCondition.of(IndexPredicates.of(clause.predicate(), table.columns()));
+        Set<String> named = Set.copyOf(clause.key());
+        if (keys.stream().map(Set::copyOf).anyMatch(named::equals)) {
+            return null;
+        }
+        List<TableDefinition.Index> found = table.uniqueIndexes().stream()
+                .filter(index -> index.predicate() != null && rows.implies(RowCondition.of(index.predicate()))
+                        && named.equals(Set.copyOf(index.columns().stream().map(table.columnNames()::get).toList())))
+                .toList();
+        if (found.size() > 1) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure("the conflict target matches several partial indexes: "
+                            + found.stream().map(TableDefinition.Index::name).toList(), clause.position())
+                    .withHint("repeat the condition of the index with the most rows");
+        }
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /** Joins each proposed row with the existing row of its key, and computes the update of that row. */
@@ -267,7 +304,12 @@ final class InsertRewriter {
                     TreeRewriter.cast(target.value(clause.values().get(i), updated.get(i)), updated.get(i))));
         }
         items.add(applies(conflict, clause));
-        return ChangeRewriter.select(pos, items, join(excluded, sameKey(conflict.key(), names)), null);
+        SqlNode isConflicting = sameKey(conflict.key(), names);
+        if (conflict.partialIndex() != null) {
+            isConflicting = SqlStdOperatorTable.AND.createCall(pos, isConflicting,
+                    target.predicateOf(conflict.partialIndex()));
+        }
+        return ChangeRewriter.select(pos, items, join(excluded, isConflicting), null);
     }
 
     /** Returns a proposed value with the length and scale of its column, so that it equals the value that an earlier INSERT has stored. */

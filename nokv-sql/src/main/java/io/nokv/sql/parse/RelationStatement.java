@@ -61,9 +61,10 @@ public sealed interface RelationStatement extends ParsedStatement {
      *
      * @param descending those of the columns that are declared DESC
      * @param constraint false for CREATE INDEX
+     * @param predicate the text of the condition of a partial index, or null
      */
     record IndexSpec(@Nullable String name, List<String> columns, List<String> descending, boolean unique,
-            boolean primary, boolean constraint) implements Constraint {}
+            boolean primary, boolean constraint, @Nullable String predicate) implements Constraint {}
 
     /** A CHECK constraint. A null dialect means that of the session. */
     record CheckSpec(@Nullable String name, String expression, @Nullable Dialect dialect) implements Constraint {}

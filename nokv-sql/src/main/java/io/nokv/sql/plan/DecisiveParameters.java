@@ -1,5 +1,7 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.catalog.IndexPredicate;
+import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.composite.ArrayQuantifier;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.parameter.ParameterUses;
@@ -16,6 +18,7 @@ import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
+import org.jspecify.annotations.Nullable;
 
 /** The search for parameters whose literals would give a better access path. It reads the optimized query, so it also sees through views. */
 final class DecisiveParameters {
@@ -43,6 +46,7 @@ final class DecisiveParameters {
                     mark(term);
                 }
             }
+            markForPartialIndexes(LeafQuery.ofUserTable(filter));
             if (LeafQuery.of(filter) != null) {
                 markCompeting(filter, terms, LOWER_BOUNDS);
                 markCompeting(filter, terms, UPPER_BOUNDS);
@@ -52,6 +56,19 @@ final class DecisiveParameters {
         }
         rel.getInputs().forEach(this::inspect);
         return rel;
+    }
+
+    /** Only literals prove that a partial index has all wanted rows. */
+    private void markForPartialIndexes(@Nullable LeafQuery query) {
+        if (query != null && query.leaf() instanceof LeafQuery.UserTableLeaf leaf) {
+            for (TableDefinition.Index index : leaf.relation().table().indexes()) {
+                if (index.predicate() instanceof IndexPredicate predicate) {
+                    query.conditions().stream()
+                            .filter(term -> predicate.compares(RelOptUtil.InputFinder.bits(term)::get))
+                            .forEach(this::mark);
+                }
+            }
+        }
     }
 
     /** Marks bounds on the same side of a column. The key of a built-in table uses only one of them, whereas a walk uses all bounds of the path. */

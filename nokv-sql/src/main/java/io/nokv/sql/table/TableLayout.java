@@ -47,9 +47,9 @@ public final class TableLayout {
         return out.toBytes();
     }
 
-    /** Returns the key of a row in the primary key or in a unique index. Returns null if a part of it is NULL. */
+    /** Returns the key of a row in the primary key or in a unique index. Returns null if a part of it is NULL, or a partial index omits the row. */
     byte @Nullable [] uniqueKey(Index index, Object[] row) {
-        return writeKey(index, row) ? checkedKey(index) : null;
+        return table.isIndexed(index, row) && writeKey(index, row) ? checkedKey(index) : null;
     }
 
     /** Returns the key of a row of a table without a primary key. */
@@ -57,8 +57,11 @@ public final class TableLayout {
         return KeyCodec.of(Column.Type.BIGINT, number);
     }
 
-    /** Returns the entry of a row. Fails with 54000 if its key is too large. */
-    public Entry entry(Index index, Object[] row, byte[] rowKey) {
+    /** Returns the entry of a row, or null if a partial index omits it. Fails with 54000 if its key is too large. */
+    public @Nullable Entry entry(Index index, Object[] row, byte[] rowKey) {
+        if (!table.isIndexed(index, row)) {
+            return null;
+        }
         boolean isUnique = writeKey(index, row) && index.unique();
         if (!isUnique) {
             out.raw(rowKey);
@@ -76,7 +79,7 @@ public final class TableLayout {
         return length == 0 ? in.rest() : Arrays.copyOfRange(entryKey, entryKey.length - length, entryKey.length);
     }
 
-    /** Returns the entries that a stored row must have, one for each secondary index and then its guards. A missing guard is null. */
+    /** Returns the entries that a stored row must have, one for each secondary index and then its guards. A missing entry or guard is null. */
     public List<@Nullable Entry> entriesOf(byte[] rowKey, byte[] rowValue) {
         Object[] row = codec.read(rowValue);
         List<@Nullable Entry> entries = new ArrayList<>();

@@ -6,19 +6,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory hash index from the key of each row in a log to its number. It includes deleted rows. Thread-safe. */
 final class KeyIndex {
     private final List<Integer> columns;
+    private final Predicate<Object[]> isIndexed;
     private final LongConsumer memory;
     /** Open addressing. A slot has the hash in its upper half and the row number plus 1 in its lower half. */
     private long[] slots = new long[0];
     private int size;
 
     /** @param memory receives each change of the index's size in bytes, and throws to prevent growth */
-    KeyIndex(List<Integer> columns, LongConsumer memory) {
+    KeyIndex(List<Integer> columns, Predicate<Object[]> isIndexed, LongConsumer memory) {
+        this.isIndexed = isIndexed;
         this.columns = columns;
         this.memory = memory;
     }
@@ -27,8 +30,11 @@ final class KeyIndex {
         return columns;
     }
 
-    /** Returns the key of a row, or null if a part of it is NULL. */
+    /** Returns the key of a row, or null if a part of it is NULL or a partial index omits the row. */
     Object @Nullable [] keyOf(Object[] row) {
+        if (!isIndexed.test(row)) {
+            return null;
+        }
         Object[] key = new Object[columns.size()];
         for (int i = 0; i < key.length; i++) {
             key[i] = row[columns.get(i)];

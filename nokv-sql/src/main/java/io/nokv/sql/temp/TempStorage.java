@@ -22,7 +22,8 @@ public final class TempStorage implements AutoCloseable {
         memory.accept(definitionBytes);
         releaseDefinition = () -> memory.accept(-definitionBytes);
         this.log = log;
-        indexes = table.uniqueIndexes().stream().map(index -> new KeyIndex(index.columns(), memory)).toList();
+        indexes = table.uniqueIndexes().stream()
+                .map(index -> new KeyIndex(index.columns(), row -> table.isIndexed(index, row), memory)).toList();
     }
 
     @Override

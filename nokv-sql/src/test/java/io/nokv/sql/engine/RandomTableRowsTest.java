@@ -23,6 +23,8 @@ final class RandomTableRowsTest {
     private static final List<String> COLUMNS = List.of("k", "s", "d", "f", "u");
 
     private Random random;
+    /** The conditions of the partial indexes. */
+    private List<String> predicates;
 
     private String pick(String... choices) {
         return choices[random.nextInt(choices.length)];
@@ -65,8 +67,27 @@ final class RandomTableRowsTest {
         };
     }
 
+    /** Returns the condition of a partial index. */
+    private String predicate(int depth) {
+        String column = pick("k", "s", "d", "u");
+        return switch (random.nextInt(depth == 0 ? 4 : 7)) {
+            case 0 -> pick("d", "f", "u") + pick(" IS NULL", " IS NOT NULL");
+            case 1 -> column + pick(" IN (", " NOT IN (") + value(column) + ", " + value(column) + ")";
+            case 2, 3 -> column + pick(" = ", " < ", " <= ", " > ", " >= ", " <> ") + value(column);
+            case 4 -> "NOT (" + predicate(depth - 1) + ")";
+            default -> "(" + predicate(depth - 1) + pick(" AND ", " OR ") + predicate(depth - 1) + ")";
+        };
+    }
+
     private String condition() {
-        return random.nextBoolean() ? term() : term() + " AND " + term();
+        String partial = predicates.get(random.nextInt(predicates.size()));
+        return switch (random.nextInt(7)) {
+            case 0 -> partial;
+            case 1 -> partial + " AND " + term();
+            case 2 -> "(" + partial + " AND " + term() + " OR " + predicate(1) + ")";
+            case 3, 4 -> term();
+            default -> term() + " AND " + term();
+        };
     }
 
     private String row() {
@@ -81,8 +102,8 @@ final class RandomTableRowsTest {
             case 0, 1 -> "INSERT INTO t VALUES " + row() + ", " + row();
             case 2 ->
                 "INSERT INTO t VALUES " + row() + ", " + row() + ", " + row() + " ON CONFLICT DO NOTHING RETURNING *";
-            case 3 -> "INSERT INTO t VALUES " + row() + ", " + row() + " ON CONFLICT (" + pick("u", "s, k")
-                    + ") DO UPDATE SET d = excluded.d, f = t.d RETURNING *";
+            case 3 -> "INSERT INTO t VALUES " + row() + ", " + row() + " ON CONFLICT (" + pick("u)", "s, k)",
+                    "k) WHERE d = 100") + " DO UPDATE SET d = excluded.d, f = t.d RETURNING *";
             case 4 ->
                 "UPDATE t SET " + assigned + " = " + nullable(assigned) + " WHERE " + condition() + " RETURNING *";
             case 5 -> "DELETE FROM t WHERE " + term() + " AND " + term() + " AND " + term() + " RETURNING *";
@@ -136,6 +157,12 @@ final class RandomTableRowsTest {
                 sql.update(model, "CREATE TEMP" + columns);
                 sql.update("CREATE INDEX ON t (d, f)");
                 sql.update("CREATE INDEX ON t (f)");
+                predicates = List.of("d = 100", predicate(0), predicate(1), predicate(2));
+                for (SqlSession session : List.of(sql.session, model)) {
+                    sql.update(session, "CREATE UNIQUE INDEX ON t (k) WHERE d = 100");
+                }
+                predicates.stream().skip(1)
+                        .forEach(each -> sql.update("CREATE INDEX ON t (" + column() + ") WHERE " + each));
                 for (int i = Tier.size(150, 20_000); i > 0; i--) {
                     String statement = statement();
                     assertEquals(answer(sql, model, statement), answer(sql, sql.session, statement), statement);

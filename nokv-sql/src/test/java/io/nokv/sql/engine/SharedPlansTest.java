@@ -64,6 +64,22 @@ final class SharedPlansTest {
     }
 
     @Test
+    void aConstantThatSelectsAPartialIndexStaysInTheText() {
+        run("CREATE INDEX waiting ON jobs (tries) WHERE name = 'waiting'");
+        run("INSERT INTO jobs (name, tries) VALUES ('waiting', 1), ('failed', 1)");
+        String query = "SELECT id FROM jobs WHERE name = '%s' AND tries = %d";
+        for (int tries = 2; tries < 6; tries++) {
+            run(query.formatted("other" + tries, tries));
+            run(query.formatted("waiting", tries));
+        }
+        assertEquals(List.of("1"), run(query.formatted("waiting", 1)));
+        assertEquals(List.of("2"), run(query.formatted("failed", 1)));
+        SharedStatement shared = (SharedStatement) session.prepare(query.formatted("waiting", 7));
+        assertEquals(List.of(true, false),
+                List.of(shared.shared().sql().contains("'waiting'"), shared.shared().sql().contains("7")));
+    }
+
+    @Test
     void aDjangoSessionPlansEachShapeTwice() {
         assertPlansOfEach(2,
                 "INSERT INTO \"jobs\" (\"name\", \"due\", \"data\", \"done\") VALUES ('n#', '2026-01-01T10:00:#+00:00'::timestamptz, '{\"a\": #}'::jsonb, false) RETURNING \"jobs\".\"id\"",

@@ -99,10 +99,10 @@ public final class StoredScan implements StreamingOperator, TableRead {
         return reader;
     }
 
-    /** Without bounds, returns the exact size of the table whatever the limit is. */
+    /** Without bounds and a predicate, returns the exact size of the table whatever the limit is. */
     @Override
     public long count(Execution x, long limit) {
-        if (bounds.parts().isEmpty()) {
+        if (bounds.parts().isEmpty() && (index == null || !index.isPartial())) {
             return reader(x).size(stored).rows();
         }
         IndexBounds.Keys keys = bounds.keys(x);

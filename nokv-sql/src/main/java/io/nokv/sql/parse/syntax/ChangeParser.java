@@ -107,14 +107,12 @@ final class ChangeParser {
                         .toList()
                 : List.of();
         String constraint = key.isEmpty() && in.accept("ON", "CONSTRAINT") ? in.name() : null;
-        if (in.is("WHERE")) {
-            throw in.unsupported("WHERE in a conflict target");
-        }
+        SqlNode predicate = key.isEmpty() ? null : where();
         in.expect("DO");
         SqlNodeList columns = new SqlNodeList(in.position());
         SqlNodeList values = new SqlNodeList(in.position());
         if (in.accept("NOTHING")) {
-            return new ChangeClauses.OnConflict(start, key, constraint, columns, values, null);
+            return new ChangeClauses.OnConflict(start, key, predicate, constraint, columns, values, null);
         }
         in.expect("UPDATE", "SET");
         if (key.isEmpty() && constraint == null) {
@@ -124,7 +122,7 @@ final class ChangeParser {
         do {
             assignment(columns, values);
         } while (in.accept(","));
-        return new ChangeClauses.OnConflict(start, key, constraint, columns, values, where());
+        return new ChangeClauses.OnConflict(start, key, predicate, constraint, columns, values, where());
     }
 
     private SqlNodeList columns() {

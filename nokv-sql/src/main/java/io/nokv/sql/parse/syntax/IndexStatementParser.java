@@ -101,13 +101,19 @@ final class IndexStatementParser {
         if (ofEntries && in.accept("WHERE")) {
             collect(new QueryParser(in).expressions().expression(), equalities);
         }
+        String predicate = null;
+        if (!ofEntries && in.accept("WHERE")) {
+            Token first = in.peek();
+            new QueryParser(in).expressions().expression();
+            predicate = in.textFrom(first);
+        }
         if (!in.isEnd() || equalities.containsKey("name")) {
             throw unsupported();
         }
         RelationStatement.CreateIndex written = new RelationStatement.CreateIndex(table, ifNotExists,
                 new RelationStatement.IndexSpec(name, keys.stream().map(IndexDefinition.Key::column).toList(),
                         keys.stream().filter(IndexDefinition.Key::descending).map(IndexDefinition.Key::column).toList(),
-                        unique, false, false));
+                        unique, false, false, predicate));
         return ofEntries
                 ? new IndexStatement.CreateOnColumns(written,
                         keys.stream().map(IndexDefinition.Key::descending).toList(), equalities.get("mount"))

@@ -149,7 +149,7 @@ final class TableParser {
             in.acceptUnlisted("NULLS", "DISTINCT");
             in.reject("USING", "INDEX");
             constraint = new RelationStatement.IndexSpec(name, column == null ? names() : List.of(column), List.of(),
-                    true, primary, true);
+                    true, primary, true, null);
         } else if (name != null && column == null) {
             throw in.error("CHECK, FOREIGN KEY, PRIMARY KEY or UNIQUE");
         }

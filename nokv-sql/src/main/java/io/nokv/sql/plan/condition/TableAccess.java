@@ -42,17 +42,21 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
             .thenComparingDouble(access -> access.isLookup() ? -access.combinations() : 0)
             .thenComparingInt(TableAccess::points).thenComparingInt(access -> access.parts.size())
             .thenComparingInt(access -> access.edges().stream().mapToInt(edge -> edge.values().size()).sum())
-            .thenComparing(TableAccess::isPrimary);
+            .thenComparing(TableAccess::isPartial).thenComparing(TableAccess::isPrimary);
 
     /** Returns the access that reads all rows. */
     public static TableAccess whole(TableDefinition table) {
         return new TableAccess(table, table.isTemporary() ? null : table.primaryKey(), List.of(), 0, List.of());
     }
 
-    /** Returns an access for each index, the most promising first. A temporary table has only lookups of one whole unique key. */
+    /** Returns an access for each index that has all wanted rows, the most promising first. A temporary table has only lookups of one whole unique key. */
     public static List<TableAccess> all(TableDefinition table, TableConditions conditions) {
+        return all(table, PartialIndexes.usable(table, conditions), conditions);
+    }
+
+    private static List<TableAccess> all(TableDefinition table, List<Index> indexes, TableConditions conditions) {
         return Stream
-                .concat(Stream.of(whole(table)), table.indexes().stream().map(index -> of(table, index, conditions)))
+                .concat(Stream.of(whole(table)), indexes.stream().map(index -> of(table, index, conditions)))
                 .filter(access -> !table.isTemporary() || access.index == null || access.isSingleRow())
                 .sorted(SELECTIVITY.reversed()).toList();
     }
@@ -78,9 +82,11 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
             return List.of();
         }
         TableConditions others = conditions.filter(each -> !each.isA(SqlKind.OR));
+        // A union skips the rows within the bounds of an earlier branch, so that branch's index must have them all.
+        List<Index> indexes = PartialIndexes.usable(table, others);
         List<List<TableAccess>> branches = new ArrayList<>();
         for (TableConditions branch : or.branches()) {
-            List<TableAccess> bounded = all(table, branch.and(others)).stream()
+            List<TableAccess> bounded = all(table, indexes, branch.and(others)).stream()
                     .filter(access -> !Collections.disjoint(access.used(), branch.all())).toList();
             if (bounded.isEmpty()) {
                 return List.of();
@@ -92,7 +98,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
 
     /** Returns whether this access is bounded by every restriction that bounds another. */
     public boolean covers(TableAccess other) {
-        return parts.containsAll(other.parts);
+        return parts.containsAll(other.parts) && (!other.isPartial() || Objects.equals(index, other.index));
     }
 
     private static TableAccess of(TableDefinition table, Index index, TableConditions conditions) {
@@ -115,6 +121,15 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
 
     private static boolean isEveryValue(Restriction restriction) {
         return restriction.spans().stream().anyMatch(span -> span.low() == null && span.high() == null);
+    }
+
+    private boolean isPartial() {
+        return index != null && index.isPartial();
+    }
+
+    /** Returns whether the access omits rows, by its bounds or because its index is partial. */
+    public boolean isNarrowed() {
+        return !parts.isEmpty() || isPartial();
     }
 
     public boolean isPrimary() {

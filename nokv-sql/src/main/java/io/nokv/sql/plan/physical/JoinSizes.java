@@ -201,7 +201,7 @@ final class JoinSizes {
 
     private static SampledTable.Plan ofPermanent(LeafQuery query) {
         TableLowering table = new TableLowering(query, false);
-        Set<Integer> unique = table.access().table().uniqueIndexes().stream()
+        Set<Integer> unique = table.access().table().uniqueKeys().stream()
                 .filter(index -> index.columns().size() == 1)
                 .map(index -> index.columns().getFirst()).collect(Collectors.toSet());
         List<RexNode> sampled = query.conditions().stream().filter(JoinSizes::isCheap).toList();

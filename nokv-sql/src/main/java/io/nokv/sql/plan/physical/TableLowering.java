@@ -125,7 +125,7 @@ final class TableLowering {
             // Reading through a secondary index costs more than a sort, unless it ends early or is needed anyway.
             if (order != null && ((goal.isLimited() && !each.isLookup())
                     ? isNarrowest || maySwitch
-                    : isNarrowest && order.isUniform() && (each.isPrimary() || !each.parts().isEmpty()))) {
+                    : isNarrowest && order.isUniform() && (each.isPrimary() || each.isNarrowed()))) {
                 return each;
             }
         }
@@ -206,7 +206,7 @@ final class TableLowering {
     private PlanNode permanent() {
         IndexOrder direction = Objects.requireNonNullElse(order, IndexOrder.FORWARD);
         StoredScan scan = scan(access, direction);
-        boolean usesIndex = access.index() != null && (!access.parts().isEmpty() || isOrdered());
+        boolean usesIndex = access.index() != null && (access.isNarrowed() || isOrdered());
         String name = access.isLookup() ? "TableLookup" : usesIndex || hasRivals() ? "TableIndexScan" : "TableScan";
         List<String> ways = new ArrayList<>();
         if (usesIndex) {
@@ -253,7 +253,7 @@ final class TableLowering {
 
     private List<TableRead> reads(StoredScan preferred) {
         List<TableRead> reads = rivalReads().collect(Collectors.toCollection(ArrayList::new));
-        if (access.parts().isEmpty()) {
+        if (!access.isNarrowed()) {
             reads.add(preferred);
         } else {
             reads.addFirst(preferred);
