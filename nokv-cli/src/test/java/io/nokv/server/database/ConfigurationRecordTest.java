@@ -57,6 +57,13 @@ class ConfigurationRecordTest {
     }
 
     @Test
+    void anUnreadableConfigurationIsRejectedAfterARename() throws IOException {
+        configure(READABLE);
+        open(data).close();
+        assertRejected(Files.move(data, data.resolveSibling("renamed")), BROKEN.replace("main", "renamed"));
+    }
+
+    @Test
     void aReadableConfigurationWinsAndAnUnreadableOneIsRejected() throws IOException {
         configure(READABLE);
         open(data).close();

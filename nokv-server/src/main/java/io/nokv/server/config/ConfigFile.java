@@ -83,7 +83,10 @@ public final class ConfigFile {
                 boolean isNamed = Files.exists(named) && Files.isSameFile(named, data);
                 String path = above.relativize(data).toString();
                 // After a syntax error, the field that names the directory may be in the unparsed text.
-                if (!layers.hasRead(PERIOD_FIELDS) && (recordedPath == null
+                // The record of a directory that was renamed since its last opening names no configuration.
+                boolean isOutdated = recordedPath != null && !recordedPath.isEmpty() && !isNamed
+                        && !data.endsWith(recordedPath);
+                if (!layers.hasRead(PERIOD_FIELDS) && (recordedPath == null || isOutdated
                         ? mayHidePeriodsInFormat8(file, data, isNamed)
                         : path.equals(recordedPath) || (isNamed && (isInProject(file) || Files.isReadable(file))))) {
                     throw NokvException.invalid("cannot read how long " + data + " keeps its history and trash: "
