@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +32,8 @@ final class InspectionTest {
         DataDirectoryRecipe.unpack("nokv-" + format, data);
         Map<String, Integer> before = DirectoryDigest.of(data);
         for (String command : List.of("status", "fsck", "stats", "vlog", "mount list", "quota list", "snapshot list",
-                "trash list", "draft list", "import --dry-run " + source, "backup " + backup)) {
+                "trash list", "draft list", "user list", "postgres-mode", "snapshot settings", "snapshot schedule",
+                "quota check", "authority", "import --dry-run " + source, "backup " + backup)) {
             CapturedRun.of((command + " --data " + data).split(" ", -1)).expect(0);
             assertEquals(before, DirectoryDigest.of(data), command);
         }
@@ -44,5 +47,25 @@ final class InspectionTest {
 
         CapturedRun.of("mount", "register", "third", "--data", data.toString()).expect(0);
         assertEquals(StorageFormat.OLDEST, DataDirectory.formatOf(data));
+    }
+
+    /** The sample records the location at which its release has written it. Without that record, it counts as the original. */
+    @Test
+    void theBackupOfAnUnmigratedCopyDeletesNoBackupOfItsOriginal() throws Exception {
+        String backups = directory.resolve("backups").toString();
+        Path original = Files.createDirectory(directory.resolve("original"));
+        DataDirectoryRecipe.unpack("nokv-7", original);
+        Files.delete(original.resolve("nokv.location"));
+        CapturedRun.of("mount", "register", "later", "--data", original.toString()).expect(0);
+        CapturedRun.of("backup", backups, "--data", original.toString()).expect(0);
+
+        Path copy = Files.createDirectory(directory.resolve("copy"));
+        DataDirectoryRecipe.unpack("nokv-7", copy);
+        Map<String, Integer> before = DirectoryDigest.of(copy);
+        CapturedRun.of("backup", backups, "--keep", "1", "--data", copy.toString()).expect(0);
+        assertEquals(before, DirectoryDigest.of(copy));
+        try (Stream<Path> files = Files.list(Path.of(backups))) {
+            assertEquals(2, files.filter(file -> file.toString().endsWith(".json")).count());
+        }
     }
 }

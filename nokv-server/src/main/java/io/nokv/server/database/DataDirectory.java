@@ -291,7 +291,7 @@ public final class DataDirectory {
     /** Returns a view of a locked directory's database whose changes stay in memory. */
     static Vfs borrow(Vfs vfs) {
         return new BorrowedFiles(vfs, Stream
-                .concat(Stream.of(FORMAT_FILE, MigrationFile.FILE).filter(vfs::exists),
+                .concat(vfs.list("").stream().filter(name -> name.startsWith("nokv.")),
                         vfs.list(ENGINE).stream().filter(name -> !name.equals("LOCK")).map(name -> ENGINE + "/" + name))
                 .collect(Collectors.toMap(path -> path, path -> path)));
     }

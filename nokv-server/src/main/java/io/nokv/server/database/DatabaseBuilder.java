@@ -153,7 +153,7 @@ final class DatabaseBuilder {
             SharedLayers.initialize(executor, options);
         }
         if (dataDirectory != null) {
-            Relocation.run(executor, dataDirectory,
+            Relocation.run(executor, dataDirectory, ports.vfs(),
                     store.transactions instanceof KvTxnRunner runner && runner.store() instanceof LocalKv local
                             ? local.fenceAtOpening().value()
                             : 0);

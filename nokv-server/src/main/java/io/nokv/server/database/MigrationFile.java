@@ -9,7 +9,7 @@ import io.nokv.cluster.member.FormatMark;
  * before the namespace has stored its {@link io.nokv.fsmeta.record.settings.MigrationRecord}.
  */
 public final class MigrationFile {
-    static final String FILE = "nokv.migrated";
+    private static final String FILE = "nokv.migrated";
 
     private MigrationFile() {}
 

@@ -71,7 +71,8 @@ public final class ReadOnlyDatabases {
         AutoCloseable lock = DataDirectory.lock(files, directory.toString());
         return DatabaseBuilder.build(directory.toString(), DataDirectory.borrow(files), builder -> {
             builder.own(lock);
-            return LocalDatabases.open(builder, options.withEngine(DatabaseOptions.toLook(options.engine())));
+            return LocalDatabases.open(builder.in(directory),
+                    options.withEngine(DatabaseOptions.toLook(options.engine())));
         });
     }
 

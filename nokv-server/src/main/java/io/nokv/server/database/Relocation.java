@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.BlobId;
@@ -39,17 +40,20 @@ public final class Relocation {
 
     private final NamespaceExecutor namespace;
     private final Path data;
+    /** The files of the directory. The changes of a database that is only inspected stay in memory. */
+    private final Vfs files;
     /** The version that the files had before this opening. */
     private final long storedVersion;
 
-    private Relocation(NamespaceExecutor namespace, Path data, long storedVersion) {
+    private Relocation(NamespaceExecutor namespace, Path data, Vfs files, long storedVersion) {
         this.storedVersion = storedVersion;
         this.namespace = namespace;
         this.data = data;
+        this.files = files;
     }
 
-    static void run(NamespaceExecutor namespace, Path data, long storedVersion) {
-        run(namespace, data, storedVersion, true);
+    static void run(NamespaceExecutor namespace, Path data, Vfs files, long storedVersion) {
+        run(namespace, data, files, storedVersion, true);
     }
 
     /**
@@ -58,17 +62,17 @@ public final class Relocation {
      * @param isAlone whether the cluster has no other member
      */
     public static void runOnNode(NamespaceExecutor namespace, Path data, boolean isAlone) {
-        if (run(namespace, data, 0, isAlone)) {
+        if (run(namespace, data, new RealVfs(data), 0, isAlone)) {
             namespace.diverge();
         }
     }
 
     /** Returns whether the database was found to be a copy. */
-    private static boolean run(NamespaceExecutor namespace, Path data, long storedVersion, boolean isAlone) {
+    private static boolean run(NamespaceExecutor namespace, Path data, Vfs files, long storedVersion, boolean isAlone) {
         try {
             return RestoreCompletion.asHousekeeping(() -> {
-                RestoredStores.apply(namespace, data, isAlone);
-                return new Relocation(namespace, data.toRealPath(), storedVersion).adapt(isAlone);
+                RestoredStores.apply(namespace, files, isAlone);
+                return new Relocation(namespace, data.toRealPath(), files, storedVersion).adapt(isAlone);
             });
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR,
@@ -83,9 +87,7 @@ public final class Relocation {
 
     private boolean adapt(boolean isAlone) throws IOException {
         String location = locationOf(data);
-        String recorded = Files.exists(data.resolve(FILE))
-                ? new String(Files.readAllBytes(data.resolve(FILE)), UTF_8)
-                : null;
+        String recorded = files.exists(FILE) ? new String(VfsIo.readAll(files, FILE), UTF_8) : null;
         if (location.equals(recorded)) {
             return false;
         }
@@ -234,7 +236,7 @@ public final class Relocation {
 
     private void record(String location) {
         try {
-            VfsIo.replace(new RealVfs(data), "", FILE, location.getBytes(UTF_8));
+            VfsIo.replace(files, "", FILE, location.getBytes(UTF_8));
         } catch (NokvException e) {
             // A server must start on a full disk. The next opening repeats the check.
             if (e.code() != FailureCode.NO_SPACE) {

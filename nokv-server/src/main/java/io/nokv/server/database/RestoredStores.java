@@ -10,8 +10,6 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.blobs.MountBlobs;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +22,10 @@ public final class RestoredStores {
 
     /** Replaces the file. {@code stores} has the filled store of each mount, and {@code recorded} the address in its backup. */
     public static void write(Path data, Map<String, Store> stores, Map<String, String> recorded) {
-        Vfs files = new RealVfs(data);
+        write(new RealVfs(data), stores, recorded);
+    }
+
+    private static void write(Vfs files, Map<String, Store> stores, Map<String, String> recorded) {
         if (!stores.isEmpty()) {
             StringBuilder lines = new StringBuilder();
             stores.forEach((mount, store) -> {
@@ -40,13 +41,13 @@ public final class RestoredStores {
     }
 
     /** @param isAlone false for a node whose cluster may already have served clients, and have changed its stores */
-    static void apply(Namespace namespace, Path data, boolean isAlone) throws IOException {
-        if (!Files.exists(data.resolve(FILE))) {
+    static void apply(Namespace namespace, Vfs files, boolean isAlone) {
+        if (!files.exists(FILE)) {
             return;
         }
         Map<String, Store> stores = new HashMap<>();
         Map<String, String> recorded = new HashMap<>();
-        Files.readAllLines(data.resolve(FILE)).stream().map(line -> line.split("\t", -1))
+        new String(VfsIo.readAll(files, FILE), UTF_8).lines().map(line -> line.split("\t", -1))
                 .forEach(fields -> {
                     stores.put(fields[0], new Store(fields[1], fields[2], fields[3]));
                     recorded.put(fields[0], fields[4]);
@@ -64,6 +65,6 @@ public final class RestoredStores {
                         page -> MountBlobs.abortUploads(namespace, mount.name(), page));
             }
         }
-        write(data, Map.of(), Map.of());
+        write(files, Map.of(), Map.of());
     }
 }

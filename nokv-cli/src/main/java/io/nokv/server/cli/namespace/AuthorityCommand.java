@@ -18,13 +18,18 @@ import picocli.CommandLine.Option;
         "Lists or revokes subtree authorities.",
         "A subtree authority gives one owner exclusive write access to a directory tree."}, footer = {
                 "", "Example: nokv authority --revoke /runs/42"})
-public final class AuthorityCommand extends NamespaceCommand.InMount {
+public final class AuthorityCommand extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
     @Option(names = "--revoke", paramLabel = "PATH", description = "First revokes the authority on this directory, which fences its owner and lets others "
             + "write again. For administrators only.")
     private String revoked;
 
     AuthorityCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    @Override
+    public boolean onlyReads() {
+        return revoked == null;
     }
 
     @Override

@@ -148,7 +148,7 @@ public final class QuotaCommand implements Runnable {
             "Compares the recorded usage of a mount with a recount.",
             "Writes can continue during the check. Exits with 1 if there are differences and they "
                     + "were not repaired."}, footer = {"", "Example: nokv quota check --repair"})
-    static final class Check extends NamespaceCommand.InMount {
+    static final class Check extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
         @Option(names = "--repair", description = "Corrects the recorded usage.")
         private boolean repair;
 
@@ -156,6 +156,11 @@ public final class QuotaCommand implements Runnable {
 
         Check(Terminal terminal) {
             super(terminal);
+        }
+
+        @Override
+        public boolean onlyReads() {
+            return !repair;
         }
 
         @Override

@@ -264,12 +264,17 @@ public final class SnapshotCommand implements Runnable {
 
     @Command(name = "settings", description = "Shows or changes the database's settings for new snapshots.", footer = {
             "", "Example: nokv snapshot settings --keep-history false"})
-    static final class Settings extends NamespaceCommand {
+    static final class Settings extends NamespaceCommand implements NamespaceCommand.Inspection {
         @Option(names = "--keep-history", arity = "1", paramLabel = "BOOLEAN", description = "Whether new snapshots also keep all later versions readable. It is true in an upgraded database, and false in a new one.")
         private @Nullable Boolean keepHistory;
 
         Settings(Terminal terminal) {
             super(terminal);
+        }
+
+        @Override
+        public boolean onlyReads() {
+            return keepHistory == null;
         }
 
         @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "schedule", description = {"Sets, removes or lists snapshot schedules.",
         "The server takes snapshots of the directory, and keeps the first one of each of the last hours, days and weeks. Without PATH, the command lists the schedules of the mount."}, footer = {
                 "", "Example: nokv snapshot schedule /datasets --hourly 24 --daily 30 --weekly 52"})
-final class SnapshotScheduleCommand extends NamespaceCommand.InMount {
+final class SnapshotScheduleCommand extends NamespaceCommand.InMount implements NamespaceCommand.Inspection {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "The directory, or its inode number.")
     private @Nullable String path;
 
@@ -42,6 +42,11 @@ final class SnapshotScheduleCommand extends NamespaceCommand.InMount {
 
     SnapshotScheduleCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    @Override
+    public boolean onlyReads() {
+        return path == null || (!remove && hourly == null && daily == null && weekly == null);
     }
 
     @Override

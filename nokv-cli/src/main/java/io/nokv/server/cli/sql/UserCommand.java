@@ -66,7 +66,7 @@ public final class UserCommand implements Runnable {
 
         abstract void run(Statement statement) throws SQLException;
 
-        /** Returns whether the command only reads. It then shows what a new database would contain, without creating one. */
+        /** Returns whether the command only reads. It then shows what a new database would contain, without creating one, and migrates none. */
         boolean onlyReads() {
             return false;
         }
@@ -87,10 +87,11 @@ public final class UserCommand implements Runnable {
                 terminal.err().println("nokv: " + DataDirectory.reasonForNone(where.dataDirectory()));
             }
             String name = UUID.randomUUID().toString();
-            String at = isMissing ? "jdbc:nokv:mem:" + name + ";mount=" + defaultMount() : jdbcUrl();
+            boolean isUnmigrated = onlyReads() && where.wouldMigrate();
+            String at = isMissing || isUnmigrated ? "jdbc:nokv:mem:" + name + ";mount=" + defaultMount() : jdbcUrl();
             try (SharedDatabases.Lease _ = isMissing
                     ? SharedDatabases.inMemory(name, DatabaseOptions.of(where.config()))
-                    : null;
+                    : isUnmigrated ? SharedDatabases.named(name, where::openToRead) : null;
                     Connection connection = DriverManager.getConnection(at);
                     Statement statement = connection.createStatement()) {
                 run(statement);

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.support;
 
+import io.nokv.base.format.StorageFormat;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.embedded.EmbeddedDatabases;
@@ -145,6 +146,13 @@ public class ConnectionArguments extends ConfigArguments {
         announceCreation();
         EmbeddedDatabases.useRetentionOf(config(), dataDirectory());
         return "jdbc:nokv:file:" + dataDirectory() + ";mount=" + chosen;
+    }
+
+    /** Returns whether connecting would migrate the data directory. */
+    public final boolean wouldMigrate() {
+        return givenJdbcUrl() == null && servers() == null && !isElsewhere()
+                && DataDirectory.kindOf(dataDirectory()) == DataDirectory.Kind.ONE_MACHINE
+                && DataDirectory.formatOf(dataDirectory()) < StorageFormat.OLDEST;
     }
 
     /** Returns whether connecting would create a database in the data directory. */

@@ -9,8 +9,13 @@ import picocli.CommandLine.Option;
 
 /** A command that asks a namespace something, embedded or remote, and prints a {@link Table}. */
 public abstract class NamespaceCommand implements Callable<Integer> {
-    /** The mark of a command that changes nothing, and therefore migrates no database. */
-    public interface Inspection {}
+    /** A command that can leave the database unchanged, and then does not migrate it. */
+    public interface Inspection {
+        /** Returns whether the command changes nothing with its current arguments. */
+        default boolean onlyReads() {
+            return true;
+        }
+    }
 
     private final Terminal terminal;
 
@@ -37,7 +42,7 @@ public abstract class NamespaceCommand implements Callable<Integer> {
 
     /** Opens the namespace on which the command works. */
     protected OpenNamespace open() {
-        if (this instanceof Inspection) {
+        if (this instanceof Inspection inspection && inspection.onlyReads()) {
             return where.openToInspect();
         }
         return makesDatabase() ? where.openOrCreate() : where.openExisting();
