@@ -239,7 +239,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     private NodeStatus status(long leader, String problem) {
         return new NodeStatus(membership.id(), Releases.PROTOCOL, membership.format().marked(), membership.clusterId(),
-                membership.identity().directory(), leader, problem, membership.progress().marks(), false);
+                membership.identity().directory(), leader, problem, membership.progress().marks(), null);
     }
 
     /** Returns why the node cannot serve clients, or null if it can. Does not wait. */

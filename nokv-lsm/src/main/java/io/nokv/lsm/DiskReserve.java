@@ -6,6 +6,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.base.vfs.Vfs;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,13 @@ public final class DiskReserve {
 
     /** Returns the file system whose writes may use the reserve. It is for the engine, and for small files without which a node cannot run. */
     public Vfs files() {
+        return files;
+    }
+
+    /** Returns {@link #files} for an engine in {@code directory} that is not open. {@code resources} receives the step that closes it. */
+    public static Vfs filesOf(Vfs vfs, String directory, Scheduler scheduler, Consumer<AutoCloseable> resources) {
+        ReserveFileVfs files = new ReserveFileVfs(vfs, directory, FILE, scheduler);
+        resources.accept(files);
         return files;
     }
 

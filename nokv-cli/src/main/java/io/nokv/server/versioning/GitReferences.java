@@ -134,7 +134,8 @@ public final class GitReferences {
 
     private void readBlobs(GitCommand git) throws IOException {
         StringBuilder small = new StringBuilder();
-        for (String line : new String(git.run(String.join("\n", blobs.keySet()), List.of("cat-file", "--batch-check")), UTF_8)
+        for (String line : new String(git.run(String.join("\n", blobs.keySet()), List.of("cat-file", "--batch-check")),
+                UTF_8)
                 .lines()
                 .toList()) {
             String[] fields = line.split(" ", -1);

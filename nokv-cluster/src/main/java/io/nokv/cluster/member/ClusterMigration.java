@@ -8,11 +8,14 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.control.members.MemberList;
 import io.nokv.lsm.Engine;
+import io.nokv.raft.store.RaftStore;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,7 @@ public final class ClusterMigration {
 
     private final NodeIdentity identity;
     private final SortedMap<Long, String> others;
+    private final KnownMembers known;
     private final Peers peers;
     private final Ports ports;
     private final Runnable beforeMark;
@@ -43,10 +47,11 @@ public final class ClusterMigration {
      * @param ports whose file system is the node's data directory, which the caller has locked
      * @param beforeMark runs before the mark of the directory is raised
      */
-    public ClusterMigration(NodeIdentity identity, SortedMap<Long, String> others, Peers peers, Ports ports,
-            Runnable beforeMark) {
+    ClusterMigration(NodeIdentity identity, SortedMap<Long, String> others, KnownMembers known, Peers peers,
+            Ports ports, Runnable beforeMark) {
         this.identity = identity;
         this.others = others;
+        this.known = known;
         this.peers = peers;
         this.ports = ports;
         this.beforeMark = beforeMark;
@@ -66,7 +71,8 @@ public final class ClusterMigration {
         return new ClusterMigration(
                 identity.at(settings.addressOr(identity.address()))
                         .inCluster(rows.clusterId().isEmpty() ? identity.cluster() : rows.clusterId()),
-                StoredMembers.others(identity, rows, settings), peers, ports, beforeMark);
+                StoredMembers.others(identity, rows, settings), KnownMembers.of(rows, RaftStore.regionsIn(engine)),
+                peers, ports, beforeMark);
     }
 
     /** Returns whether a directory belongs to a member of a cluster, and its migration has not ended. */
@@ -91,7 +97,7 @@ public final class ClusterMigration {
     /** Returns the state that this node reports to the other members. Does not wait. */
     public NodeStatus status() {
         return new NodeStatus(identity.node(), Releases.PROTOCOL, format, identity.cluster(), identity.directory(), 0,
-                waitsFor, Map.of(), true);
+                waitsFor, Map.of(), known);
     }
 
     /**
@@ -157,7 +163,7 @@ public final class ClusterMigration {
                     throw NokvException.invalid("cannot declare node " + id + " lost: "
                             + (nodes.containsKey(id) || id == identity.node()
                                     ? "it is running"
-                                    : "it is not among the other members " + others.keySet()));
+                                    : "the migration waits only for nodes " + missing));
                 }
             }
             List<Long> undeclared = missing.stream().filter(id -> !ids.contains(id)).toList();
@@ -185,7 +191,15 @@ public final class ClusterMigration {
             boolean isNew = node.clusterId().isEmpty() && !node.isMigrating() && !Releases.isOutdated(node);
             return isNew || node.id() != response.getKey() || ClusterIds.differ(identity.cluster(), node.clusterId());
         });
+        List<KnownMembers> all = allKnown(nodes);
+        nodes.keySet().removeIf(id -> KnownMembers.isRemoved(id, all));
         return nodes;
+    }
+
+    private List<KnownMembers> allKnown(SortedMap<Long, NodeStatus> nodes) {
+        return Stream
+                .concat(Stream.of(known), nodes.values().stream().map(NodeStatus::migration).filter(Objects::nonNull))
+                .toList();
     }
 
     private void requireCurrent(SortedMap<Long, NodeStatus> nodes) {
@@ -198,7 +212,9 @@ public final class ClusterMigration {
     }
 
     private List<Long> missing(SortedMap<Long, NodeStatus> nodes) {
-        return others.keySet().stream().filter(id -> !nodes.containsKey(id)).toList();
+        List<KnownMembers> all = allKnown(nodes);
+        return others.keySet().stream().filter(id -> !nodes.containsKey(id) && !KnownMembers.isAbsent(id, all))
+                .toList();
     }
 
     private void mark(int wanted) {

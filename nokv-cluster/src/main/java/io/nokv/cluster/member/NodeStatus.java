@@ -1,6 +1,7 @@
 package io.nokv.cluster.member;
 
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a node reports to the other nodes.
@@ -12,8 +13,12 @@ import java.util.Map;
  * @param leaderId the leader of the root region; 0 if the node knows none
  * @param problem why the node does not count towards a majority; empty if it does
  * @param progress how far its own data directory and those of its peers have come, by directory id; see {@link DirectoryProgress}
- * @param isMigrating whether the node waits in a {@link ClusterMigration}, and takes no part yet
+ * @param migration null unless the node waits in a {@link ClusterMigration}, and takes no part yet
  */
 public record NodeStatus(long id, int protocol, int format, String clusterId, String directoryId, long leaderId,
         String problem,
-        Map<String, DirectoryProgress.Mark> progress, boolean isMigrating) {}
+        Map<String, DirectoryProgress.Mark> progress, @Nullable KnownMembers migration) {
+    public boolean isMigrating() {
+        return migration != null;
+    }
+}

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
  */
 final class ClusterMigrationModelTest {
     private static final int STEPS = 60;
+    private static final long REMOVED = 8;
+    private static final long RESERVED = 9;
 
     private enum State {
         OFF, EARLIER_RELEASE, MIGRATING, SERVING
@@ -53,6 +55,17 @@ final class ClusterMigrationModelTest {
             }
             assertEquals(Set.of("declared", "format 8", "format 9", "power failure", "refused"), outcomes);
         });
+    }
+
+    @Test
+    void theLatestStateOfAMemberDecides() {
+        KnownMembers reserved = new KnownMembers(Set.of(), Set.of(4L), Set.of());
+        KnownMembers joined = new KnownMembers(Set.of(), Set.of(), Set.of(4L));
+        KnownMembers removed = new KnownMembers(Set.of(4L), Set.of(), Set.of());
+        assertFalse(KnownMembers.isAbsent(5, List.of(reserved, removed)));
+        assertTrue(KnownMembers.isAbsent(4, List.of(reserved)));
+        assertFalse(KnownMembers.isAbsent(4, List.of(reserved, joined)));
+        assertTrue(KnownMembers.isAbsent(4, List.of(joined, removed)));
     }
 
     private static final class Cluster {
@@ -183,8 +196,11 @@ final class ClusterMigrationModelTest {
             private void start() {
                 SortedMap<Long, String> addresses = new TreeMap<>();
                 others().forEach(other -> addresses.put(other.id, Long.toString(other.id)));
+                // Every node also lists two members that have no directory to migrate.
+                Stream.of(REMOVED, RESERVED).forEach(absent -> addresses.put(absent, Long.toString(absent)));
                 state = ClusterMigration.isPending(disk) ? State.MIGRATING : State.SERVING;
-                migration = new ClusterMigration(identity(), addresses, this,
+                migration = new ClusterMigration(identity(), addresses,
+                        new KnownMembers(Set.of(REMOVED), Set.of(RESERVED), Set.of()), this,
                         new Ports(new SystemClock(), new SystemEntropy(), scheduler, failingDisk()), () -> {});
             }
 
@@ -232,6 +248,9 @@ final class ClusterMigrationModelTest {
 
             @Override
             public NodeStatus status(String address, long timeoutMillis) {
+                if (Integer.parseInt(address) > machines.size()) {
+                    return null;
+                }
                 Machine other = machines.get(Integer.parseInt(address) - 1);
                 return other.side != side ? null : switch (other.state) {
                     case OFF -> null;
@@ -242,7 +261,7 @@ final class ClusterMigrationModelTest {
             }
 
             private NodeStatus statusWith(int protocol, int format) {
-                return new NodeStatus(id, protocol, format, "cluster", identity().directory(), 0, "", Map.of(), false);
+                return new NodeStatus(id, protocol, format, "cluster", identity().directory(), 0, "", Map.of(), null);
             }
 
             @Override

@@ -75,7 +75,7 @@ class RestoredNodesTest {
 
         private NodeStatus status(Map<String, DirectoryProgress.Mark> marks) {
             return new NodeStatus(NodeIdentity.read(files).node(), 9, format.marked(), CLUSTER, directory(), 0, "",
-                    marks, false);
+                    marks, null);
         }
 
         void meet(NodeStatus peer) {

@@ -12,9 +12,12 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.base.vfs.Vfs;
 import io.nokv.cluster.member.ClusterMigration;
+import io.nokv.cluster.member.KnownMembers;
 import io.nokv.cluster.member.NodeFiles;
 import io.nokv.cluster.member.NodeStatus;
+import io.nokv.lsm.DiskReserve;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeImplBase;
 import io.nokv.proto.cluster.v1.DeclareLostRequest;
@@ -22,7 +25,10 @@ import io.nokv.proto.cluster.v1.DeclareLostResponse;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.Migration;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.RemoveMemberRequest;
+import io.nokv.proto.cluster.v1.RemoveMemberResponse;
 import io.nokv.raft.node.RaftNode;
 import io.nokv.raft.transport.StoreCredentials;
 import io.nokv.server.cluster.transport.Nodes;
@@ -73,11 +79,13 @@ final class MigratingNode extends ClusterNodeImplBase implements AutoCloseable {
             ServerTls tls = server.tls();
             Nodes nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
             opened.register(nodes);
-            Ports ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, files);
+            // The other members would wait for good if a full disk kept this node from writing its mark.
+            Vfs reserved = DiskReserve.filesOf(files, DataDirectory.ENGINE, scheduler, opened::register);
+            Ports ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, reserved);
             ClusterMigration migration;
             try (RaftNode stopped = StoppedNode.openInMemory(ports, DatabaseOptions.of(config).engine())) {
                 migration = ClusterMigration.of(stopped.engine(), config.cluster().settings(config.listen()), nodes,
-                        ports, () -> MigrationFile.beforeConversion(files));
+                        ports, () -> MigrationFile.beforeConversion(reserved));
             }
             NodeStorage.completed(config, migration.address());
             List<String> hosts = Stream.concat(config.cluster().hosts().stream(),
@@ -120,14 +128,26 @@ final class MigratingNode extends ClusterNodeImplBase implements AutoCloseable {
     @Override
     public void getNode(GetNodeRequest request, StreamObserver<Node> out) {
         NodeStatus status = migration.status();
+        KnownMembers known = Objects.requireNonNull(status.migration());
         out.onNext(Node.newBuilder().setId(status.id()).setProtocol(status.protocol()).setFormat(status.format())
                 .setClusterId(status.clusterId()).setDirectoryId(status.directoryId()).setProblem(status.problem())
-                .setMigrating(true).build());
+                .setMigration(Migration.newBuilder().addAllRemoved(known.removed()).addAllReserved(known.reserved())
+                        .addAllWithData(known.withData()))
+                .build());
         out.onCompleted();
     }
 
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
+        reject(out);
+    }
+
+    @Override
+    public void removeMember(RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> out) {
+        reject(out);
+    }
+
+    private void reject(StreamObserver<?> out) {
         NodeStatus status = migration.status();
         out.onError(Status.UNAVAILABLE.withDescription("node " + status.id() + " " + status.problem())
                 .asRuntimeException());

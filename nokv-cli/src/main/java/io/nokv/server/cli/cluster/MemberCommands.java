@@ -162,7 +162,8 @@ final class MemberCommands {
                     if (e.getStatus().getCode() == Status.Code.ABORTED) {
                         throw new CommandFailure(ExitCode.UNAVAILABLE, e.getStatus().getDescription());
                     }
-                    last = e;
+                    // The reason of a node that has responded says more than a failed connection, which has a cause.
+                    last = last != null && last.getCause() == null && e.getCause() != null ? last : e;
                 }
             }
             throw new CommandFailure(ExitCode.UNAVAILABLE,

@@ -32,9 +32,10 @@ import java.util.stream.Collectors;
  * @param serves whether a node serves clients
  * @param answering of those that vote; while the cluster serves those that take part, for the others help nobody when one fails
  * @param needed for a majority
+ * @param isMigrating whether a node waits for the migration of the stopped cluster
  * @param unavailable the number of regions without a leader that can commit
  */
-public record ClusterSummary(boolean serves, long answering, long needed, long unavailable) {
+public record ClusterSummary(boolean serves, long answering, long needed, boolean isMigrating, long unavailable) {
 
     private static final String FOREIGN = "belongs to another cluster: ";
     private static final int MAX_NAMED = 3;
@@ -47,13 +48,14 @@ public record ClusterSummary(boolean serves, long answering, long needed, long u
         boolean serves = nodes.values().stream().anyMatch(node -> node != null && node.getServes());
         return new ClusterSummary(serves, voters.stream().map(nodes::get)
                 .filter(node -> node != null && (serves ? takesPart(node) : mayVote(node))).count(),
-                voters.size() / 2 + 1, 0);
+                voters.size() / 2 + 1, nodes.values().stream().anyMatch(node -> node != null && node.hasMigration()),
+                0);
     }
 
     /** As {@link #of(Map, Set)}. With a replication factor, the region with the fewest answering voters decides, or the root while none serves. */
     public static <I extends Number> ClusterSummary of(Map<I, Node> nodes, Set<I> voters, ListRegionsResponse regions) {
         ClusterSummary weakest = weakest(nodes, voters, regions);
-        return new ClusterSummary(weakest.serves, weakest.answering, weakest.needed,
+        return new ClusterSummary(weakest.serves, weakest.answering, weakest.needed, weakest.isMigrating,
                 regions.getRegionsList().stream().filter(isUnavailable(nodes)).count());
     }
 
@@ -224,6 +226,9 @@ public record ClusterSummary(boolean serves, long answering, long needed, long u
             return "The cluster serves. " + (answering > needed
                     ? answering - needed + " more of its nodes may fail."
                     : "No further node may fail.");
+        }
+        if (isMigrating) {
+            return "The cluster does not serve yet: its nodes wait for all members in order to migrate it.";
         }
         return "The cluster does not serve" + (answering < needed
                 ? ": " + needed + " of its nodes must run, and " + answering + " answer."

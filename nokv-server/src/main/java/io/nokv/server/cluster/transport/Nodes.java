@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.cluster.member.DirectoryProgress;
 import io.nokv.cluster.member.JoinResult;
+import io.nokv.cluster.member.KnownMembers;
 import io.nokv.cluster.member.NodeIdentity;
 import io.nokv.cluster.member.NodeStatus;
 import io.nokv.cluster.member.Peers;
@@ -25,6 +26,7 @@ import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.LookAtUsersRequest;
+import io.nokv.proto.cluster.v1.Migration;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.RootEventsGrpc;
 import io.nokv.server.config.ClusterSection;
@@ -180,7 +182,12 @@ public final class Nodes implements Peers {
                                 entry -> new DirectoryProgress.Mark(entry.getValue().getRun(),
                                         entry.getValue().getStart(), entry.getValue().getDurable(),
                                         entry.getValue().getRestoredNode()))),
-                        node.getMigrating());
+                        node.hasMigration() ? knownMembers(node.getMigration()) : null);
+    }
+
+    private static KnownMembers knownMembers(Migration migration) {
+        return new KnownMembers(Set.copyOf(migration.getRemovedList()), Set.copyOf(migration.getReservedList()),
+                Set.copyOf(migration.getWithDataList()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -43,7 +44,7 @@ final class StoppedClusterUpgradeTest {
     private static final String REJECTED = "runs an earlier release or format than this cluster, and is rejected";
 
     private final Path directory;
-    private final HeldPorts ports = new HeldPorts(4);
+    private final HeldPorts ports = new HeldPorts(6);
     private final List<String> founders = IntStream.range(0, 3).mapToObj(this::address).toList();
     private final UpgradedServers servers;
     private final Jvm earlier;
@@ -73,6 +74,10 @@ final class StoppedClusterUpgradeTest {
     @Test
     void aRollingUpgradeIsRejectedAndAStoppedClusterIsMigrated() throws Exception {
         assertTheScriptsStopNoNode();
+        // Neither a reservation nor a member whose removal node 3 misses may delay the migration.
+        for (int port : List.of(4, 5)) {
+            cluster("add", address(port)).expect(0);
+        }
         try (ChildProcess gateway = startGateway(current)) {
             assertRefused(gateway);
         }
@@ -81,6 +86,8 @@ final class StoppedClusterUpgradeTest {
         assertRefused(servers.replace(2, current));
         assertEquals(before, DirectoryDigest.of(servers.data(2)));
 
+        Await.until("the removal", () -> cluster("remove", "5").code() == 0);
+
         try (ChildProcess gateway = startGateway(earlier)) {
             gateway.readyLine();
             servers.kill();
@@ -88,6 +95,7 @@ final class StoppedClusterUpgradeTest {
             servers.replace(0, current);
             servers.replace(1, current);
             awaitWaiting(0, "[3]");
+            assertContains("is waiting for nodes [3]", cluster("nodes").expect(3).err());
             servers.get(0).kill();
             assertEquals(before, DirectoryDigest.of(servers.data(0)));
 
@@ -161,6 +169,33 @@ final class StoppedClusterUpgradeTest {
         servers.restartAll(current);
         assertEquals(Collections.nCopies(3, "nokv 9 node"), marks());
         assertMounts("first", "second", "third");
+    }
+
+    @Test
+    void aNodeWithAFullDiskDoesNotBlockTheMigration() throws Exception {
+        servers.get(2).terminate();
+        Path saved = Files.move(servers.data(2), directory.resolve("saved"));
+        Path disk = Files.createDirectory(servers.data(2));
+        assumeTrue(
+                Programs.run(Map.of(), "mount", "-t", "tmpfs", "-o", "size=200m,mode=0700", "tmpfs", disk.toString())
+                        .code() == 0,
+                "a small tmpfs cannot be mounted here (needs root)");
+        try {
+            Programs.Ended copied = Programs.run(Map.of(), "cp", "-a", saved + "/.", disk.toString());
+            assertEquals(0, copied.code(), copied.out());
+            servers.replace(2, earlier).readyLine();
+            servers.kill();
+            assertContains("No space left",
+                    Programs.run(Map.of("LC_ALL", "C"), "cp", "/dev/zero", disk + "/ballast").out());
+            for (int server = 0; server < servers.size(); server++) {
+                servers.replace(server, current);
+            }
+            create(0, "second");
+            assertEquals("nokv 8 node", servers.mark(2));
+        } finally {
+            servers.kill();
+            Programs.run(Map.of(), "umount", disk.toString());
+        }
     }
 
     private void assertTheScriptsStopNoNode() throws Exception {

@@ -90,6 +90,6 @@ enum LifeCycleBug {
     private static NodeStatus inCluster(NodeStatus status, String clusterId) {
         return new NodeStatus(status.id(), status.protocol(), status.format(), clusterId, status.directoryId(),
                 status.leaderId(),
-                status.problem(), status.progress(), status.isMigrating());
+                status.problem(), status.progress(), status.migration());
     }
 }
