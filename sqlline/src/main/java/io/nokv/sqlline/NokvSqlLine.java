@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -269,7 +270,8 @@ final class NokvSqlLine extends ExtensibleSqlLine {
      */
     boolean run(List<Command> commands) {
         boolean fine = true;
-        for (Command command : commands) {
+        for (Iterator<Command> remaining = commands.iterator(); remaining.hasNext();) {
+            Command command = remaining.next();
             if (isExit()) {
                 break;
             }
@@ -293,6 +295,8 @@ final class NokvSqlLine extends ExtensibleSqlLine {
                     if (!command.script().isEmpty()) {
                         error(command.script() + ", line " + command.line()
                                 + ": the statement failed, and the rest of the script was not executed");
+                    } else if (remaining.hasNext()) {
+                        error("the statement failed, and the later statements were not executed");
                     }
                     break;
                 }
@@ -309,7 +313,14 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         if (empty) {
             getOpts().set(BuiltInProperty.NULL_VALUE, "");
         }
-        runCommands(List.of(command), run);
+        // sqlline's runCommands would add a message about its setting "force" to each error.
+        info(new AttributedString(command));
+        try {
+            execute(command, run);
+        } catch (RuntimeException e) {
+            handleException(e);
+            run.setToFailure();
+        }
         if (empty && getOpts().get(BuiltInProperty.NULL_VALUE).isEmpty()) {
             getOpts().set(BuiltInProperty.NULL_VALUE, BuiltInProperty.NULL_VALUE.defaultValue());
         }

@@ -98,6 +98,22 @@ class ShellTest {
     }
 
     @Test
+    void anErrorIsReportedOnce() {
+        assertEquals(Shell.FAILED, shell(List.of("SELECT 1 / 0"), null, "", Map.of()));
+        assertEquals(1, errors().strip().lines().count(), errors());
+        err.reset();
+        assertEquals(Shell.FAILED, shell(List.of("SELECT 1 / 0", "SELECT 1"), null, "", Map.of()));
+        assertEquals("the statement failed, and the later statements were not executed",
+                errors().lines().skip(1).findFirst().orElseThrow());
+    }
+
+    @Test
+    void describeNamesTheSystemColumns() {
+        assertEquals(Shell.OK, shell(List.of("DESCRIBE files"), null, "", Map.of()));
+        assertTrue(errors().matches("(?s).*system columns.*allocated_bytes.*owner_name.*"), errors());
+    }
+
+    @Test
     void rowsGoToTheOutputAndNothingElseDoes() {
         assertEquals(Shell.OK, shell(List.of(TestSql.numbers(2)), null, "", Map.of()), errors());
         assertEquals("""

@@ -12,6 +12,7 @@ import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.StoredTables;
+import io.nokv.sql.catalog.SystemColumnList;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
@@ -23,6 +24,7 @@ import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.parse.syntax.StoredText;
 import io.nokv.sql.pgcatalog.ParsedText;
 import io.nokv.sql.relation.StatementRelations;
@@ -302,6 +304,16 @@ final class SessionPlans {
         }
     }
 
+    /** Sends a notice with the columns that DESCRIBE omits for a built-in table. */
+    private void reportSystemColumns(@Nullable String described) {
+        List<Column> columns = described == null ? List.of() : SystemColumnList.of(described);
+        if (!columns.isEmpty()) {
+            WaitFree.refuse();
+            context.state().notice(columns.stream().map(Column::label).sorted().collect(Collectors.joining(", ",
+                    "table " + described + " also has system columns, which a query must name: ", "")));
+        }
+    }
+
     /**
      * Runs a statement with a plan that fits the definitions of its version. That version is only known when the execution starts, so an attempt may
      * find its plan outdated. It has had no effect then.
@@ -315,6 +327,7 @@ final class SessionPlans {
             Prepared plan = current(prepared, rows, bind, plans > 1);
             if (plans == 1) {
                 new SessionViews(context).warnOfChanged(plan.views().values());
+                reportSystemColumns(StatementParser.describedBuiltIn(plan.sql()));
                 for (String warning : plan.comparedValues().warnings(() -> bind.apply(plan))) {
                     // An attempt that must not wait can be repeated, and would warn twice.
                     WaitFree.refuse();

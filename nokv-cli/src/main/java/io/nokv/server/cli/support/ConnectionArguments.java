@@ -30,6 +30,12 @@ public class ConnectionArguments extends ConfigArguments {
         if (positional != null && server.url() != null) {
             throw new CommandFailure(ExitCode.USAGE, "specify either a URL or --url, not both");
         }
+        if (positional != null && !positional.startsWith(ServerUrl.SCHEME)
+                && !positional.regionMatches(true, 0, "jdbc:", 0, "jdbc:".length())) {
+            // The argument may contain a password, so the message does not repeat it.
+            throw new CommandFailure(ExitCode.USAGE, "the argument must be a URL that starts with " + ServerUrl.SCHEME
+                    + " or jdbc:; pass a statement with -e, or a script with -f");
+        }
         positionalUrl = positional;
         acceptsJdbc = true;
     }

@@ -240,21 +240,38 @@ public final class StatementParser {
         };
     }
 
-    /** Reads DESCRIBE of a table, which lists its columns, or of a statement, which explains it. */
-    private static ParsedStatement describe(TokenStream in) {
+    /** Returns the lower-case name of the built-in table that a DESCRIBE lists. Returns null for any other statement. */
+    public static @Nullable String describedBuiltIn(String sql) {
+        List<String> names = SqlLexer.firstWord(sql).equals("DESCRIBE")
+                ? describedName(new TokenStream(sql, () -> {}))
+                : List.of();
+        return !names.isEmpty() && isBuiltIn(names) ? names.getLast().toLowerCase(Locale.ROOT) : null;
+    }
+
+    /** Reads DESCRIBE with the name of a table, and returns its parts. Returns none if a statement follows instead. */
+    private static List<String> describedName(TokenStream in) {
         in.next();
         in.acceptUnlisted("TABLE");
-        if (!in.isName(0) || !(in.peek(1).kind() == Token.Kind.END || in.is(1, "."))) {
+        return in.isName(0) && (in.peek(1).kind() == Token.Kind.END || in.is(1, ".")) ? in.tableName().names : List.of();
+    }
+
+    private static boolean isBuiltIn(List<String> names) {
+        return names.size() == 1
+                ? Catalog.isProtected(names.getLast())
+                : names.size() == 2 && Catalog.isReserved(names.getFirst(), names.getLast());
+    }
+
+    /** Reads DESCRIBE of a table, which lists its columns, or of a statement, which explains it. */
+    private static ParsedStatement describe(TokenStream in) {
+        List<String> names = describedName(in);
+        if (names.isEmpty()) {
             in.acceptUnlisted("STATEMENT");
             return planned(in, ExplainOptions.PLAIN, "a table name or a statement");
         }
-        List<String> names = in.tableName().names;
         String schema = names.size() == 1 ? Catalog.SCHEMA : names.getFirst();
         String columns = "SELECT column_name, data_type, character_maximum_length, is_nullable"
                 + " FROM information_schema.columns";
-        if (names.size() == 1
-                ? Catalog.isProtected(names.getLast())
-                : names.size() == 2 && Catalog.isReserved(schema, names.getLast())) {
+        if (isBuiltIn(names)) {
             return parse(columns + " WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
                     + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT)
                     + "' ORDER BY ordinal_position");
