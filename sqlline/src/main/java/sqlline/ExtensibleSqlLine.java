@@ -20,6 +20,9 @@ public abstract class ExtensibleSqlLine extends SqlLine {
     /** Handles an input of the terminal or a command of a script, usually with {@link #executeDirectly}. */
     protected abstract void execute(String input, DispatchCallback callback);
 
+    /** Returns whether a table that is too wide for the terminal is printed vertically. */
+    protected abstract boolean fitsTables();
+
     @Override
     final void dispatch(String input, DispatchCallback callback) {
         if (input == null) {
@@ -63,7 +66,11 @@ public abstract class ExtensibleSqlLine extends SqlLine {
         }
         isPrinting = true;
         try {
-            return super.print(beforePrinting(rows), callback);
+            ResultSet printed = beforePrinting(rows);
+            int width = fitsTables() && getTerminal() != null ? getTerminal().getWidth() : 0;
+            return width > 0 && getOpts().getOutputFormat().equals("table") && !getOpts().getIncremental()
+                    ? new FittedTableFormat(this, printed, width).print(new BufferedRows(this, printed))
+                    : super.print(printed, callback);
         } catch (ResultAbandonedException _) {
             return 0;
         } finally {

@@ -84,6 +84,20 @@ final class InteractiveSession {
         return latest.settings().equals(initial.settings()) ? null : "its settings";
     }
 
+    /** Returns psql's mark: {@code *} in a transaction, {@code !} in a failed one, and otherwise nothing. */
+    String transactionMark() {
+        if (state != State.USABLE) {
+            return "!";
+        }
+        return (latest == null ? typed.isInBlock() : latest.inTransaction()) ? "*" : "";
+    }
+
+    /** Describes a table. Its queries are part of an open transaction, but an unknown name does not abort that. */
+    void describe(String table, DispatchCallback callback) {
+        TableDescription.print(line, connection, table, callback);
+        latest = status();
+    }
+
     /** Executes one statement or shell command. */
     void execute(String command, DispatchCallback callback) {
         String verb = SqlLexer.firstWord(command);

@@ -8,7 +8,7 @@ import sqlline.PromptHandler;
 import sqlline.SqlLine;
 import sqlline.SqlLineOpts;
 
-/** {@code nokv:MOUNT> }, unless the user sets another prompt. */
+/** {@code nokv:MOUNT> } with a mark for an open or failed transaction, unless the user sets another prompt. */
 final class MountPrompt extends PromptHandler {
     private static final Pattern PARAMETER = Pattern.compile("[;?&]mount=([^;&]+)");
     private static final Pattern PATH = Pattern.compile("jdbc:nokv://[^/?;]+/([^?;]+).*");
@@ -25,12 +25,12 @@ final class MountPrompt extends PromptHandler {
             first = false;
             setSizes(sqlLine.getOpts());
         }
-        if (sqlLine instanceof NokvSqlLine line) {
-            line.session();
-        }
+        String mark = sqlLine instanceof NokvSqlLine line ? line.transactionMark() : "";
         boolean ours = sqlLine.getOpts().isDefault(BuiltInProperty.PROMPT)
                 && sqlLine.getOpts().isDefault(BuiltInProperty.PROMPT_SCRIPT);
-        return ours ? new AttributedString(prompt(sqlLine.getConnectionMetadata().getUrl())) : super.getPrompt();
+        return ours
+                ? new AttributedString(prompt(sqlLine.getConnectionMetadata().getUrl()).replaceFirst("> $", mark + "> "))
+                : super.getPrompt();
     }
 
     /**

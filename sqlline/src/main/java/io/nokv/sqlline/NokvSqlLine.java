@@ -33,6 +33,11 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private static final Set<String> EXACT_FORMATS = Set.of("csv", "tsv", "xmlattr", "xmlattrs", "xmlelements");
     private static final Pattern FAREWELL = Pattern.compile("\\s*(exit|quit)\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern HELP = Pattern.compile("\\s*help\\s*;?\\s*", Pattern.CASE_INSENSITIVE);
+    /** The inputs that may contain a password: those with that word, and the commands that connect. */
+    private static final Pattern SECRET = Pattern.compile("password|^\\s*!\\s*(con|op)",
+            Pattern.CASE_INSENSITIVE | Pattern.MULTILINE);
+
     private static final Pattern SQL_COMMAND = Pattern.compile("^!sql\\s");
     private static final Pattern SETS_ZONE = Pattern.compile(
             "^(!sql\\s+)?set\\s+(\\w+\\s+)?\"?time\\s*zone|set_config\\s*\\(\\s*'timezone'", Pattern.CASE_INSENSITIVE);
@@ -52,6 +57,10 @@ final class NokvSqlLine extends ExtensibleSqlLine {
      */
     private DispatchCallback typed = new DispatchCallback();
     private boolean hasLostOutput;
+    /** Whether the format of a result depends on its width, as with psql's {@code \x auto}. */
+    private boolean expandsIfWide = true;
+    /** The session that the last prompt has shown, or null. */
+    private InteractiveSession shownSession;
 
     /** The callback of one command, which Ctrl-C cancels. */
     private class Cancellable extends DispatchCallback {
@@ -110,6 +119,20 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         };
     }
 
+    @Override
+    protected boolean fitsTables() {
+        return !forScripts && running == null && expandsIfWide
+                && getOpts().getMaxWidth() == NokvApplication.NO_MAX_WIDTH;
+    }
+
+    /** Executes {@code \x}. Without a mode, it switches between the two formats. */
+    private void setExpanded(String mode) {
+        boolean isOn = mode.isEmpty() ? !getOpts().getOutputFormat().equals("vertical") : mode.equals("on");
+        getOpts().set(BuiltInProperty.OUTPUT_FORMAT, isOn ? "vertical" : "table");
+        expandsIfWide = mode.equals("auto");
+        info("Expanded display is " + (expandsIfWide ? "used automatically." : isOn ? "on." : "off."));
+    }
+
     /** Returns the zone in which instants are printed with their offset, or null for UTC without an offset. */
     private ZoneId printedZone() throws SQLException {
         if (forScripts && !hasSetZone) {
@@ -143,7 +166,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
                     break;
                 }
                 DispatchCallback outcome = isTyped ? new Cancellable() : callback;
-                executeOne(PsqlCommands.translate(command), outcome);
+                executeOne(command, isTyped, outcome);
                 fine &= outcome.isSuccess();
                 if (isExit() || (!fine && running != null && !getOpts().getForce())) {
                     break;
@@ -159,7 +182,22 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         }
     }
 
-    private void executeOne(String command, DispatchCallback callback) {
+    private void executeOne(String command, boolean isTyped, DispatchCallback callback) {
+        String mode = isTyped ? PsqlCommands.expandedMode(command) : null;
+        String table = isTyped && currentConnection() != null ? PsqlCommands.describedTable(command) : null;
+        if (mode != null) {
+            setExpanded(mode);
+            callback.setToSuccess();
+        } else if (table == null) {
+            executeTranslated(PsqlCommands.translate(command), callback);
+        } else if (liveConnection(this::error) != null) {
+            session().describe(table, callback);
+        } else {
+            callback.setToFailure();
+        }
+    }
+
+    private void executeTranslated(String command, DispatchCallback callback) {
         hasSetZone |= SETS_ZONE.matcher(command).find();
         if (forScripts || currentConnection() == null || InteractiveSession.isLocal(command)) {
             executeUnguarded(command, callback);
@@ -180,10 +218,16 @@ final class NokvSqlLine extends ExtensibleSqlLine {
         }
     }
 
-    /** Returns the session of the current connection, or null without one. The prompt calls it, so a session is known before it can expire. */
+    /** Returns the session of the current connection, or null without one. */
     InteractiveSession session() {
         Connection current = currentConnection();
         return current == null ? null : sessions.computeIfAbsent(current, _ -> new InteractiveSession(this, current));
+    }
+
+    /** Returns the prompt's mark for the transaction. Since the prompt calls it, a session is known before it can expire. */
+    String transactionMark() {
+        shownSession = session();
+        return shownSession == null ? "" : shownSession.transactionMark();
     }
 
     /** Returns the current connection, or a new one if the server has closed a session without state. Otherwise returns null. */
@@ -248,10 +292,12 @@ final class NokvSqlLine extends ExtensibleSqlLine {
                     () -> liveConnection(message -> reader.printAbove(ControlCharacters.escape(message)))));
         }
         reader.getWidgets().put(LineReader.ACCEPT_LINE, () -> {
-            if (isFarewell(reader.getBuffer().toString())) {
+            String input = reader.getBuffer().toString();
+            if (isFarewell(input) || HELP.matcher(input).matches()) {
                 reader.getBuffer().clear();
-                reader.getBuffer().write(QUIT);
+                reader.getBuffer().write(isFarewell(input) ? QUIT : "!help");
             }
+            reader.setVariable(LineReader.DISABLE_HISTORY, SECRET.matcher(input).find());
             reader.callWidget("." + LineReader.ACCEPT_LINE);
             return true;
         });
@@ -328,8 +374,10 @@ final class NokvSqlLine extends ExtensibleSqlLine {
 
     /** Says what closing the connection rolls back. */
     void warnOfOpenTransaction() {
-        if (transaction.hasChanges()) {
+        if (forScripts && transaction.hasChanges()) {
             error("the script ended without COMMIT; its open transaction was rolled back");
+        } else if (shownSession != null && !shownSession.transactionMark().isEmpty()) {
+            error("the shell ended without COMMIT; its open transaction was rolled back");
         }
     }
 

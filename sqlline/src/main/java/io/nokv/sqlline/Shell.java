@@ -241,7 +241,7 @@ public final class Shell {
     }
 
     private static int talk(String url, Map<String, String> settings, Streams streams, PrintStream err) {
-        SqlLine line = new NokvSqlLine(false, streams.outputIsTerminal);
+        NokvSqlLine line = new NokvSqlLine(false, streams.outputIsTerminal);
         line.setOutputStream(streams.out);
         line.setErrorStream(err);
         NokvApplication.install(line);
@@ -251,6 +251,7 @@ public final class Shell {
         try {
             ShellLogin login = ShellLogin.of(url);
             line.begin(new String[]{"-u", login.url(), "-n", "", "-p", login.password()}, null, true);
+            line.warnOfOpenTransaction();
             return OK;
         } catch (IOException e) {
             err.println("the shell cannot start: " + e.getMessage());

@@ -20,10 +20,15 @@ final class ShellTerminal implements AutoCloseable {
     private final Process process;
 
     ShellTerminal(Path directory, String url) throws IOException {
+        this(directory, url, 500);
+    }
+
+    ShellTerminal(Path directory, String url, int columns) throws IOException {
         Tools.require("script", Files.isExecutable(Path.of("/usr/bin/script")));
         Path home = Files.createTempDirectory(directory, "terminal");
         screen = home.resolve("screen");
-        Files.writeString(home.resolve("nokv.sh"), "stty rows 50 cols 500\n" + ClassArchive.nokv().shellLine(""));
+        Files.writeString(home.resolve("nokv.sh"), 
+                "stty rows 50 cols " + columns + "\n" + ClassArchive.nokv().shellLine(""));
         // A background job ignores SIGINT, and its descendants inherit that.
         ProcessBuilder command = new ProcessBuilder("env", "--default-signal", "script", "-qefc",
                 "sh nokv.sh sql '" + url + "'", "/dev/null")
@@ -58,6 +63,24 @@ final class ShellTerminal implements AutoCloseable {
         String shown = awaitPrompt(from);
         return shown.substring(shown.indexOf(INPUT_ACCEPTED), shown.indexOf(READING))
                 .replaceAll("\033(\\[[0-9;?]*[a-zA-Z]|[=>])|\r", "").replaceAll(" +", " ");
+    }
+
+    /** Waits until the prompt for the next input is a text. */
+    void awaitPrompt(String prompt) throws IOException {
+        Await.value("the prompt " + prompt, Duration.ofMinutes(2),
+                () -> Files.readString(screen, StandardCharsets.ISO_8859_1),
+                shown -> shown.substring(shown.lastIndexOf(READING)).contains(prompt));
+    }
+
+    /** Leaves the shell, and returns its output since then. */
+    String exit() throws IOException {
+        int from = send("exit\r");
+        Await.until("the shell ends", () -> !process.isAlive());
+        return Files.readString(screen, StandardCharsets.ISO_8859_1).substring(from);
+    }
+
+    String history() throws IOException {
+        return Files.readString(screen.resolveSibling("nokv/history"));
     }
 
     /** Pastes a text as one input, and presses Enter. */

@@ -2,6 +2,7 @@ package io.nokv.server.ways;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,7 +111,41 @@ final class ShellTerminalTest {
         assertShows("25P02", shell.paste("BEGIN;\r\\copy cold FROM 'file'\rDELETE FROM hot; COMMIT;"));
         assertShows("| 1 |", shell.type("SELECT count(*) FROM hot;"));
         assertShows("| cold | TABLE |", shell.type("\\dt"));
-        assertShows("| cold | id |", shell.type("\\d cold"));
+        assertShows("| id | integer | not null |", shell.type("\\d cold"));
+    }
+
+    @Test
+    void theShellSuitsANarrowTerminal() throws IOException {
+        try (ShellTerminal shell = new ShellTerminal(directory, url, 100)) {
+            shell.type("CREATE TABLE jobs (id int PRIMARY KEY, state text DEFAULT 'queued');");
+            shell.type("CREATE UNIQUE INDEX one ON jobs (state) WHERE state = 'running';");
+            String description = shell.type("\\d public.jobs");
+            assertShows("| state | text | | 'queued'", description);
+            assertShows("jobs_pkey PRIMARY KEY (id)\n one UNIQUE (state) WHERE (state = 'running')", description);
+            assertShows("| path |", shell.type("\\d files"));
+            assertShows("!quit", shell.type("help"));
+
+            // With its borders, the first result has exactly 100 columns.
+            String row = "SELECT 1 AS n, repeat('x', %d) AS t;";
+            assertShows("| 1 | x", shell.type(row.formatted(92)));
+            assertShows("n 1\nt x", shell.type(row.formatted(93)));
+            shell.type("\\x");
+            assertShows("n 1\nt x", shell.type(row.formatted(1)));
+            shell.type("\\x");
+            assertShows("| 1 | x", shell.type(row.formatted(93)));
+
+            shell.type("BEGIN;");
+            assertShows("table nosuch does not exist", shell.type("\\d nosuch"));
+            shell.awaitPrompt("nokv:default*>");
+            shell.type("SELEKT 'with a password: hunter2';");
+            shell.awaitPrompt("nokv:default!>");
+            shell.type("ROLLBACK;");
+            shell.awaitPrompt("nokv:default>");
+            shell.type("BEGIN; DELETE FROM jobs;");
+            assertShows("its open transaction was rolled back", shell.exit());
+            assertShows("ROLLBACK;", shell.history());
+            assertFalse(shell.history().contains("hunter2"));
+        }
     }
 
     @Test
@@ -126,6 +161,7 @@ final class ShellTerminalTest {
             try (ShellTerminal shell = new ShellTerminal(directory, url)) {
                 checkFailedTransactions(shell);
                 assertShows("| 2026-02-28 23:00:00.0+00 |", shell.type(MARCH));
+                assertShows("| id | integer | not null |", shell.type("\\d cold"));
                 assertShows("| mtime |", shell.type("SELECT mtime FROM dentr\t, inodes WHERE link_c\t = 9;"));
             }
             assertEquals("08004", assertThrows(SQLException.class,
