@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * rows of a partial index. Immutable.
  */
 public sealed interface RowCondition {
-    /** The condition that every row meets. It also stands for any condition that cannot be analyzed. */
-    RowCondition ALWAYS = new Junction(true, List.of());
-
     /** A {@linkplain IndexPredicate#comparable comparable value}. */
     record Value(Object value) implements Comparable<Value> {
         @Override

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The choice of the partial indexes that have all rows which a query needs. It relies only on the query's constants. */
 final class PartialIndexes {
+    /** A condition that cannot be analyzed may accept every row. */
+    private static final RowCondition UNKNOWN = RowCondition.of(true, List.of());
+
     private final TableDefinition table;
 
     private PartialIndexes(TableDefinition table) {
@@ -60,7 +63,7 @@ final class PartialIndexes {
                 : condition;
         if (!(operand instanceof RexInputRef flag) || flag.getIndex() >= table.columns().size()
                 || table.columns().get(flag.getIndex()).id() != Column.Type.BOOLEAN) {
-            return RowCondition.ALWAYS;
+            return UNKNOWN;
         }
         int column = flag.getIndex();
         return switch (condition.getKind()) {
@@ -68,14 +71,14 @@ final class PartialIndexes {
             case NOT, IS_FALSE -> RowCondition.isEqual(column, false);
             case IS_NOT_TRUE, IS_NOT_FALSE -> RowCondition.of(false, List.of(RowCondition.isNull(column),
                     RowCondition.isEqual(column, condition.isA(SqlKind.IS_NOT_FALSE))));
-            default -> RowCondition.ALWAYS;
+            default -> UNKNOWN;
         };
     }
 
     private RowCondition rowsOf(Restriction restriction) {
         int column = restriction.subject().column();
         if (restriction.subject().attribute() != null || column >= table.columns().size()) {
-            return RowCondition.ALWAYS;
+            return UNKNOWN;
         }
         List<RowCondition> parts = new ArrayList<>();
         if (restriction.range().withNull()) {
