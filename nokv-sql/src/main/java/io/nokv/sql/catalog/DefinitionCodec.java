@@ -124,7 +124,7 @@ public final class DefinitionCodec {
             if (predicate != null) {
                 out.number(INDEX_PREDICATE);
                 out.number(i);
-                PredicateCodec.encode(predicate, table.columns(), out);
+                PredicateCodec.encode(predicate, out);
             }
         }
         return out.bytes.toByteArray();
@@ -251,7 +251,7 @@ public final class DefinitionCodec {
     private static TableDefinition withPredicate(TableDefinition table, Input in) {
         int position = in.integer();
         List<Index> indexes = new ArrayList<>(table.indexes());
-        indexes.set(position, indexes.get(position).withPredicate(PredicateCodec.decode(table.columns(), in)));
+        indexes.set(position, indexes.get(position).withPredicate(PredicateCodec.decode(table.columns().size(), in)));
         return new TableDefinition(table.name(), table.label(), table.comment(), table.columns(), table.fields(),
                 List.copyOf(indexes), table.checks(), table.onCommit(), table.nextId(), table.references(),
                 table.stored());

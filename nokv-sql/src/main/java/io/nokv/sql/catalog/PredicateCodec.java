@@ -1,6 +1,5 @@
 package io.nokv.sql.catalog;
 
-import io.nokv.sql.api.SqlFailure;
 import java.util.List;
 import java.util.Objects;
 
@@ -15,18 +14,18 @@ final class PredicateCodec {
 
     private PredicateCodec() {}
 
-    static void encode(IndexPredicate predicate, List<TableColumn> columns, DefinitionCodec.Output out) {
+    static void encode(IndexPredicate predicate, DefinitionCodec.Output out) {
         switch (predicate) {
-            case IndexPredicate.Comparison(int column, IndexPredicate.Operator operator, Object constant) -> {
+            case IndexPredicate.Comparison(int column, IndexPredicate.Operator operator, String constant) -> {
                 out.number(COMPARISON);
                 out.number(column);
                 out.text(operator.name());
-                out.text(IndexPredicate.encode(columns.get(column), constant));
+                out.text(constant);
             }
-            case IndexPredicate.In(int column, List<Object> constants) -> {
+            case IndexPredicate.In(int column, List<String> constants) -> {
                 out.number(IN);
                 out.number(column);
-                out.list(constants, constant -> out.text(IndexPredicate.encode(columns.get(column), constant)));
+                out.list(constants, out::text);
             }
             case IndexPredicate.Is is -> {
                 Boolean value = is.value();
@@ -38,18 +37,18 @@ final class PredicateCodec {
             }
             case IndexPredicate.Not(IndexPredicate operand) -> {
                 out.number(NOT);
-                encode(operand, columns, out);
+                encode(operand, out);
             }
             case IndexPredicate.Junction(boolean isAnd, List<IndexPredicate> operands) -> {
                 out.number(JUNCTION);
                 out.flag(isAnd);
-                out.list(operands, operand -> encode(operand, columns, out));
+                out.list(operands, operand -> encode(operand, out));
             }
         }
     }
 
     /** Throws IllegalArgumentException or IndexOutOfBoundsException for damaged bytes. */
-    static IndexPredicate decode(List<TableColumn> columns, DefinitionCodec.Input in) {
+    static IndexPredicate decode(int columns, DefinitionCodec.Input in) {
         int kind = in.integer();
         if (kind == NOT) {
             return new IndexPredicate.Not(decode(columns, in));
@@ -57,22 +56,14 @@ final class PredicateCodec {
         if (kind == JUNCTION) {
             return new IndexPredicate.Junction(in.flag(), in.list(() -> decode(columns, in)));
         }
-        int column = Objects.checkIndex(in.integer(), columns.size());
+        int column = Objects.checkIndex(in.integer(), columns);
         return switch (kind) {
             case COMPARISON -> new IndexPredicate.Comparison(column, IndexPredicate.Operator.valueOf(in.text()),
-                    constant(columns.get(column), in));
-            case IN -> new IndexPredicate.In(column, in.list(() -> constant(columns.get(column), in)));
+                    in.text());
+            case IN -> new IndexPredicate.In(column, in.list(in::text));
             case IS_NULL -> new IndexPredicate.Is(column, null);
             case IS_TRUTH -> new IndexPredicate.Is(column, in.flag());
             default -> throw new IllegalArgumentException("unknown kind of predicate " + kind);
         };
-    }
-
-    private static Object constant(TableColumn column, DefinitionCodec.Input in) {
-        try {
-            return IndexPredicate.decode(column, in.text());
-        } catch (SqlFailure e) {
-            throw new IllegalArgumentException("a constant of a predicate is invalid", e);
-        }
     }
 }

@@ -199,16 +199,6 @@ public record TableDefinition(String name, String label, String comment, List<Ta
         return indexes.stream().anyMatch(Index::isPartial);
     }
 
-    /** Returns whether an index has an entry for a row. */
-    public boolean isIndexed(Index index, Object[] row) {
-        return index.predicate == null || index.predicate.matches(columns, row);
-    }
-
-    /** Returns the condition of a partial index as SQL, or null for another index. */
-    public @Nullable String predicateOf(Index index) {
-        return index.predicate == null ? null : index.predicate.print(this);
-    }
-
     /** Returns the primary key, or null if the table has none. */
     public @Nullable Index primaryKey() {
         for (Index index : indexes) {

@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.sql.catalog.IndexPredicate;
 import io.nokv.sql.parse.IndexPredicates;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.pgcatalog.PredicateText;
 import java.util.function.BiConsumer;
 import static io.nokv.sql.engine.TableDraft.lower;
 
@@ -69,7 +70,7 @@ final class ConstraintsDraft {
         incoming = table.references().incoming();
         table.indexes().forEach(index -> keys.add(new Key(index.id(), index.name(), names(table, index.columns()),
                 names(table, index.descending()), index.unique(), index.primary(), index.constraint(),
-                table.predicateOf(index))));
+                PredicateText.of(table, index))));
         table.checks().forEach(check -> conditions
                 .add(new Condition(check.name(), check.expression(), names(table, check.columns()), false,
                         check.dialect())));
@@ -85,7 +86,7 @@ final class ConstraintsDraft {
         if (like.withIndexes()) {
             table.indexes().forEach(index -> copies.add(new RelationStatement.IndexSpec(null,
                     names(table, index.columns()), names(table, index.descending()), index.unique(), index.primary(),
-                    index.constraint(), table.predicateOf(index))));
+                    index.constraint(), PredicateText.of(table, index))));
         }
         if (like.withChecks()) {
             table.checks()

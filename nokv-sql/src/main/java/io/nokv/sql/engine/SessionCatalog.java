@@ -12,6 +12,7 @@ import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
+import io.nokv.sql.pgcatalog.PredicateText;
 import java.sql.DatabaseMetaData;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +67,7 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
             for (int column : index.columns()) {
                 indexes.add(
                         new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(),
-                                table.predicateOf(index), ++position, index.descending().contains(column), index.unique()));
+                                PredicateText.of(table, index), ++position, index.descending().contains(column), index.unique()));
             }
         }
         TableDefinition.Index key = table.primaryKey();

@@ -3,10 +3,10 @@ package io.nokv.sql.foreignkey;
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
-import io.nokv.sql.catalog.RowCondition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.table.RowCodec;
+import io.nokv.sql.table.RowCondition;
 import io.nokv.sql.table.TableLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class ChildSearch {
     private boolean hasAllChildren(TableDefinition.Index index) {
         return index.predicate() == null
                 || RowCondition.of(true, link.childColumns.stream().map(RowCondition::isNotNull).toList())
-                        .implies(RowCondition.of(index.predicate()));
+                        .implies(RowCondition.of(index.predicate(), link.child.columns()));
     }
 
     private void run() {

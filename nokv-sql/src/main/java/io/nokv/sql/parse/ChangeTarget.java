@@ -9,6 +9,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.pgcatalog.PredicateText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -299,7 +300,7 @@ final class ChangeTarget {
     /** Returns the condition of a partial index of the table. */
     SqlNode predicateOf(TableDefinition.Index index) {
         TableDefinition owner = Objects.requireNonNull(definition);
-        return relations.expression(Objects.requireNonNull(owner.predicateOf(index)), owner.columnNames());
+        return relations.expression(Objects.requireNonNull(PredicateText.of(owner, index)), owner.columnNames());
     }
 
     /** Returns the columns of each unique key by the name of its constraint. */

@@ -6,11 +6,9 @@ import io.nokv.sql.catalog.IndexPredicate;
 import io.nokv.sql.catalog.IndexPredicate.Operator;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.expr.DataTypes;
-import io.nokv.sql.expr.Values;
 import io.nokv.sql.row.Trees;
+import io.nokv.sql.table.PredicateValues;
 import java.math.BigDecimal;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -55,7 +53,7 @@ public final class IndexPredicates {
 
     private IndexPredicate condition(SqlNode node) {
         if (!(node instanceof SqlCall call)) {
-            return new IndexPredicate.Comparison(flag(node), Operator.EQUAL, true);
+            return new IndexPredicate.Comparison(flag(node), Operator.EQUAL, "t");
         }
         return switch (call.getKind()) {
             case AND, OR -> junction(call);
@@ -183,44 +181,41 @@ public final class IndexPredicates {
         return IndexPredicate.isText(column) && TEXT_TYPES.contains(nameOf(type));
     }
 
-    private static Object constant(TableColumn column, SqlNode node) {
+    private static String constant(TableColumn column, SqlNode node) {
         if (!IndexPredicate.isComparable(column)) {
             throw unsupported();
         }
         if (node instanceof SqlCall cast && cast.getKind() == SqlKind.CAST) {
-            Object value = constant(column, cast.operand(0));
+            String value = constant(column, cast.operand(0));
             if (!keepsValue(column, value, nameOf(((SqlDataTypeSpec) cast.operand(1)).getTypeNameSpec()))) {
                 throw unsupported();
             }
             return value;
         }
         if (node instanceof SqlCharStringLiteral string) {
-            String text = string.getValueAs(String.class);
-            Object value = column.enumType() != null ? text : DataTypes.of(column.id()).parse(text, ZoneOffset.UTC);
-            // The stored form is the canonical one.
-            return IndexPredicate.decode(column, IndexPredicate.encode(column, IndexPredicate.comparable(column, value)));
+            return PredicateValues.encode(column, string.getValueAs(String.class));
         }
         if (column.id() == Column.Type.DATE && node instanceof SqlUnknownLiteral date && date.tag.equals("DATE")) {
-            return IndexPredicate.decode(column, date.getValue());
+            return PredicateValues.encode(column, date.getValue());
         }
         if (column.id() == Column.Type.BOOLEAN && node instanceof SqlLiteral literal
                 && literal.getValue() instanceof Boolean truth) {
-            return truth;
+            return PredicateValues.encode(column, truth.toString());
         }
         boolean isNegative = node.getKind() == SqlKind.MINUS_PREFIX;
         if (IndexPredicate.isNumber(column)
                 && (isNegative ? ((SqlCall) node).operand(0) : node) instanceof SqlNumericLiteral number
                 && number.isExact()) {
             BigDecimal value = number.getValueAs(BigDecimal.class);
-            return IndexPredicate.decode(column, (isNegative ? value.negate() : value).toPlainString());
+            return (isNegative ? value.negate() : value).toPlainString();
         }
         throw unsupported();
     }
 
-    private static boolean keepsValue(TableColumn column, Object value, String type) {
+    private static boolean keepsValue(TableColumn column, String value, String type) {
         if (IndexPredicate.isNumber(column)) {
             return type.equals("decimal") || type.equals("numeric")
-                    || (INTEGER_TYPES.contains(type) && Values.decimal((Number) value).scale() == 0);
+                    || (INTEGER_TYPES.contains(type) && new BigDecimal(value).scale() == 0);
         }
         return IndexPredicate.isText(column)
                 ? TEXT_TYPES.contains(type)

@@ -1,11 +1,11 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.catalog.RowCondition;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.row.Trees;
 import io.nokv.sql.table.Constraints;
+import io.nokv.sql.table.RowCondition;
 import io.nokv.sql.typing.Assignments;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -262,13 +262,15 @@ final class InsertRewriter {
             throw SqlState.NOT_SUPPORTED.failure("WHERE in a conflict target is not supported for a built-in table",
                     clause.position());
         }
-        RowCondition rows = RowCondition.of(IndexPredicates.of(clause.predicate(), table.columns()));
+        RowCondition rows = RowCondition.of(IndexPredicates.of(clause.predicate(), table.columns()),
+                table.columns());
         Set<String> named = Set.copyOf(clause.key());
         if (keys.stream().map(Set::copyOf).anyMatch(named::equals)) {
             return null;
         }
         List<TableDefinition.Index> found = table.uniqueIndexes().stream()
-                .filter(index -> index.predicate() != null && rows.implies(RowCondition.of(index.predicate()))
+                .filter(index -> index.predicate() != null
+                        && rows.implies(RowCondition.of(index.predicate(), table.columns()))
                         && named.equals(Set.copyOf(index.columns().stream().map(table.columnNames()::get).toList())))
                 .toList();
         if (found.size() > 1) {

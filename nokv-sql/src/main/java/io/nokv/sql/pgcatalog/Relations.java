@@ -140,7 +140,7 @@ final class Relations {
         all.add(relation);
         for (TableDefinition.Index each : table.indexes()) {
             Index index = new Index(relation, each.columns().stream().map(column -> column + 1).toList(),
-                    each.primary(), each.unique(), true, table.predicateOf(each),
+                    each.primary(), each.unique(), true, PredicateText.of(table, each),
                     each.columns().stream().map(each.descending()::contains).toList());
             long oid = oids.next(key(schema, each.name()));
             all.add(Relation.ofIndex(oid, each.name(), index));

@@ -62,7 +62,8 @@ final class DecisiveParameters {
     private void markForPartialIndexes(@Nullable LeafQuery query) {
         if (query != null && query.leaf() instanceof LeafQuery.UserTableLeaf leaf) {
             for (TableDefinition.Index index : leaf.relation().table().indexes()) {
-                if (index.predicate() instanceof IndexPredicate predicate) {
+                IndexPredicate predicate = index.predicate();
+                if (predicate != null) {
                     query.conditions().stream()
                             .filter(term -> predicate.compares(RelOptUtil.InputFinder.bits(term)::get))
                             .forEach(this::mark);

@@ -110,7 +110,7 @@ public final class Session implements SqlSession {
     @Override
     public PreparedSql prepare(String written, List<Column.Type> declared) {
         requireOpen();
-        String sql = written == null ? null : DatabasePrefixes.remove(written, mount);
+        String sql = DatabasePrefixes.remove(written, mount);
         SessionCommand command = sql == null ? null : StatementParser.sessionCommand(sql);
         if (command == null) {
             return executor.prepare(sql, declared);
@@ -137,7 +137,7 @@ public final class Session implements SqlSession {
 
     @Override
     public void checkSyntax(String sql) {
-        executor.checkSyntax(sql == null ? null : DatabasePrefixes.remove(sql, mount));
+        executor.checkSyntax(DatabasePrefixes.remove(sql, mount));
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The keys and values that store a permanent table's rows and index entries. They are a stored format. Not thread-safe. */
@@ -20,6 +21,8 @@ public final class TableLayout {
     private final @Nullable Index primaryKey;
     private final RowCodec codec;
     private final ByteWriter out = new ByteWriter();
+    /** The tests of the partial indexes, by their IDs. */
+    private final Map<Integer, Predicate<Object[]>> predicates = new TreeMap<>();
 
     /**
      * The entry of one row in a secondary index.
@@ -49,7 +52,12 @@ public final class TableLayout {
 
     /** Returns the key of a row in the primary key or in a unique index. Returns null if a part of it is NULL, or a partial index omits the row. */
     byte @Nullable [] uniqueKey(Index index, Object[] row) {
-        return table.isIndexed(index, row) && writeKey(index, row) ? checkedKey(index) : null;
+        return isIndexed(index, row) && writeKey(index, row) ? checkedKey(index) : null;
+    }
+
+    private boolean isIndexed(Index index, Object[] row) {
+        return !index.isPartial()
+                || predicates.computeIfAbsent(index.id(), _ -> PredicateValues.rowsOf(table, index)).test(row);
     }
 
     /** Returns the key of a row of a table without a primary key. */
@@ -59,7 +67,7 @@ public final class TableLayout {
 
     /** Returns the entry of a row, or null if a partial index omits it. Fails with 54000 if its key is too large. */
     public @Nullable Entry entry(Index index, Object[] row, byte[] rowKey) {
-        if (!table.isIndexed(index, row)) {
+        if (!isIndexed(index, row)) {
             return null;
         }
         boolean isUnique = writeKey(index, row) && index.unique();

@@ -2,6 +2,7 @@ package io.nokv.sql.temp;
 
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.scratch.RowLog;
+import io.nokv.sql.table.PredicateValues;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -23,7 +24,7 @@ public final class TempStorage implements AutoCloseable {
         releaseDefinition = () -> memory.accept(-definitionBytes);
         this.log = log;
         indexes = table.uniqueIndexes().stream()
-                .map(index -> new KeyIndex(index.columns(), row -> table.isIndexed(index, row), memory)).toList();
+                .map(index -> new KeyIndex(index.columns(), PredicateValues.rowsOf(table, index), memory)).toList();
     }
 
     @Override

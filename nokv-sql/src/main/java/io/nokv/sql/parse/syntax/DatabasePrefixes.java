@@ -6,6 +6,7 @@ import io.nokv.sql.catalog.TableDefinition;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the current database from the names in a statement, as in {@code "default".public.jobs}. The database becomes
@@ -38,7 +39,11 @@ public final class DatabasePrefixes {
     }
 
     /** Returns whether the database's name precedes a dot. Other statements are not parsed. */
-    private static boolean mayHave(String sql, String database) {
+    private static boolean mayHave(@Nullable String sql, String database) {
+        if (sql == null) {
+            // The parser reports a missing text.
+            return false;
+        }
         for (int dot = sql.indexOf('.'); dot >= 0; dot = sql.indexOf('.', dot + 1)) {
             int end = dot;
             while (end > 0 && (sql.charAt(end - 1) == '"' || Character.isWhitespace(sql.charAt(end - 1)))) {

@@ -2,13 +2,14 @@ package io.nokv.sql.plan.condition;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.IndexPredicate;
-import io.nokv.sql.catalog.RowCondition;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Index;
 import io.nokv.sql.exec.bounds.KeyBounds.Span;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.table.PredicateValues;
+import io.nokv.sql.table.RowCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,7 +44,8 @@ final class PartialIndexes {
         }
         RowCondition rows = RowCondition.of(true, known);
         return table.indexes().stream()
-                .filter(index -> index.predicate() == null || rows.implies(RowCondition.of(index.predicate())))
+                .filter(index -> index.predicate() == null
+                        || rows.implies(RowCondition.of(index.predicate(), table.columns())))
                 .toList();
     }
 
@@ -111,6 +113,8 @@ final class PartialIndexes {
                 || !(ExprCompiler.value(literal) instanceof String text)) {
             return null;
         }
-        return column.enumType() == null ? IndexPredicate.decode(column, text) : IndexPredicate.comparable(column, text);
+        return column.enumType() == null
+                ? PredicateValues.decode(column, text)
+                : PredicateValues.comparable(column, text);
     }
 }

@@ -1,9 +1,11 @@
-package io.nokv.sql.catalog;
+package io.nokv.sql.table;
 
 import com.google.common.collect.BoundType;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import io.nokv.sql.catalog.IndexPredicate;
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * rows of a partial index. Immutable.
  */
 public sealed interface RowCondition {
-    /** A {@linkplain IndexPredicate#comparable comparable value}. */
+    /** A {@linkplain PredicateValues#comparable comparable value}. */
     record Value(Object value) implements Comparable<Value> {
         @Override
         public int compareTo(Value other) {
@@ -85,13 +87,14 @@ public sealed interface RowCondition {
     }
 
     /** Returns exactly the rows of a partial index. */
-    static RowCondition of(IndexPredicate predicate) {
-        return of(predicate, true);
+    static RowCondition of(IndexPredicate predicate, List<TableColumn> columns) {
+        return of(predicate, true, columns);
     }
 
-    private static RowCondition of(IndexPredicate predicate, boolean truth) {
+    private static RowCondition of(IndexPredicate predicate, boolean truth, List<TableColumn> columns) {
         return switch (predicate) {
-            case IndexPredicate.Comparison(int column, IndexPredicate.Operator operator, Object constant) -> {
+            case IndexPredicate.Comparison(int column, IndexPredicate.Operator operator, String text) -> {
+                Object constant = PredicateValues.decode(columns.get(column), text);
                 List<RowCondition> sides = new ArrayList<>();
                 if (operator.holds(-1) == truth) {
                     sides.add(below(column, constant));
@@ -104,16 +107,22 @@ public sealed interface RowCondition {
                 }
                 yield of(false, sides);
             }
-            case IndexPredicate.In(int column, List<Object> constants) -> of(!truth, constants.stream()
-                    .map(each -> of(new IndexPredicate.Comparison(column, IndexPredicate.Operator.EQUAL, each), truth))
+            case IndexPredicate.In(int column, List<String> constants) -> of(!truth, constants.stream()
+                    .map(each -> of(new IndexPredicate.Comparison(column, IndexPredicate.Operator.EQUAL, each), truth,
+                            columns))
                     .toList());
-            case IndexPredicate.Is is when is.value() instanceof Boolean value -> truth
-                    ? isEqual(is.column(), value)
-                    : of(false, List.of(isEqual(is.column(), !value), isNull(is.column())));
-            case IndexPredicate.Is is -> truth ? isNull(is.column()) : isNotNull(is.column());
-            case IndexPredicate.Not(IndexPredicate operand) -> of(operand, !truth);
+            case IndexPredicate.Is is -> {
+                Boolean value = is.value();
+                if (value == null) {
+                    yield truth ? isNull(is.column()) : isNotNull(is.column());
+                }
+                yield truth
+                        ? isEqual(is.column(), value)
+                        : of(false, List.of(isEqual(is.column(), !value), isNull(is.column())));
+            }
+            case IndexPredicate.Not(IndexPredicate operand) -> of(operand, !truth, columns);
             case IndexPredicate.Junction(boolean isAnd, List<IndexPredicate> operands) ->
-                of(isAnd == truth, operands.stream().map(each -> of(each, truth)).toList());
+                of(isAnd == truth, operands.stream().map(each -> of(each, truth, columns)).toList());
         };
     }
 
