@@ -29,7 +29,8 @@ final class MountPrompt extends PromptHandler {
         boolean ours = sqlLine.getOpts().isDefault(BuiltInProperty.PROMPT)
                 && sqlLine.getOpts().isDefault(BuiltInProperty.PROMPT_SCRIPT);
         return ours
-                ? new AttributedString(prompt(sqlLine.getConnectionMetadata().getUrl()).replaceFirst("> $", mark + "> "))
+                ? new AttributedString(
+                        prompt(sqlLine.getConnectionMetadata().getUrl()).replaceFirst("> $", mark + "> "))
                 : super.getPrompt();
     }
 

@@ -43,7 +43,8 @@ final class PartialIndexFormatTest {
         assertNeedsUpgrade(sql(data, INDEX));
         assertEquals(8, DataDirectory.formatOf(Path.of(data)));
         CapturedRun.of("upgrade", "--data", data).expect(0);
-        sql(data, INDEX + "; UPDATE queue SET state = 'done' WHERE id = 1; UPDATE queue SET state = 'queued' WHERE id = 3")
+        sql(data, INDEX
+                + "; UPDATE queue SET state = 'done' WHERE id = 1; UPDATE queue SET state = 'queued' WHERE id = 3")
                 .expect(0);
         CapturedRun.of("fsck", "--data", data).expect(0);
 

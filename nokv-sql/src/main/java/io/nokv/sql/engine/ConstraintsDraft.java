@@ -37,11 +37,14 @@ final class ConstraintsDraft {
         Key with(String newName, UnaryOperator<String> rename) {
             return new Key(id, newName, columns.stream().map(rename).toList(), descending.stream().map(rename).toList(),
                     unique, primary, constraint,
-                    predicate == null ? null : ExpressionText.withColumns(predicate, each -> rename.apply(lower(each))));
+                    predicate == null
+                            ? null
+                            : ExpressionText.withColumns(predicate, each -> rename.apply(lower(each))));
         }
 
         boolean uses(String column) {
-            return columns.contains(column) || (predicate != null && ExpressionText.columns(predicate).contains(column));
+            return columns.contains(column)
+                    || (predicate != null && ExpressionText.columns(predicate).contains(column));
         }
     }
 

@@ -67,7 +67,8 @@ record SessionCatalog(StoredViewDefinitions views, TempTables temporary) {
             for (int column : index.columns()) {
                 indexes.add(
                         new SqlCatalog.Index(index.name(), table.label(), columns.get(column).label(),
-                                PredicateText.of(table, index), ++position, index.descending().contains(column), index.unique()));
+                                PredicateText.of(table, index), ++position, index.descending().contains(column),
+                                index.unique()));
             }
         }
         TableDefinition.Index key = table.primaryKey();

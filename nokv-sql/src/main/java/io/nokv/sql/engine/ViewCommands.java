@@ -23,8 +23,8 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans, DefinitionR
         StoredViews store = views.store();
         switch (statement) {
             case RelationStatement.CreateView view -> create(view);
-            case RelationStatement.RenameView rename
-            when plans.searchPath().hidesView(rename.name().schema(), rename.name().name()) ->
+            case RelationStatement.RenameView rename when plans.searchPath().hidesView(rename.name().schema(),
+                    rename.name().name()) ->
                 throw SqlState.NOT_SUPPORTED.failure(rename.name().name() + " is built in, so it cannot be renamed");
             case RelationStatement.RenameView rename ->
                 owned(List.of(rename.name()), rename.ifExists()).forEach(name -> rename(name, rename));

@@ -77,9 +77,11 @@ record ViewDefiner(SessionContext context, SessionPlans plans) {
         }
         // The caller rejects a name that is taken.
         if (read.contains(renamed.name()) && views.apply(renamed.name()) == null && plans.table(
-                new RelationStatement.Name(isTemporary ? TableDefinition.TEMP_SCHEMA : "public", renamed.name())) == null) {
+                new RelationStatement.Name(isTemporary ? TableDefinition.TEMP_SCHEMA : "public",
+                        renamed.name())) == null) {
             throw SqlState.INVALID_TABLE_DEFINITION
-                    .failure("view " + renamed.name() + " would refer to itself, because it reads a relation by that name")
+                    .failure("view " + renamed.name()
+                            + " would refer to itself, because it reads a relation by that name")
                     .withHint("replace the view's query first");
         }
         return renamed;

@@ -144,7 +144,8 @@ public final class IndexPredicates {
         int column = column(name);
         if (columns.get(column).id() != Column.Type.BOOLEAN) {
             throw SqlState.DATATYPE_MISMATCH
-                    .failure("column \"" + columns.get(column).name() + "\" is used as a condition, but is not a boolean");
+                    .failure("column \"" + columns.get(column).name()
+                            + "\" is used as a condition, but is not a boolean");
         }
         return column;
     }

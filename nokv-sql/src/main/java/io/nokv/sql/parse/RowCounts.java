@@ -90,7 +90,8 @@ public final class RowCounts {
                 .filter(name -> validator.makeNullaryCall(name) == null).toList();
         for (SqlIdentifier column : columns) {
             SqlValidatorScope.ResolvedImpl table = new SqlValidatorScope.ResolvedImpl();
-            scope.resolve(scope.fullyQualify(column).prefix(), validator.getCatalogReader().nameMatcher(), false, table);
+            scope.resolve(scope.fullyQualify(column).prefix(), validator.getCatalogReader().nameMatcher(), false,
+                    table);
             if (table.count() != 1 || scope.equals(table.only().scope)) {
                 throw SqlState.INVALID_COLUMN_REFERENCE
                         .failure("the argument of " + clause + " must not contain columns", column);

@@ -157,8 +157,8 @@ public final class SqlGrammar {
             validateCount(select, "OFFSET", select.getOffset());
             validateCount(select, "LIMIT", select.getFetch() instanceof SqlCall choice
                     && choice.getOperator() == RowChoice.OF_SORTED
-                    ? choice.operand(2)
-                    : LockingClauses.rows(select.getFetch()));
+                            ? choice.operand(2)
+                            : LockingClauses.rows(select.getFetch()));
             super.validateWhereClause(select);
         }
 

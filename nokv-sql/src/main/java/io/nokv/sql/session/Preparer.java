@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The factory for a session's {@link Statement}s. It parses and plans, but executes nothing. */
-public record Preparer(SqlExecutor executor, String mount, Transaction transaction, Portals portals, PreparedStatements statements) {
+public record Preparer(SqlExecutor executor, String mount, Transaction transaction, Portals portals,
+        PreparedStatements statements) {
     public static final int[] NO_TYPES = {};
     private static final Set<String> DEFERRED = Stream
             .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,

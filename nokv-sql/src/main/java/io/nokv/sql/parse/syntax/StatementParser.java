@@ -252,7 +252,9 @@ public final class StatementParser {
     private static List<String> describedName(TokenStream in) {
         in.next();
         in.acceptUnlisted("TABLE");
-        return in.isName(0) && (in.peek(1).kind() == Token.Kind.END || in.is(1, ".")) ? in.tableName().names : List.of();
+        return in.isName(0) && (in.peek(1).kind() == Token.Kind.END || in.is(1, "."))
+                ? in.tableName().names
+                : List.of();
     }
 
     private static boolean isBuiltIn(List<String> names) {

@@ -18,7 +18,9 @@ public abstract class CountParameter extends RexDynamicParam {
 
     CountParameter(RelDataType type, int index, @Nullable RexNode count) {
         super(type, index);
-        correlatedCount = count != null && (RexUtil.containsCorrelation(count) || OuterValue.isIn(count)) ? count : null;
+        correlatedCount = count != null && (RexUtil.containsCorrelation(count) || OuterValue.isIn(count))
+                ? count
+                : null;
     }
 
     /** Returns the same parameter for another expression. */

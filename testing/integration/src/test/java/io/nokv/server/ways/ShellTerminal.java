@@ -27,7 +27,7 @@ final class ShellTerminal implements AutoCloseable {
         Tools.require("script", Files.isExecutable(Path.of("/usr/bin/script")));
         Path home = Files.createTempDirectory(directory, "terminal");
         screen = home.resolve("screen");
-        Files.writeString(home.resolve("nokv.sh"), 
+        Files.writeString(home.resolve("nokv.sh"),
                 "stty rows 50 cols " + columns + "\n" + ClassArchive.nokv().shellLine(""));
         // A background job ignores SIGINT, and its descendants inherit that.
         ProcessBuilder command = new ProcessBuilder("env", "--default-signal", "script", "-qefc",
