@@ -121,10 +121,12 @@ public record Preparer(SqlExecutor executor, String mount, Transaction transacti
     }
 
     /** Returns the query inside DECLARE or COPY TO, or null. */
-    private static String queryOf(SessionCommand command) {
+    private String queryOf(SessionCommand command) {
         return switch (command) {
-            case SessionCommand.Cursor(CursorStatement.Declare declare) -> declare.query();
-            case SessionCommand.Copy(CopyStatement copy) when !copy.from() -> copy.source();
+            case SessionCommand.Cursor(CursorStatement.Declare declare) ->
+                DatabasePrefixes.remove(declare.query(), mount);
+            case SessionCommand.Copy(CopyStatement copy) when !copy.from() ->
+                DatabasePrefixes.remove(copy.source(), mount);
             default -> null;
         };
     }
