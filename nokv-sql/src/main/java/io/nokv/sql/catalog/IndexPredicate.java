@@ -2,6 +2,7 @@ package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,12 @@ public sealed interface IndexPredicate {
             case BOOLEAN, DATE, UUID, ENUM -> true;
             default -> false;
         };
+    }
+
+    /** Returns whether a comparison with a constant keeps its meaning if the column changes from one type to another. */
+    static boolean comparesAlike(TableColumn before, TableColumn after) {
+        return (isNumber(before) && isNumber(after)) || (isText(before) && isText(after))
+                || (before.id() == after.id() && Objects.equals(before.enumType(), after.enumType()));
     }
 
     static boolean isNumber(TableColumn column) {

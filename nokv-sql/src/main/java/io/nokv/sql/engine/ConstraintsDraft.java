@@ -1,27 +1,27 @@
 package io.nokv.sql.engine;
 
-import io.nokv.sql.catalog.IndexPredicate;
-import io.nokv.sql.parse.IndexPredicates;
-import io.nokv.sql.parse.syntax.StatementParser;
-import io.nokv.sql.pgcatalog.PredicateText;
-import java.util.function.BiConsumer;
 import static io.nokv.sql.engine.TableDraft.lower;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.ForeignKey;
+import io.nokv.sql.catalog.IndexPredicate;
 import io.nokv.sql.catalog.References;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.IndexPredicates;
 import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.syntax.ExpressionText;
+import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.pgcatalog.PredicateText;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -292,7 +292,20 @@ final class ConstraintsDraft {
                 each.columns.stream().map(rename).toList(), each.isNew, each.dialect));
     }
 
-    List<TableDefinition.Index> indexes(List<TableColumn> columns) {
+    /** Fails if the condition of a partial index compares a column with a constant. */
+    void requireNotCompared(int column, String table, List<TableColumn> columns) {
+        for (Key key : keys) {
+            if (key.predicate != null
+                    && predicate(key.name, key.predicate, table, columns).compares(each -> each == column)) {
+                throw SqlState.UNDEFINED_FUNCTION
+                        .failure("the condition of index \"" + key.name + "\" compares column \""
+                                + columns.get(column).name() + "\" with a constant of its present type")
+                        .withHint("drop the index, and create it again after the change");
+            }
+        }
+    }
+
+    List<TableDefinition.Index> indexes(String table, List<TableColumn> columns) {
         List<String> names = columns.stream().map(TableColumn::name).toList();
         for (Key key : keys) {
             for (int position : positions(key.columns, names)) {
@@ -304,14 +317,13 @@ final class ConstraintsDraft {
         }
         return keys.stream().map(key -> new TableDefinition.Index(key.id, key.name, positions(key.columns, names),
                 positions(key.descending, names), key.unique, key.primary, key.constraint,
-                key.predicate == null ? null : predicate(key.name, key.predicate, columns))).toList();
+                key.predicate == null ? null : predicate(key.name, key.predicate, table, columns))).toList();
     }
 
-    private static IndexPredicate predicate(String index, String text, List<TableColumn> columns) {
+    private static IndexPredicate predicate(String index, String text, String table, List<TableColumn> columns) {
         try {
-            return IndexPredicates.of(StatementParser.expression(text), columns);
+            return IndexPredicates.of(StatementParser.expression(text), table, columns);
         } catch (SqlFailure e) {
-            // ALTER TABLE also fails here, if it converts a column of the condition.
             throw new SqlFailure(e.sqlState(), e.reason(), "in index \"" + index + "\": " + e.getMessage(), e);
         }
     }

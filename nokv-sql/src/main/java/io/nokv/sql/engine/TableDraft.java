@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.IndexPredicate;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.SequenceOptions;
@@ -483,8 +484,12 @@ final class TableDraft {
 
     private void changeType(Field field, Alteration.SetType set) {
         TableColumn old = field.column;
+        List<TableColumn> oldColumns = fields.stream().map(each -> each.column).toList();
         setType(field, typesOf(List.of(cast(null, set.type()))).getFirst(), set.type());
         TableColumn now = field.column;
+        if (!IndexPredicate.comparesAlike(old, now)) {
+            constraints.requireNotCompared(fields.indexOf(field), label, oldColumns);
+        }
         constraints.forEachCheck(now.name(),
                 (name, check) -> {
                     plans.columnRules().checkConstraint(name, check, old, now);
@@ -660,7 +665,7 @@ final class TableDraft {
                         field.sequence == null ? null : field.sequence.ownedBy(lower(label), field.sequence.name()),
                         field.initial == null ? null : field.dialect))
                         .toList(),
-                constraints.indexes(columns), constraints.checks(names), onCommit, nextId,
+                constraints.indexes(label, columns), constraints.checks(names), onCommit, nextId,
                 constraints.references(names), null);
         String alone = qualified(table);
         unverifiedChecks(table).forEach(

@@ -34,15 +34,21 @@ public final class IndexPredicates {
     private static final Set<String> TEXT_TYPES = Set.of("text", "varchar");
     private static final Set<String> INTEGER_TYPES = Set.of("smallint", "integer", "bigint");
 
+    private final String table;
     private final List<TableColumn> columns;
 
-    private IndexPredicates(List<TableColumn> columns) {
+    private IndexPredicates(String table, List<TableColumn> columns) {
+        this.table = table;
         this.columns = columns;
     }
 
-    /** Fails with 0A000 for a condition that is not made of comparisons of columns with constants. */
-    public static IndexPredicate of(SqlNode condition, List<TableColumn> columns) {
-        return new IndexPredicates(columns).condition(condition);
+    /**
+     * Fails with 0A000 for a condition that is not made of comparisons of columns with constants.
+     *
+     * @param table the name that may qualify a column
+     */
+    public static IndexPredicate of(SqlNode condition, String table, List<TableColumn> columns) {
+        return new IndexPredicates(table, columns).condition(condition);
     }
 
     private static SqlFailure unsupported() {
@@ -158,12 +164,17 @@ public final class IndexPredicates {
             }
             return column;
         }
-        if (!(node instanceof SqlIdentifier name) || !name.isSimple() || BareNames.isKeyword(name)) {
+        if (!(node instanceof SqlIdentifier name) || name.names.size() > 2 || name.isStar()
+                || BareNames.isKeyword(name)) {
             throw unsupported();
         }
-        int column = ChangeTarget.names(columns).indexOf(name.getSimple().toLowerCase(Locale.ROOT));
+        if (!name.isSimple() && !name.names.getFirst().equalsIgnoreCase(table)) {
+            throw SqlState.UNDEFINED_TABLE
+                    .failure("missing FROM-clause entry for table \"" + name.names.getFirst() + "\"");
+        }
+        int column = ChangeTarget.names(columns).indexOf(name.names.getLast().toLowerCase(Locale.ROOT));
         if (column < 0) {
-            throw SqlState.UNDEFINED_COLUMN.failure("column \"" + name.getSimple() + "\" does not exist");
+            throw SqlState.UNDEFINED_COLUMN.failure("column \"" + name.names.getLast() + "\" does not exist");
         }
         return column;
     }

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -33,6 +34,7 @@ import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.util.SqlShuttle;
 import org.jspecify.annotations.Nullable;
 
 /** The translation of an INSERT into the query of its rows. */
@@ -262,7 +264,8 @@ final class InsertRewriter {
             throw SqlState.NOT_SUPPORTED.failure("WHERE in a conflict target is not supported for a built-in table",
                     clause.position());
         }
-        RowCondition rows = RowCondition.of(IndexPredicates.of(clause.predicate(), table.columns()),
+        RowCondition rows = RowCondition.of(
+                IndexPredicates.of(clause.predicate(), target.alias().getSimple(), table.columns()),
                 table.columns());
         Set<String> named = Set.copyOf(clause.key());
         if (keys.stream().map(Set::copyOf).anyMatch(named::equals)) {
@@ -270,16 +273,24 @@ final class InsertRewriter {
         }
         List<TableDefinition.Index> found = table.uniqueIndexes().stream()
                 .filter(index -> index.predicate() != null
-                        && rows.implies(RowCondition.of(index.predicate(), table.columns()))
+                        && rows.implies(rowsOf(table, index))
                         && named.equals(Set.copyOf(index.columns().stream().map(table.columnNames()::get).toList())))
                 .toList();
-        if (found.size() > 1) {
-            throw SqlState.NOT_SUPPORTED
-                    .failure("the conflict target matches several partial indexes: "
-                            + found.stream().map(TableDefinition.Index::name).toList(), clause.position())
-                    .withHint("repeat the condition of the index with the most rows");
+        if (found.isEmpty()) {
+            return null;
         }
-        return found.isEmpty() ? null : found.getFirst();
+        // A conflict in an index is also one in each index that has all its rows.
+        return found.stream()
+                .filter(widest -> found.stream().allMatch(each -> rowsOf(table, each).implies(rowsOf(table, widest))))
+                .findFirst()
+                .orElseThrow(() -> SqlState.NOT_SUPPORTED
+                        .failure("the conflict target matches several partial indexes: "
+                                + found.stream().map(TableDefinition.Index::name).toList(), clause.position())
+                        .withHint("repeat the condition of one index"));
+    }
+
+    private static RowCondition rowsOf(TableDefinition table, TableDefinition.Index partial) {
+        return RowCondition.of(Objects.requireNonNull(partial.predicate()), table.columns());
     }
 
     /** Joins each proposed row with the existing row of its key, and computes the update of that row. */
@@ -307,11 +318,26 @@ final class InsertRewriter {
         }
         items.add(applies(conflict, clause));
         SqlNode isConflicting = sameKey(conflict.key(), names);
-        if (conflict.partialIndex() != null) {
-            isConflicting = SqlStdOperatorTable.AND.createCall(pos, isConflicting,
-                    target.predicateOf(conflict.partialIndex()));
+        TableDefinition.Index partial = conflict.partialIndex();
+        if (partial != null) {
+            isConflicting = SqlStdOperatorTable.AND.createCall(pos, isConflicting, target.predicateOf(partial));
+            // A proposed row outside the index has no conflict. A default may be volatile, so only the writer can test it.
+            if (Objects.requireNonNull(partial.predicate()).columns().stream().map(target.columns()::get)
+                    .allMatch(columns::contains)) {
+                isConflicting = SqlStdOperatorTable.AND.createCall(pos, isConflicting,
+                        ofExcluded(target.predicateOf(partial)));
+            }
         }
         return ChangeRewriter.select(pos, items, join(excluded, isConflicting), null);
+    }
+
+    private SqlNode ofExcluded(SqlNode condition) {
+        return Objects.requireNonNull(condition.accept(new SqlShuttle() {
+            @Override
+            public SqlNode visit(SqlIdentifier column) {
+                return field(EXCLUDED, column.names.getLast());
+            }
+        }));
     }
 
     /** Returns a proposed value with the length and scale of its column, so that it equals the value that an earlier INSERT has stored. */
