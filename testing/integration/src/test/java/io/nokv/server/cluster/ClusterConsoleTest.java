@@ -92,7 +92,10 @@ class ClusterConsoleTest {
             ClusterNode last = cluster.running().getFirst();
             JsonNode alone = json(last, "nodes");
             assertEquals(2, states(alone).stream().filter("does not answer"::equals).count(), alone::toString);
-            assertEquals("the cluster has no leader", json(last, "overview").get("problem").asText());
+            assertFalse(json(last, "overview").get("problem").asText().isEmpty());
+            // Until its election timeout, the node reports the last leader as unreachable.
+            Await.until("the node to give up its leader",
+                    () -> json(last, "overview").get("problem").asText().equals("the cluster has no leader"));
             assertEquals(401, ask(last, null, "overview").statusCode());
             assertEquals(401, ask(last, null, "/debug/vars?names=true").statusCode());
         }

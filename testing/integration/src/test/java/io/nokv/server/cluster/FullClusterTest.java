@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -173,7 +174,12 @@ class FullClusterTest {
         assertEquals(null, write(1));
         FullServerTest.fill(disk(1).resolve("ballast"));
         FullServerTest.fill(disk(2).resolve("ballast"));
-        writeUntilFull();
+        // Writes succeed until the leader has heard of both disks. Large ones would use up the reserve on a slow machine.
+        Await.until("new data to be rejected", () -> NO_SPACE.equals(on(1, connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.executeUpdate("INSERT INTO files (path) VALUES ('/' || gen_random_uuid())");
+            }
+        })));
         restartLeader();
         Delays.hold(Duration.ofSeconds(3));
         for (int node = 1; node <= 3; node++) {
