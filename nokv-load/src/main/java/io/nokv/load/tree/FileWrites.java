@@ -186,7 +186,9 @@ final class FileWrites implements Runnable {
 
     /** Drops the checksum of an indexed file that has been rewritten with the same size. A file tree shows that only by the mtime. */
     private void dropOutdatedChecksum(PathEntry entry, Attributes stored, Content content) {
-        boolean isIndexed = content.kind() == Content.Kind.NONE || content.kind() == Content.Kind.LOCATION;
+        // The source sets no content for a location that is not its own. The checksum then describes that other copy.
+        boolean isIndexed = content.kind() == Content.Kind.NONE
+                || (content.kind() == Content.Kind.LOCATION && entry.content != null);
         if (isIndexed && !content.checksum().isEmpty() && context.source().pinsMtimes()
                 && entry.get(EntryField.SIZE, stored.size()) == stored.size()
                 && entry.get(EntryField.MTIME, stored.mtimeNs()) != stored.mtimeNs()) {
