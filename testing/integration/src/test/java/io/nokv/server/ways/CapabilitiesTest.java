@@ -68,8 +68,9 @@ class CapabilitiesTest {
             Map.entry("supportsUnionAll", "SELECT 1 UNION ALL SELECT 2"),
             Map.entry("supportsSelectForUpdate", "SELECT name FROM entries FOR UPDATE"),
             Map.entry("supportsSchemasInDataManipulation", "SELECT 1 FROM nokv.entries"),
-            Map.entry("supportsCatalogsInDataManipulation", "SELECT 1 FROM \"default\".nokv.entries"),
-            Map.entry("supportsCatalogsInTableDefinitions", "CREATE TABLE \"default\".nokv.t (a INTEGER)"),
+            // As in PostgreSQL, a name may start with the current database, but cannot select another one.
+            Map.entry("supportsCatalogsInDataManipulation", "SELECT 1 FROM second.nokv.entries"),
+            Map.entry("supportsCatalogsInTableDefinitions", "CREATE TABLE second.nokv.t (a INTEGER)"),
             Map.entry("supportsStoredProcedures", "CALL p()"),
             Map.entry("supportsSavepoints", "SAVEPOINT s"),
             Map.entry("supportsAlterTableWithAddColumn", "ALTER TABLE altered ADD COLUMN a INTEGER"),
@@ -99,6 +100,7 @@ class CapabilitiesTest {
                 Connection c = open.connect();
                 Statement s = c.createStatement()) {
             s.execute("CREATE TABLE nokv.altered (k INTEGER, size BIGINT)");
+            s.execute("INSERT INTO mounts (mount) VALUES ('second')");
             Map<String, Boolean> told = new TreeMap<>();
             Map<String, Boolean> found = new TreeMap<>();
             for (Map.Entry<String, String> entry : STATEMENTS.entrySet()) {
