@@ -62,7 +62,5 @@ public sealed interface MountRestore {
         public static final int BOUND_VIEWS = 2;
         /** Set if regular expressions have the rules of release 0.6.0. */
         public static final int RE2 = 4;
-        /** Set if the storage format has partial indexes. */
-        public static final int PARTIAL_INDEXES = 8;
     }
 }

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -66,7 +65,6 @@ final class MountRestoreStep {
         }
         return (parts.migration.read(latest).usesRe2() ? MountRestore.Describe.RE2 : 0)
                 | (latest.get(Keys.postgresMode()) == null ? 0 : MountRestore.Describe.POSTGRES_MODE)
-                | (parts.runner.isActive(FormatFeature.PARTIAL_INDEXES) ? MountRestore.Describe.PARTIAL_INDEXES : 0)
                 | MountRestore.Describe.BOUND_VIEWS;
     }
 
