@@ -46,7 +46,7 @@ final class UpgradedRegexesTest {
             data = server.data();
         }
         assertReleased(released, data);
-        ReleasedCommandsTest.run(Release.of("0.7.0"), directory, List.of("0.7.0 | fsck --data " + data + " | ."));
+        ReleasedCommandsTest.run(Release.previous(), directory, List.of("0.7.0 | fsck --data " + data + " | ."));
         assertReleased(released, data);
 
         shell.ok("restore ./backups --mount default --data partial");
