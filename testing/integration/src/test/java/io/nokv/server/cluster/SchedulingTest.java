@@ -117,8 +117,10 @@ class SchedulingTest {
         assertEquals(List.of("", "default", "default:/d1"), regions.stream().map(Region::getStart).toList());
         assertEquals("default:/d1 is the start of region " + regions.getLast().getId(), said);
         assertTrue(run("regions").expect(0).out().contains("default:/d1"));
-        assertEquals(List.of("default default HEALTHY", "default default:/d1 HEALTHY"), query(cluster.follower(),
-                "SELECT mount || ' ' || starts_at || ' ' || health FROM regions WHERE starts_at IS NOT NULL"));
+        // A new region is under-replicated until its followers have responded.
+        Await.value("the new regions to be healthy", () -> query(cluster.follower(),
+                "SELECT mount || ' ' || starts_at || ' ' || health FROM regions WHERE starts_at IS NOT NULL"),
+                List.of("default default HEALTHY", "default default:/d1 HEALTHY")::equals);
         wrongPlacesAreRejected();
         aDrainedNodeLeadsNothingWhenTheCommandReturns();
         aClockThatIsADayAheadDoesNotSetTheVersions();
