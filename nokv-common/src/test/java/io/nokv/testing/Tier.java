@@ -13,6 +13,8 @@ public final class Tier {
     public static final String SYSTEM = "system";
     /** Tag of system tests that start a cluster. At most two of them run at a time. */
     public static final String CLUSTER = "cluster";
+    /** Tag of cluster tests whose nodes run inside the test's JVM, with short timeouts. They get the CPU before other tests. */
+    public static final String PRIORITY = "priority";
     /** Tag of tests of which only some cases call {@link #requireSystem}. They run in the default tier without those, and whole in the system tier. */
     public static final String SYSTEM_CASES = "system-cases";
     /** Tag of long searches and fault-injection runs, which only {@code ./nokv test --all} runs. */

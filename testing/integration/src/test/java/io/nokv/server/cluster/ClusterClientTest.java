@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The tests of the gRPC client at a node that does not lead the first region. Every other mount is spread over four regions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterClientTest extends ClientCases {
     private static TestCluster cluster;
     private static NamespaceClient leader;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console of every node shows the cluster and its database, to users only. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterConsoleTest {
     @TempDir
     private Path directory;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Expiry in a cluster follows the clock of the majority. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterExpiryTest {
     private static final String MOUNT = "default";
     private static final long DAY_MILLIS = 86_400_000;

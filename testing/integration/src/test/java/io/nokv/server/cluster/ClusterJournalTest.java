@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The journal of a mount that spans several regions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterJournalTest {
     private static final String MOUNT = "default";
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Any node answers, and what one acknowledged is there whoever leads. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterNodeTest {
     private static final int FILES = 5;
     private static final long PATIENCE_MILLIS = 300_000;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster that is created in PostgreSQL mode. */
 @Tag(Tier.SYSTEM)
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterPostgresModeTest {
     @Test
     void everyNodeHasTheMode(@TempDir Path directory) throws SQLException {

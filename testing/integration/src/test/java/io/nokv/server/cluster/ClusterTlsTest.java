@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster speak TLS with each other, and with nobody else. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterTlsTest {
     @TempDir
     private Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens in a cluster: forwarded changes, the journal, and connections that outlive their token. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterTokensTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users are the same at every node, whoever leads. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class ClusterUsersTest {
     @TempDir
     private Path directory;

@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that is cut off releases its clients, and one that lags in a region gives no torn copy. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class CutLinksTest {
     private static final String NAMES = "SELECT name FROM entries ORDER BY name";
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster write their rows to the backup location that they are configured with, and to no other. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class DirectBackupTest {
     private static final String DIRECTLY = "bytes directly";
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three real nodes on small file systems that fill up. {@code FullDisksTest} covers the same in the simulator. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 @Timeout(900)
 class FullClusterTest {
     private static final String NO_SPACE = "53100";

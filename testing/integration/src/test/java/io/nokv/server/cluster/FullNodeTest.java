@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The disk of one node is full: the others go on without it, also when it led. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class FullNodeTest {
     private static final int TRANSACTIONS = 12;
     private static final int LINKS = 80;

@@ -33,6 +33,7 @@ import org.postgresql.PGNotification;
 
 /** Tests for dataset work on a spread mount, through a gateway. They share one cluster, and each uses its own directory. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayDatasetTest {
     private static final String MOUNT = "default";

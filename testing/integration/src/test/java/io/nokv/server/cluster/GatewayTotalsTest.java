@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A gateway answers counts of a spread mount from subtree totals, with the options of a real server. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class GatewayTotalsTest {
     private static final String MOUNT = "default";
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a server had that worked alone becomes a cluster, and directories know whose they are. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class GrowTest {
     @TempDir
     private Path directory;

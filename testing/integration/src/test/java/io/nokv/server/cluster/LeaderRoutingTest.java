@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client of a real cluster sends its calls to the leaders of their directories. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 @Tag(Tier.SLOW)
 class LeaderRoutingTest {
     private static final String PATH = "/a/b/c/d";

@@ -63,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that has lost a majority of its disks keeps its last copy, and can be recovered from it. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class LostDisksTest {
     private static final Set<String> DURABLE_STEPS = Set.of("rename", "syncDir", "delete");
 

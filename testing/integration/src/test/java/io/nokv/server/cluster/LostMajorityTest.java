@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of five stores are lost with the majority of some regions, and no survivor has all regions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class LostMajorityTest {
     @TempDir
     private Path directory;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come and go through the gRPC service. The simulator has the other cases, in {@code MembersSimTest} and {@code LifeCycleSimTest}. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class MembersTest {
     @TempDir
     private Path directory;

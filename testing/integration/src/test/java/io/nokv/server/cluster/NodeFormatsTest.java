@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * DataDirectoryRecipe}, then {@code nokv server --cluster-address}, {@code nokv cluster split second} and {@code kill -9}.
  */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class NodeFormatsTest {
     @TempDir
     private Path directory;

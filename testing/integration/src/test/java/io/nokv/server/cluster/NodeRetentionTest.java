@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node records its retention periods as a single server does, so that a start without its configuration file deletes nothing early. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class NodeRetentionTest {
     @TempDir
     private Path directory;

@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Statements on a gateway run in the regions. The reference is an engine on the same gateway that reads raw rows, as a single server does.
  */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class RegionScansTest {
     private static final String MOUNT = "default";
     private static final int DIRECTORIES = 24;

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mounts in regions of their own, which other nodes lead: clients notice nothing of that. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class RegionsTest {
     private static final long AHEAD_MILLIS = 60_000;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sessions of a cluster that take turns with one lock are not in a deadlock. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 final class RepeatedWaitsTest {
     /** Long enough for several reports of a wait, and shorter than their expiry. */
     private static final Duration TURN = Duration.ofMillis(500);

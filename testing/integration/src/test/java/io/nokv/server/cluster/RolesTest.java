@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that only answer clients, and nodes that only hold the rows. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class RolesTest {
     @TempDir
     private Path directory;

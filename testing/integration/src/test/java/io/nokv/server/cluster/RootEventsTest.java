@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The history of a cluster with a spare node, as a subscriber, SQL, the command and the metrics show it. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class RootEventsTest {
     @TempDir
     private Path directory;

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One mount in several regions, as an operator splits it and as the coordinator places it. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class SchedulingTest {
     private static final long DAY_MILLIS = 86_400_000L;
     private static final String WITH_LINKS = "links";

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction that changes mounts of two regions, which two nodes lead, is as one that changes two mounts of one. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class SharedTransactionsTest {
     /** The second row is there already. */
     private static final String HALF = "INSERT INTO entries (mount, parent, name, type) VALUES"

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes fill the quotas of one mount exactly, while it is split into regions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class SplitMountQuotasTest {
     private static final String MOUNT = "default";
     private static final int DIRECTORIES = 4;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A backup of five stores, of which none has all regions, restores onto any number of nodes. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class SpreadBackupTest {
     private static final String SNAPSHOTS = "SELECT label || ' ' || read_version FROM snapshots";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A mount in several regions does what a plain file system does, and keeps its sessions, locks, watches and background work when a node stops. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class SpreadMountTest {
     private static final int CHANGES = Tier.size(60, 1_500);
     private static final int DIRECTORIES = 6;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A session at a node that does not lead is as one at the leader: results, types, refusals and transactions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class SqlAtEveryNodeTest {
     private static final String INSERT = "INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), '%s', 'FILE')";
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas and routes that are out of date never give a wrong result. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class StaleReplicasTest {
     @TempDir
     private Path directory;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The reports of the probes and of {@code nokv cluster status} about a region that cannot commit. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class StalledLeaderTest {
     @TempDir
     private Path directory;

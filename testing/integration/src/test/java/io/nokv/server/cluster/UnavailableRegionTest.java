@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two of five nodes stop with the majority of a data region. Checks what SQL, the Java client, the metrics and the commands show. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class UnavailableRegionTest {
     private static final String PREFIX = "default:";
 

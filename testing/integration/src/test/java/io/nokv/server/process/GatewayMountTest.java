@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The gRPC client's cases and the namespace model through a gateway without data, on five stores of which none has all regions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 @Tag(Tier.SLOW)
 class GatewayMountTest extends ShuffledMountCases {
     @BeforeAll

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * try.
  */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 class KilledClientTest {
     private static final int DIRECTORIES = 100;
     private static final int FILES = 20;

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The scripts of the SQL engine through a gateway without data, on five stores of which none has all regions. */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 @Tag(Tier.SLOW)
 class GatewayScriptsTest extends EveryScriptTest {
     @Override

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * forms, {@link GatewayScriptsTest} and {@code GatewayMountTest}, also split and merge regions meanwhile.
  */
 @Tag(Tier.CLUSTER)
+@Tag(Tier.PRIORITY)
 final class GatewaySuitesTest extends ClientCases {
     private static final int MODEL_CHANGES = 60;
     private static final int CUTS = 3;

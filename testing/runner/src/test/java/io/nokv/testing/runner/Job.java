@@ -41,6 +41,15 @@ record Job(TestModule module, String className, Set<String> methods, Set<String>
         }
     }
 
+    boolean hasPriority() {
+        return tags.contains(Tier.PRIORITY);
+    }
+
+    /** Returns whether a JVM that was started for this job can also run another one. */
+    boolean sharesWorkerWith(Job other) {
+        return module.equals(other.module) && hasPriority() == other.hasPriority();
+    }
+
     String simpleName() {
         return className.substring(className.lastIndexOf('.') + 1);
     }

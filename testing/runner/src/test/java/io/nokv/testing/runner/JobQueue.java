@@ -36,7 +36,8 @@ final class JobQueue {
         hasTime = Optional.empty();
         waiting = new ArrayList<>(jobs);
         waiting.sort(Comparator.comparingInt((Job job) -> -sizes.get(job.module()))
-                .thenComparing(job -> job.module().name()).thenComparing(job -> !isLong(job)));
+                .thenComparing(job -> job.module().name()).thenComparing(job -> !job.hasPriority())
+                .thenComparing(job -> !isLong(job)));
     }
 
     /**

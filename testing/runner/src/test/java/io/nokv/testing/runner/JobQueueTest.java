@@ -49,6 +49,15 @@ class JobQueueTest {
     }
 
     @Test
+    void classesWithPriorityStartFirstAndShareNoJvmWithOthers() {
+        Job processes = job("m", "processes", Tier.CLUSTER, Tier.INTEGRATION);
+        Job nodes = job("m", "nodes", Tier.CLUSTER, Tier.PRIORITY);
+        assertEquals(List.of("nodes", "processes"), take(List.of(processes, nodes), 0, 0));
+        assertEquals(List.of(true, false),
+                List.of(processes.sharesWorkerWith(job("m", "server")), processes.sharesWorkerWith(nodes)));
+    }
+
+    @Test
     void onlyEverySecondLaneRunsClusters() {
         List<Job> jobs = List.of(job("m", "server"), job("m", "first", Tier.CLUSTER), job("m", "second", Tier.CLUSTER));
         assertEquals(List.of("first", "server", "-", "second"), take(jobs, 0, 1, 1, 0));

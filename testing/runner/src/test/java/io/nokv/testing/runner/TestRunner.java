@@ -132,10 +132,12 @@ public final class TestRunner {
             throws IOException, InterruptedException {
         Optional<Job> next = take(lane, queue, cpu);
         while (next.isPresent()) {
-            TestModule module = next.get().module();
-            try (WorkerProcess worker = new WorkerProcess(module, options.tags(), options.jvmOptions(root))) {
+            Job first = next.get();
+            boolean yieldsCpu = options.spareLanes() > 0 && !first.hasPriority();
+            try (WorkerProcess worker = new WorkerProcess(first.module(), options.tags(), options.jvmOptions(root),
+                    yieldsCpu)) {
                 boolean isAlive = true;
-                while (isAlive && next.isPresent() && next.get().module().equals(module)) {
+                while (isAlive && next.isPresent() && first.sharesWorkerWith(next.get())) {
                     Job job = next.get();
                     isAlive = worker.run(job, options.timeout().plus(KILL_DELAY), report.logOf(job),
                             event -> report.add(job, event));

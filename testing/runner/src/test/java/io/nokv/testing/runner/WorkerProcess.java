@@ -33,12 +33,16 @@ final class WorkerProcess implements AutoCloseable {
     private SocketChannel channel;
     private long savedBytes;
 
-    /** Starts a JVM for the tests of a module that match a tag expression. */
-    WorkerProcess(TestModule module, String tags, List<String> jvmOptions) throws IOException {
+    /**
+     * Starts a JVM for the tests of a module that match a tag expression.
+     *
+     * @param yieldsCpu whether the JVM and its children get a lower scheduling priority
+     */
+    WorkerProcess(TestModule module, String tags, List<String> jvmOptions, boolean yieldsCpu) throws IOException {
         Path socket = directory.resolve("socket");
         listener.bind(UnixDomainSocketAddress.of(socket));
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin/java").toString()));
+        List<String> command = new ArrayList<>(yieldsCpu ? List.of("nice", "-n", "7") : List.of());
+        command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", String.join(File.pathSeparator, module.classPath()), Worker.class.getName(),
                 socket.toString(), tags));
