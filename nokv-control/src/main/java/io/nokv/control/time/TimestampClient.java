@@ -126,8 +126,11 @@ public final class TimestampClient {
             return null;
         }
         Timestamp version;
+        long lifetime;
         try {
             version = service.readVersion(latest);
+            // This also reads the oracle, which closes when the leadership ends.
+            lifetime = version != null && version.isAfter(latest) ? service.lifetimeMillis() : 0;
         } catch (NokvException _) {
             // The general path retries or reports the failure.
             return null;
@@ -137,7 +140,6 @@ public final class TimestampClient {
         }
         requests.increment();
         if (version.isAfter(latest)) {
-            long lifetime = service.lifetimeMillis();
             guard.lock();
             try {
                 latest = Timestamp.max(latest, version);
