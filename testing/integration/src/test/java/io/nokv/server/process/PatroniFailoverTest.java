@@ -84,7 +84,8 @@ class PatroniFailoverTest {
         ServerProcess server = ServerProcess.command(directory.resolve("server" + number + ".log"), "server", "--data",
                 directory.resolve("data" + number).toString(), "--store", store, "--store-active", "--jdbc-port",
                 Integer.toString(HeldPorts.reserve()), "--grpc-port", Integer.toString(HeldPorts.reserve()),
-                "--http-port", "0", "--postgres-port", "0");
+                "--http-port", Integer.toString(HeldPorts.reserve()), "--postgres-port",
+                Integer.toString(HeldPorts.reserve()));
         opened.register(server);
         servers.add(server);
         NamespaceClient client = NamespaceClient.connect(NamespaceClientOptions.of(server.address("grpc"), 1)
