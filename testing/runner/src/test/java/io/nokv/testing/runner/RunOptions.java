@@ -125,7 +125,7 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
      */
     int spareLanes() {
         if ((suite != Suite.SYSTEM_TIER && suite != Suite.NAMED) || mayRunSlowTests() || isDebugged()
-                || !CpuMonitor.isSupported()) {
+                || !CpuMonitor.isSupported() || "false".equals(System.getenv("SPARE_LANES"))) {
             return 0;
         }
         long memoryBytes = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
