@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Reads at one version: every answer belongs to the same state. Safe for one thread at a time. */
 public interface NamespaceView extends AutoCloseable {
@@ -294,6 +296,16 @@ public interface NamespaceView extends AutoCloseable {
     /** Returns the retained versions at which a file most likely had a blob that it has lost since. Only for administrators. */
     default List<Long> versionsWithBlob(String mount, BlobId blob) {
         throw NamespaceException.notImplemented(this, "versionsWithBlob");
+    }
+
+    /**
+     * Returns a test of whether an inode is in a fixed snapshot of this version. Only for administrators.
+     *
+     * @param followSymlinks whether the targets of the snapshots' symlinks count, with everything below them. That walks each snapshot once
+     * @return null unless only fixed snapshots keep this version
+     */
+    default @Nullable LongPredicate labelledInodes(String mount, boolean followSymlinks) {
+        throw NamespaceException.notImplemented(this, "labelledInodes");
     }
 
     /** See {@link Contents#read}. */

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.User;
 import java.util.function.Supplier;
@@ -72,6 +73,10 @@ public final class AccessControl {
 
     BlobRights blobRights(Rights rights) {
         return new BlobRights(all, rights, blobFiles);
+    }
+
+    LabelledContents labelledContents(Rights rights, NamespaceView view, String mount) {
+        return LabelledContents.of(all, rights, view, mount);
     }
 
     Actor actorOf(Rights rights) {

@@ -124,6 +124,20 @@ final class CallGuard {
         return all;
     }
 
+    /** Works like {@link #requireSeen} for a call that copies the contents of the files. */
+    long requireCopyable(String mount, long inode, long version) {
+        long seen = requireSeen(mount, inode, version);
+        if (version != 0 && !rights.isUnrestricted()) {
+            try (NamespaceView view = all.view(version)) {
+                LabelledContents labelled = rights.labelledContents(view, mount);
+                if (labelled != null) {
+                    labelled.requireTree(inode);
+                }
+            }
+        }
+        return seen;
+    }
+
     /** Requires that a directory, and so its whole tree, is visible at {@code version}. Returns the version that was checked. */
     long requireSeen(String mount, long directory, long version) {
         return read(mount, version, () -> version, part -> {

@@ -185,7 +185,8 @@ final class ExtentSearch {
                     children.add(entry.inode());
                 } else if (content != null) {
                     Place place = new Place(entry.inode(), files.version());
-                    content.content().extents().forEach(extent -> see(place, extent));
+                    content.content().extents().stream().filter(extent -> files.isPublished(entry.inode(), extent))
+                            .forEach(extent -> see(place, extent));
                     if (content.next() != 0 && !isDone()) {
                         files.visit(entry.inode(), content.next(), Long.MAX_VALUE, extent -> {
                             see(place, extent);

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class GuardedContents implements Contents {
 
     @Override
     public ContentPage read(String mount, long inode, long offset, long length, int limit, long version) {
-        if (rights.requireRead(mount) == null) {
+        if (rights.requireRead(mount) == null && needsNoLabelCheck(version)) {
             return all.contents().read(mount, inode, offset, length, limit, version);
         }
         try (NamespaceView view = guarded.view(version)) {
@@ -45,16 +46,30 @@ final class GuardedContents implements Contents {
         }
     }
 
+    private boolean needsNoLabelCheck(long version) {
+        return version == 0 || rights.isUnrestricted();
+    }
+
     @Override
     public List<@Nullable ContentPage> readAll(String mount, List<Long> inodes, long version) {
         Set<Long> directories = rights.requireRead(mount);
-        if (directories == null) {
+        if (directories == null && needsNoLabelCheck(version)) {
             return all.contents().readAll(mount, inodes, version);
         }
         try (NamespaceView view = all.view(version)) {
-            SubtreeView part = new SubtreeView(view, mount, directories, rights);
-            List<Long> visible = inodes.stream().map(inode -> part.has(inode) ? inode : Long.valueOf(0)).toList();
-            return rights.asUser(() -> all.contents().readAll(mount, visible, view.version()));
+            SubtreeView part = directories == null ? null : new SubtreeView(view, mount, directories, rights);
+            List<Long> visible = inodes.stream()
+                    .map(inode -> part == null || part.has(inode) ? inode : Long.valueOf(0)).toList();
+            List<@Nullable ContentPage> pages = new ArrayList<>(
+                    rights.asUser(() -> all.contents().readAll(mount, visible, view.version())));
+            LabelledContents labelled = rights.labelledContents(view, mount);
+            for (int i = 0; labelled != null && i < pages.size(); i++) {
+                ContentPage page = pages.get(i);
+                if (page != null && !labelled.permits(inodes.get(i), page.content())) {
+                    pages.set(i, null);
+                }
+            }
+            return pages;
         }
     }
 

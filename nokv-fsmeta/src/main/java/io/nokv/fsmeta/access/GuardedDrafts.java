@@ -22,7 +22,7 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     public DraftInfo create(String mount, long origin, long version, long toParent, FileName toName,
             LongConsumer progress) {
         rights.requireWholeTrees("creating a draft");
-        long from = guard.requireSeen(mount, origin, version);
+        long from = guard.requireCopyable(mount, origin, version);
         LongConsumer checked = guard.whileWritable(mount, toParent, progress);
         return guard.change(List.of(mount), () -> all.drafts().create(mount, origin, from, toParent, toName, checked));
     }
@@ -31,7 +31,7 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     public DraftInfo createPartial(String mount, long origin, long version, long toParent, FileName toName,
             List<byte[]> paths, LongConsumer progress) {
         rights.requireWholeTrees("creating a draft");
-        long from = guard.requireSeen(mount, origin, version);
+        long from = guard.requireCopyable(mount, origin, version);
         // The call also reports whether the origin has changed since.
         guard.requireSeen(mount, origin, 0);
         LongConsumer checked = guard.whileWritable(mount, toParent, progress);
@@ -59,7 +59,7 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         if (!options.dryRun()) {
             rights.requireWrite(mount);
         }
-        MergeOptions seen = options.withVersion(guard.requireSeen(mount, draft, options.version()));
+        MergeOptions seen = options.withVersion(guard.requireCopyable(mount, draft, options.version()));
         long origin = get(mount, draft).origin();
         if (!guard.read(mount, 0, () -> true, part -> part.has(origin))) {
             throw new NamespaceException(Reason.NOT_FOUND, "cannot merge draft " + draft + " of mount " + mount

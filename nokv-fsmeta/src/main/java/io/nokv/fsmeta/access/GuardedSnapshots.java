@@ -45,7 +45,7 @@ interface GuardedSnapshots extends GuardedCalls {
     default RollbackResult rollback(String mount, long inode, long version, long directory, FileName name,
             LongConsumer progress) {
         rights().requireWholeTrees("rolling back a path");
-        long from = guard().requireSeen(mount, inode, version);
+        long from = guard().requireCopyable(mount, inode, version);
         LongConsumer checked = guard().whileWritableInOneCommit(mount, directory, progress);
         return guard().change(List.of(mount), () -> all().rollback(mount, inode, from, directory, name, checked));
     }
@@ -181,7 +181,7 @@ interface GuardedSnapshots extends GuardedCalls {
             boolean fromItself, LongConsumer progress) {
         boolean part = rights().requireWrite(mount) != null;
         rights().requireWholeTrees("restoring a tree");
-        long from = guard().requireSeen(mount, directory, version);
+        long from = guard().requireCopyable(mount, directory, version);
         LongConsumer checked = guard().whileWritable(mount, directory, progress);
         return guard().change(List.of(mount),
                 () -> all().restoreSubtree(mount, directory, from, missing, part || fromItself, checked));
@@ -191,7 +191,7 @@ interface GuardedSnapshots extends GuardedCalls {
     default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
         rights().requireWholeTrees("cloning a tree");
-        long from = guard().requireSeen(mount, directory, version);
+        long from = guard().requireCopyable(mount, directory, version);
         LongConsumer checked = guard().whileWritable(mount, toParent, progress);
         return guard().change(List.of(mount),
                 () -> all().cloneSubtree(mount, directory, from, toParent, toName, checked));

@@ -111,7 +111,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     public MergeResult mergeDraft(String mount, long draft, MergeOptions options, LongConsumer progress) {
         rights.requireWholeTrees("merging a draft");
         rights.requireWrite(mount);
-        drafts.guard().requireSeen(mount, draft, options.version() == 0 ? all.version() : options.version());
+        drafts.guard().requireCopyable(mount, draft, options.version() == 0 ? all.version() : options.version());
         return changeTree(mount, drafts.get(mount, draft).origin(),
                 () -> all.mergeDraft(mount, draft, options, progress));
     }

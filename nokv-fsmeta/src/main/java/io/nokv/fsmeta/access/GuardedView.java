@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobUse;
 import io.nokv.fsmeta.api.ColumnIndex;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
 /** Reads at one version for one user, by his rights of now and not of then. Safe for one thread at a time. */
 class GuardedView<V extends NamespaceView> implements NamespaceView {
@@ -44,6 +46,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     private final ViewRights kept;
     /** By mount. */
     private final Map<String, SubtreeView> parts = new TreeMap<>();
+    private final Map<String, LabelledContents> labelledByMount = new TreeMap<>();
     /** Whether this view backs tables. Their rows must not depend on the lookups that came before. */
     private final boolean ofTables;
     /** The last result of {@link #part}, and the user and mount for which it holds. The mount is null before the first call. */
@@ -396,19 +399,50 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public LongPredicate labelledInodes(String mount, boolean followSymlinks) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("read the inodes of fixed snapshots");
+        return all.labelledInodes(mount, followSymlinks);
+    }
+
+    @Override
     public ContentPage content(String mount, long inode, long offset, long length, int limit) {
         SubtreeView part = part(mount);
         if (part != null) {
             part.require(inode);
         }
-        return rights.asUser(() -> all.content(mount, inode, offset, length, limit));
+        ContentPage page = rights.asUser(() -> all.content(mount, inode, offset, length, limit));
+        LabelledContents labelled = labelled(mount);
+        if (labelled == null) {
+            return page;
+        }
+        Content content = page.content();
+        if (offset == Long.MAX_VALUE && !labelled.permits(inode, content)) {
+            // This offset selects only the metadata of a content.
+            return new ContentPage(new Content(content.kind(), content.size(), List.of(), content.location(),
+                    new byte[0], content.checksum(), content.versionId(), content.etag()), 0, page.version());
+        }
+        labelled.require(inode, content);
+        return page;
+    }
+
+    private LabelledContents labelled(String mount) {
+        if (rights.isUnrestricted()) {
+            return null;
+        }
+        // A null result is not cached, because the version can leave the retention period.
+        return labelledByMount.computeIfAbsent(mount, _ -> rights.labelledContents(all, mount));
     }
 
     @Override
     public Rows<FileContent> scanContents(String mount, long from, long to) {
         SubtreeView part = part(mount);
         Rows<FileContent> found = all.scanContents(mount, from, to);
-        return part == null ? found : part.ofReadableFiles(found, FileContent::inode);
+        Rows<FileContent> readable = part == null ? found : part.ofReadableFiles(found, FileContent::inode);
+        LabelledContents labelled = labelled(mount);
+        return labelled == null
+                ? readable
+                : SubtreeView.where(readable, file -> labelled.permits(file.inode(), Content.inline(file.data())));
     }
 
     @Override

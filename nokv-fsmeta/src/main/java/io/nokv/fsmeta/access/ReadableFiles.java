@@ -1,11 +1,14 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -25,12 +28,20 @@ final class ReadableFiles {
     private final Rights rights;
     /** Null if the user reads the whole mount. */
     private final @Nullable SubtreeView part;
+    /** Null unless only fixed snapshots keep the version. */
+    private final @Nullable LabelledContents labelled;
 
+    /** Creates the files of the latest version, or of a transaction. */
     ReadableFiles(NamespaceView view, String mount, Rights rights) {
+        this(view, mount, rights, null);
+    }
+
+    ReadableFiles(NamespaceView view, String mount, Rights rights, @Nullable LabelledContents labelled) {
         Set<Long> directories = rights.requireRead(mount);
         this.view = view;
         this.mount = mount;
         this.rights = rights;
+        this.labelled = labelled;
         this.part = directories == null ? null : new SubtreeView(view, mount, directories, rights);
     }
 
@@ -49,7 +60,7 @@ final class ReadableFiles {
     static void at(LocalNamespace all, String mount, Rights rights, long version, Consumer<ReadableFiles> action) {
         ifReadable(() -> {
             try (NamespaceView view = version == 0 ? CallGuard.latest(all) : all.view(version)) {
-                action.accept(new ReadableFiles(view, mount, rights));
+                action.accept(new ReadableFiles(view, mount, rights, LabelledContents.of(all, rights, view, mount)));
             }
         });
     }
@@ -62,12 +73,21 @@ final class ReadableFiles {
         return part == null || part.lists(directory);
     }
 
+    /** Returns whether the fixed snapshots of the version let the user read an extent of a file that the user may read. */
+    boolean isPublished(long inode, Extent extent) {
+        return labelled == null || labelled.permits(inode, Content.ofExtents(extent.end(), List.of(extent)));
+    }
+
+    private boolean isVisible(long inode) {
+        return inode > 0
+                && (part == null || part.has(inode) || view.parentsOf(mount, inode).stream().anyMatch(part::searches));
+    }
+
     /** Passes the extents between two offsets of a file to a visitor until it returns false. An unreadable file has none. */
     void visit(long inode, long from, long to, Predicate<Extent> visitor) {
-        if (inode > 0 && from < to
-                && (part == null || part.has(inode)
-                        || view.parentsOf(mount, inode).stream().anyMatch(part::searches))) {
-            ifReadable(() -> rights.asUser(() -> visitUnchecked(view, mount, inode, from, to, visitor)));
+        if (from < to && isVisible(inode)) {
+            ifReadable(() -> rights.asUser(() -> visitUnchecked(view, mount, inode, from, to,
+                    extent -> !isPublished(inode, extent.clip(from, to)) || visitor.test(extent))));
         }
     }
 
@@ -83,6 +103,14 @@ final class ReadableFiles {
             next = page.next();
         } while (next != 0);
         return true;
+    }
+
+    /** Returns whether the user may read a file that has the inline data and the extents of a content. */
+    boolean has(long inode, Content content) {
+        return content.data().length == 0
+                ? content.extents().stream().allMatch(extent -> has(inode, extent))
+                : isVisible(inode) && Arrays.equals(content.data(),
+                        rights.asUser(() -> view.content(mount, inode, 0, 0, 1)).content().data());
     }
 
     /** Returns whether the user may read a file that has the bytes of an extent within the extent's range. */

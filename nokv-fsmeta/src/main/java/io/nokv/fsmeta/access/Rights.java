@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
@@ -99,6 +100,11 @@ final class Rights {
 
     ListableHistory listableHistory(ListableHistory.Key key, Runnable tick) {
         return access.listableHistory(key, tick);
+    }
+
+    /** Returns the limits on the bytes at the version of a view without access control, or null if there are none. */
+    LabelledContents labelledContents(NamespaceView view, String mount) {
+        return access.labelledContents(this, view, mount);
     }
 
     BlobRights blobs() {

@@ -539,7 +539,7 @@ final class SubtreeView {
         });
     }
 
-    private static <T> Rows<T> where(Rows<T> found, Predicate<T> wanted) {
+    static <T> Rows<T> where(Rows<T> found, Predicate<T> wanted) {
         return new Rows<>() {
             @Override
             public T next() {

@@ -66,6 +66,7 @@ import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.record.usage.DirectoryTotals;
 import io.nokv.fsmeta.txn.History.Retention;
 import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.Collection;
 import java.util.List;
@@ -394,6 +395,14 @@ class ExecutorView implements NamespaceView {
     @Override
     public final List<Long> versionsWithBlob(String mount, BlobId blob) {
         return call(() -> BlobReferences.versionsWith(reads(mount), blob, sources.runner().history().retainedFrom()));
+    }
+
+    @Override
+    public final @Nullable LongPredicate labelledInodes(String mount, boolean followSymlinks) {
+        return view instanceof Txn
+                ? null
+                : call(() -> sources.labelled().inodes(this, mount, sources.mounts().number(view, mount),
+                        followSymlinks));
     }
 
     @Override

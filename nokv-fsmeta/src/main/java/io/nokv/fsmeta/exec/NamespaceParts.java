@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.content.BackupHolds;
 import io.nokv.fsmeta.exec.content.BlobCollector;
 import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.content.LabelledVersions;
 import io.nokv.fsmeta.exec.content.UploadLeases;
 import io.nokv.fsmeta.exec.draft.CommitLabels;
 import io.nokv.fsmeta.exec.draft.DraftTable;
@@ -182,7 +183,7 @@ final class NamespaceParts {
                 changeSets.horizons, totals,
                 new AtomicReference<>(columns),
                 ports.memory().prefetches(), journalReads, journals.claims(), runner,
-                new TableCounters(attempts));
+                new TableCounters(attempts), new LabelledVersions(runner, changeSets.horizons));
         transactions = new Transactions(runner, options, reads, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.exec.change.LiveSessions;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
 import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.content.LabelledVersions;
 import io.nokv.fsmeta.exec.journal.Claims;
 import io.nokv.fsmeta.exec.journal.JournalReads;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -22,4 +23,4 @@ import org.jspecify.annotations.Nullable;
 record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, DirectoryCache directories,
         AncestorCache ancestors, LiveSessions sessions, Horizons horizons, SubtreeTotals totals,
         AtomicReference<@Nullable ColumnCache> columns, MemoryPool prefetchMemory, JournalReads journals,
-        Claims claims, TxnRunner runner, TableCounters tableCounters) {}
+        Claims claims, TxnRunner runner, TableCounters tableCounters, LabelledVersions labelled) {}
