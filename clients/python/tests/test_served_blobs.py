@@ -2,10 +2,12 @@
 
 import concurrent.futures
 import contextlib
+import importlib.util
 import multiprocessing
 import os
 import pickle
 import shutil
+import socket
 import threading
 from unittest import mock
 
@@ -13,7 +15,7 @@ import grpc
 from support import MountCase
 
 import nokv
-from nokv import _batches, _transfers, _wire, blobs
+from nokv import _batches, _blob_route, _transfers, _wire, blobs
 from nokv._connection import Connection
 
 
@@ -69,6 +71,37 @@ class ServedTest(MountCase):
         with mock.patch.object(blobs.FsspecBlobStore, "_locate", side_effect=PermissionError):
             self.fs.pipe_file(self.root + "/g", b"g" * 5000)
             self.assertEqual(b"g" * 5000, self.fs.cat_file(self.root + "/g"))
+
+    def test_all_files_of_a_client_share_its_route(self):
+        files = {f"{self.root}/{i}": os.urandom(5000) for i in range(5)}
+        self.fs.pipe(files)
+        for path, data in files.items():
+            self.assertEqual(data, self.fs.cat_file(path))
+        self.assertEqual(1, self.calls.count("ProbeBlobStore"))
+
+    def test_a_bucket_is_used_only_after_its_probe_has_succeeded(self):
+        probes = []
+        for match, expected in ((_transfers.Match.NOT_AT_SERVER, False), (_transfers.Match.ONLY_SERVER, True)):
+            route = _blob_route.BlobRoute(self.client.mount_info(), "")
+            with mock.patch.object(_transfers.ServedBlobs, "probe", return_value=match):
+                self.assertEqual([expected] * 2, [route.uses_server(self.client, probes.append) for _ in range(2)])
+        self.assertEqual(2, len(probes))
+        probes[1].set_result(True)
+        self.assertFalse(route.uses_server(self.client, probes.append))
+
+    def test_a_bucket_that_never_responds_delays_no_transfer(self):
+        if importlib.util.find_spec("s3fs") is None:
+            self.skipTest("s3fs is not installed")
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            self.client.set_storage(nokv.Storage("s3://acme/blobs", s3_endpoint="http://127.0.0.1:%d" % silent.getsockname()[1],
+                                                 s3_region="us-east-1"))
+            store = blobs.MountBlobStore(self.client, key="unrelated", secret="unrelated")
+            with mock.patch.object(_transfers.ServedBlobs, "probe", return_value=_transfers.Match.ONLY_SERVER):
+                self.assertTrue(store.uses_server())
+                connection, _ = silent.accept()
+                with connection:
+                    self.assertIn(b"GET /acme/blobs/owner", connection.recv(65536))
+                    self.assertTrue(store.uses_server())
 
     def test_small_files_share_their_calls(self):
         self.move_to_laptop()

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import functools
 import os
+from concurrent.futures import Future
 from typing import Any, Iterator, Mapping, Protocol
 
 import fsspec.core
@@ -131,6 +133,15 @@ class FsspecBlobStore:
             pass
 
 
+async def _probe_bucket(filesystem: Any, marker: str, result: Future[bool]) -> None:
+    try:
+        with contextlib.suppress(FileNotFoundError):
+            await filesystem._cat_file(marker)
+        result.set_result(True)
+    except Exception:  # The rights or the credentials are missing, or the bucket is unreachable.
+        result.set_result(False)
+
+
 class MountBlobStore(FsspecBlobStore):
     """The blob store that a client's mount records. It writes and deletes only if the store's object `owner` names the mount's. Picklable.
 
@@ -145,25 +156,36 @@ class MountBlobStore(FsspecBlobStore):
         self.mount = mount
         self._client = client
         self._is_owner = False
-        self._route = BlobRoute(client, mount, "" if self._url.startswith("s3://") else local_path(self._url) or self._url)
+
+    @property
+    def _route(self) -> BlobRoute:
+        directory = "" if self._url.startswith("s3://") else local_path(self._url) or self._url
+        return BlobRoute.of(self._client, self.mount, directory, self._options)
 
     def uses_server(self) -> bool:
         """Returns whether the file system and `ContentReader` transfer the mount's bytes through the server. This object never does."""
-        return self._route.uses_server(self._is_accessible)
+        return self._route.uses_server(self._client, self._probe)
 
-    def _is_accessible(self) -> bool:
+    def _probe(self, result: Future[bool]) -> None:
+        """Sets `result` to whether this process may use the store. For a bucket, fsspec's event loop does so later."""
         try:
             filesystem, directory = self._root()
+            marker = directory.rstrip("/") + "/owner"
+            if getattr(filesystem, "async_impl", False):
+                asyncio.run_coroutine_threadsafe(_probe_bucket(filesystem, marker, result), filesystem.loop)
+                return
             with contextlib.suppress(FileNotFoundError):
-                filesystem.cat_file(directory.rstrip("/") + "/owner")
-            return not isinstance(filesystem, LocalFileSystem) or os.access(directory, os.W_OK)
-        except Exception:  # The rights, the credentials or s3fs are missing.
-            return False
+                filesystem.cat_file(marker)
+            result.set_result(not isinstance(filesystem, LocalFileSystem) or os.access(directory, os.W_OK))
+        except BaseException as error:  # The rights or s3fs are missing. Other threads wait for the result even after an interrupt.
+            result.set_result(False)
+            if not isinstance(error, Exception):
+                raise
 
     def _root(self) -> tuple[Any, str]:
         if self._url.startswith("s3://"):
             return super()._root()
-        self._route.require_proof()
+        self._route.require_proof(self._client)
         return LocalFileSystem(), local_path(self._url) or self._url
 
     def _require_owner(self, claim: bool) -> None:
@@ -237,7 +259,7 @@ class BlobStores:
     def switches_after(self, client: Client, error: Exception) -> bool:
         """Returns whether the server takes over after a direct request has failed."""
         store = self.of(client)
-        return isinstance(store, MountBlobStore) and store._route.switches_after(error)
+        return isinstance(store, MountBlobStore) and store._route.switches_after(client, error)
 
     def write(self, client: Client, blob: str, data: bytes) -> None:
         """Stores a blob with its checksums, directly or through the server."""

@@ -159,10 +159,11 @@ final class BlobWriter implements AutoCloseable {
     }
 
     private void upload(boolean inBackground) throws IOException {
-        if (inFlight.size() >= MAX_IN_FLIGHT) {
+        Stores stores = contents.stores();
+        while (inFlight.size() >= MAX_IN_FLIGHT
+                && (inFlight.size() >= ServedBlobs.LARGE_CALLS || stores.served() == null)) {
             awaitOldest();
         }
-        Stores stores = contents.stores();
         String address = stores.storage().blobStore();
         ServedBlobs served = stores.served();
         BlobStore store = served == null ? stores.forWriting() : null;

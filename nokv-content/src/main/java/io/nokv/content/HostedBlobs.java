@@ -4,6 +4,7 @@ import io.nokv.content.s3.S3Settings;
 import io.nokv.content.store.BlobFormat;
 import io.nokv.content.store.BlobStore;
 import io.nokv.content.store.DirectoryStore;
+import io.nokv.content.store.S3Store;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Extent;
@@ -84,6 +85,16 @@ public final class HostedBlobs implements AutoCloseable {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the bytes of blob " + blob + " do not match their checksums");
         }
+        if (!(store instanceof S3Store bucket && bucket.tryCreate(blob, bytes, bytes.length))) {
+            compareAndWrite(store, blob, bytes);
+        }
+        // The client cannot delete released blobs, as a gateway with direct access does.
+        if (!isCollecting.getAndSet(true)) {
+            contents.startCollecting();
+        }
+    }
+
+    private static void compareAndWrite(BlobStore store, BlobId blob, byte[] bytes) throws IOException {
         long stored = store.size(blob);
         if (stored >= 0 && (stored > bytes.length || !startsWith(bytes, store, blob, (int) stored))) {
             throw new NamespaceException(Reason.ALREADY_EXISTS,
@@ -94,9 +105,8 @@ public final class HostedBlobs implements AutoCloseable {
         } else {
             store.write(blob, bytes, bytes.length);
         }
-        // The client cannot delete released blobs, as a gateway with direct access does.
-        if (!isCollecting.getAndSet(true)) {
-            contents.startCollecting();
+        if (store instanceof S3Store bucket) {
+            bucket.learnFrom(blob, bytes, bytes.length);
         }
     }
 

@@ -258,14 +258,14 @@ public final class MountContents implements AutoCloseable {
 
     /** Returns the file system of the blob store, or null unless the store is a directory that this client uses directly. */
     public @Nullable FileStore fileStore() throws IOException {
-        return !usesServer() && shared.stores.find() instanceof DirectoryStore store
+        return shared.stores.served() == null && shared.stores.find() instanceof DirectoryStore store
                 ? Files.getFileStore(store.root())
                 : null;
     }
 
-    /** Returns whether this client reads and writes blobs through the server. */
+    /** Returns whether this client reads and writes blobs through the server. It may wait a few seconds for the probe of a bucket. */
     public boolean usesServer() throws IOException {
-        return shared.stores.served() != null;
+        return shared.stores.usesServer();
     }
 
     /**

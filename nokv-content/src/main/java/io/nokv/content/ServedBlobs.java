@@ -16,7 +16,8 @@ final class ServedBlobs {
     static final int CALL_BYTES = 4 << 20;
     private static final int SMALL_BYTES = 256 << 10;
     private static final int SMALL_CALLS = 2;
-    private static final int LARGE_CALLS = 6;
+    /** Enough to keep the server busy while some calls wait for their round trips. */
+    static final int LARGE_CALLS = 8;
 
     private record Lanes<T>(CallBatcher<T> small, CallBatcher<T> large) {
         Lanes(Consumer<List<T>> call) {

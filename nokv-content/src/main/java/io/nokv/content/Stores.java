@@ -173,6 +173,18 @@ final class Stores implements AutoCloseable {
         return recorded != null && recorded.route != null && recorded.route.usesServer() ? served : null;
     }
 
+    /** Returns whether {@link #served} selects the server, after a short wait for the probe of a bucket. */
+    boolean usesServer() throws IOException {
+        if (served() == null) {
+            return false;
+        }
+        Selected recorded = prefersServer || storage().equals(withoutCredentials) ? null : recorded();
+        if (recorded != null && recorded.route != null) {
+            recorded.route.awaitProbe();
+        }
+        return served() != null;
+    }
+
     /** Returns the access through the server that replaces a forbidden direct one, or throws that failure. */
     ServedBlobs servedAfter(IOException failure) throws IOException {
         Selected recorded = settings.isServed ? recorded() : null;

@@ -16,6 +16,7 @@ import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
 import io.nokv.content.store.BlobStore;
 import io.nokv.content.store.S3Objects;
+import io.nokv.content.store.S3Store;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Content;
@@ -112,6 +113,19 @@ class MinioContentsTest {
             files.namespace().apply(Change.unlink(files.mount(), EntryPath.of("/large")), null);
             database.assertBlobsLeft(files, 1);
         }
+    }
+
+    @Test
+    void theShortcutSignsConditionalWrites() throws IOException {
+        s3.createBucket(bucket -> bucket.bucket("conditions"));
+        S3Store store = new S3Store(clients, "s3://conditions");
+        BlobId first = new BlobId(1, 1);
+        store.write(first, new byte[1], 1);
+        store.learnFrom(first, new byte[1], 1);
+        assertTrue(store.tryCreate(new BlobId(2, 2), new byte[1], 1));
+        assertTrue(clients.tryCreate("conditions", "key", new byte[1], 1));
+        assertFalse(store.tryCreate(first, new byte[2], 2));
+        assertEquals(1, store.size(first));
     }
 
     @Test

@@ -86,7 +86,8 @@ final class RequestShortcut implements ExecutionInterceptor, AutoCloseable {
             tryToLearn(new Target(get.bucket(), Method.GET), get.key(), context.httpRequest());
         } else if (context.request() instanceof PutObjectRequest put && status == OK
                 && context.httpRequest().firstMatchingHeader("Content-MD5").isPresent()) {
-            tryToLearn(new Target(put.bucket(), Method.PUT), put.key(), context.httpRequest());
+            tryToLearn(new Target(put.bucket(), "*".equals(put.ifNoneMatch()) ? Method.PUT_IF_ABSENT : Method.PUT),
+                    put.key(), context.httpRequest());
         }
     }
 
@@ -172,9 +173,9 @@ final class RequestShortcut implements ExecutionInterceptor, AutoCloseable {
         }
     }
 
-    /** Implements {@link S3Clients#tryWrite}. */
-    boolean write(String bucket, String key, byte[] bytes, int length) {
-        Target target = new Target(bucket, Method.PUT);
+    /** Implements {@link S3Clients#tryWrite} and {@link S3Clients#tryCreate}. */
+    boolean write(Method method, String bucket, String key, byte[] bytes, int length) {
+        Target target = new Target(bucket, method);
         Template template = length > MAX_WRITE_BYTES ? null : template(target, key);
         if (template == null) {
             return false;

@@ -27,7 +27,9 @@ final class RequestSigner {
 
     /** A range read, or a write whose payload is protected by its signed MD5. */
     enum Method {
-        GET("range", "host;range;", EMPTY_SHA256), PUT("content-md5", "content-md5;host;", "UNSIGNED-PAYLOAD");
+        GET("range", "host;range;", EMPTY_SHA256), PUT("content-md5", "content-md5;host;", "UNSIGNED-PAYLOAD"),
+        /** A write that fails if the object exists. */
+        PUT_IF_ABSENT("content-md5", "content-md5;host;if-none-match;", "UNSIGNED-PAYLOAD");
 
         private final String ownHeader;
         private final String firstNames;
@@ -67,6 +69,9 @@ final class RequestSigner {
         List<String> scope = List.of(now.substring(0, 8), String.valueOf(region), "s3", "aws4_request");
         SortedMap<String, String> all = new TreeMap<>(headers);
         all.put("host", host);
+        if (method == Method.PUT_IF_ABSENT) {
+            all.put("if-none-match", "*");
+        }
         all.put("x-amz-date", now);
         all.put("x-amz-content-sha256", method.payloadHash);
         if (keys instanceof AwsSessionCredentials session) {
@@ -81,7 +86,8 @@ final class RequestSigner {
         SortedMap<String, String> signed = all.subMap("x-amz-", "x-amz.");
         String names = method.firstNames + String.join(";", signed.keySet());
         this.headerLines = lines(all, "\r\n");
-        this.canonicalEnd = lines(signed, "\n") + "\n" + names + "\n" + method.payloadHash;
+        this.canonicalEnd = (method == Method.PUT_IF_ABSENT ? "if-none-match:*\n" : "") + lines(signed, "\n") + "\n"
+                + names + "\n" + method.payloadHash;
         this.signedStart = "AWS4-HMAC-SHA256\n" + now + "\n" + String.join("/", scope) + "\n";
         this.authorization = printable("authorization:AWS4-HMAC-SHA256 Credential=" + keys.accessKeyId() + "/"
                 + String.join("/", scope) + ", SignedHeaders=" + names + ", Signature=");
@@ -117,10 +123,11 @@ final class RequestSigner {
      */
     byte[] request(String path, String query, String value, byte[] body, int length) throws GeneralSecurityException {
         String own = method.ownHeader + ":" + value;
+        String verb = method == Method.GET ? "GET" : "PUT";
         String signature = "";
         if (key != null) {
             String first = method == Method.GET ? "host:" + host + "\n" + own : own + "\nhost:" + host;
-            String canonical = method + "\n" + path + "\n" + query + "\n" + first + "\n" + canonicalEnd;
+            String canonical = verb + "\n" + path + "\n" + query + "\n" + first + "\n" + canonicalEnd;
             HexFormat hex = HexFormat.of();
             String hash = hex.formatHex(MessageDigest.getInstance("SHA-256").digest(canonical.getBytes(UTF_8)));
             signature = authorization + hex.formatHex(hmac(key, signedStart + hash)) + "\r\n";
@@ -128,7 +135,7 @@ final class RequestSigner {
         String payload = method == Method.GET
                 ? ""
                 : "content-type:application/octet-stream\r\ncontent-length:" + length + "\r\n";
-        byte[] head = (method + " " + path + (query.isEmpty() ? "" : "?") + query + " HTTP/1.1\r\n" + headerLines + own
+        byte[] head = (verb + " " + path + (query.isEmpty() ? "" : "?") + query + " HTTP/1.1\r\n" + headerLines + own
                 + "\r\n" + payload + signature + "\r\n").getBytes(UTF_8);
         byte[] request = Arrays.copyOf(head, head.length + length);
         System.arraycopy(body, 0, request, head.length, length);

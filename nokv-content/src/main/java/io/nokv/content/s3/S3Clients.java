@@ -1,5 +1,6 @@
 package io.nokv.content.s3;
 
+import io.nokv.content.s3.RequestSigner.Method;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -114,7 +115,12 @@ public final class S3Clients implements AutoCloseable {
      * @return false if the caller must use the {@link #client}, as after any failure. The object may exist even then
      */
     public boolean tryWrite(String bucket, String key, byte[] bytes, int length) {
-        return shortcut.write(bucket, key, bytes, length);
+        return shortcut.write(Method.PUT, bucket, key, bytes, length);
+    }
+
+    /** Works like {@link #tryWrite} with the condition that the object does not exist. */
+    public boolean tryCreate(String bucket, String key, byte[] bytes, int length) {
+        return shortcut.write(Method.PUT_IF_ABSENT, bucket, key, bytes, length);
     }
 
     /** Returns the client. Its calls can also throw {@link CredentialsUnavailableException}. */

@@ -3,12 +3,14 @@ package io.nokv.content.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.content.s3.S3Clients;
+import io.nokv.content.s3.S3RequestException;
 import io.nokv.content.s3.S3RetryPolicy;
 import io.nokv.fsmeta.api.BlobId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -16,6 +18,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -25,6 +28,12 @@ public final class S3Store implements BlobStore {
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
 
+    /** Whether the service rejects a conditional write of an existing object. */
+    private enum Conditions {
+        UNKNOWN, CHECKED, NOT_CHECKED
+    }
+
+    private final AtomicReference<Conditions> conditions = new AtomicReference<>(Conditions.UNKNOWN);
     private final S3Clients s3;
     private final S3Client client;
     private final String bucket;
@@ -56,16 +65,64 @@ public final class S3Store implements BlobStore {
 
     @Override
     public void write(BlobId blob, byte[] bytes, int length) throws IOException {
+        put(blob, bytes, length, false);
+    }
+
+    /**
+     * Stores a blob in one request, unless it exists. Returns false if the blob may exist, or if the service is not known to check that; see
+     * {@link #learnFrom}.
+     */
+    public boolean tryCreate(BlobId blob, byte[] bytes, int length) throws IOException {
+        if (conditions.get() != Conditions.CHECKED) {
+            return false;
+        }
         try {
-            S3Objects.call(s3, "write blob " + blob + " to " + this,
-                    () -> {
-                        if (!s3.tryWrite(bucket, key(blob), bytes, length)) {
-                            client.putObject(put -> put.bucket(bucket).key(key(blob)), RequestBody.fromContentProvider(
-                                    () -> new ByteArrayInputStream(bytes, 0, length), length,
+            put(blob, bytes, length, true);
+            return true;
+        } catch (IOException e) {
+            if (status(e) != PRECONDITION_FAILED && status(e) != CONFLICT) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Finds out once whether the service checks conditional writes, because some silently ignore the condition. It repeats the write of a blob that has
+     * just been stored with these bytes, which is harmless.
+     */
+    public void learnFrom(BlobId blob, byte[] bytes, int length) {
+        if (!conditions.compareAndSet(Conditions.UNKNOWN, Conditions.NOT_CHECKED)) {
+            return;
+        }
+        try {
+            put(blob, bytes, length, true);
+        } catch (IOException e) {
+            if (status(e) == PRECONDITION_FAILED) {
+                conditions.set(Conditions.CHECKED);
+            } else if (e instanceof S3RequestException request && request.isTemporary()) {
+                conditions.set(Conditions.UNKNOWN);
+            }
+        }
+    }
+
+    /** Returns the HTTP status of a rejected request, or 0. */
+    private static int status(IOException failure) {
+        return failure.getCause() instanceof AwsServiceException rejected ? rejected.statusCode() : 0;
+    }
+
+    private void put(BlobId blob, byte[] bytes, int length, boolean ifAbsent) throws IOException {
+        try {
+            S3Objects.call(s3, "write blob " + blob + " to " + this, () -> {
+                if (!(ifAbsent
+                        ? s3.tryCreate(bucket, key(blob), bytes, length)
+                        : s3.tryWrite(bucket, key(blob), bytes, length))) {
+                    client.putObject(put -> put.bucket(bucket).key(key(blob)).ifNoneMatch(ifAbsent ? "*" : null),
+                            RequestBody.fromContentProvider(() -> new ByteArrayInputStream(bytes, 0, length), length,
                                     "application/octet-stream"));
-                        }
-                        return true;
-                    });
+                }
+                return true;
+            });
         } catch (IOException e) {
             throw e.getCause() instanceof AwsServiceException rejected && S3RetryPolicy.meansFull(rejected)
                     ? new StoreFullException(this, e)
@@ -152,6 +209,23 @@ public final class S3Store implements BlobStore {
         }
     }
 
+    /** Returns whether a single attempt can read the owner, or finds that there is none. */
+    public boolean isReadable() {
+        try {
+            s3.retries().once("read the owner of " + this,
+                    () -> {
+                        client.getObject(get -> get.bucket(bucket).key(prefix + OWNER)).abort();
+                        return true;
+                    });
+            return true;
+        } catch (IOException e) {
+            return e.getCause() instanceof NoSuchKeyException;
+        } catch (IllegalStateException e) {
+            // The client has been closed.
+            return false;
+        }
+    }
+
     @Override
     public void claim(String owner, boolean replace) throws IOException {
         try {
@@ -160,8 +234,7 @@ public final class S3Store implements BlobStore {
                             put -> put.bucket(bucket).key(prefix + OWNER).ifNoneMatch(replace ? null : "*"),
                             RequestBody.fromString(owner + "\n")));
         } catch (IOException e) {
-            if (replace || !(e.getCause() instanceof AwsServiceException rejected
-                    && (rejected.statusCode() == PRECONDITION_FAILED || rejected.statusCode() == CONFLICT))) {
+            if (replace || (status(e) != PRECONDITION_FAILED && status(e) != CONFLICT)) {
                 throw e;
             }
         }
