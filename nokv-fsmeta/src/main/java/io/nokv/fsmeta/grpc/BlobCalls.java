@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Attributes;
 import io.grpc.ServerServiceDefinition;
 import io.nokv.base.net.Watchdog;
 import io.nokv.fsmeta.api.BlobTransfers;
@@ -19,6 +20,7 @@ import io.nokv.proto.fsmeta.v1.ReadBlobsResponse;
 import io.nokv.proto.fsmeta.v1.WriteBlobsRequest;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,7 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
         void run(BlobService blobs, Q first, WatchedClient<Q, R> client) throws InterruptedException;
     }
 
-    private record WatchedClient<Q, R>(DialogueStream.Client<Q, R> stream, Watchdog watchdog) {
+    private record WatchedClient<Q, R>(DialogueStream.Client<Q, R> stream, Attributes attributes, Watchdog watchdog) {
         void send(R response) {
             watchdog.arm();
             stream.send(response);
@@ -79,18 +81,18 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
         RpcMetrics.Recorder recorder = metrics.recorder(rpc);
         methods.addMethod(rpc.method(), (call, headers) -> new DialogueStream.Method<>(rpc,
                 stream -> WireContext.of(headers).withAsyncLeader(0).withMaxStalenessMillis(0).call(() -> {
-                    run(body, stream);
+                    run(body, stream, call.getAttributes());
                     return stream;
                 }), recorder, failures, streams, threads).start(call));
     }
 
-    private <Q, R> void run(Body<Q, R> body, DialogueStream.Client<Q, R> stream) {
+    private <Q, R> void run(Body<Q, R> body, DialogueStream.Client<Q, R> stream, Attributes attributes) {
         if (service == null) {
             throw new NamespaceException(Reason.UNSUPPORTED, "this port has no access to blob stores");
         }
         admission.admitRequest();
         try (Watchdog watchdog = stream.newWatchdog()) {
-            WatchedClient<Q, R> client = new WatchedClient<>(stream, watchdog);
+            WatchedClient<Q, R> client = new WatchedClient<>(stream, attributes, watchdog);
             watchdog.arm();
             Q first = client.receive();
             client.pause();
@@ -148,12 +150,21 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
         if (!threads.requests().leaveUploadUnread()) {
             throw new NamespaceException(Reason.OVERLOADED, RequestMemory.CROWDED);
         }
+        int size = uploads.stream().mapToInt(BlobService.Upload::dataBytes).sum();
+        AtomicBoolean isWidened = new AtomicBoolean();
         try {
-            blobs.write(WireRequests.mount(first.getMount()), uploads, blob -> receive(client, blob));
+            blobs.write(WireRequests.mount(first.getMount()), uploads, blob -> {
+                if (size > RequestMemory.WINDOW_BYTES && !isWidened.get() && threads.requests().widen(size)) {
+                    isWidened.set(true);
+                    UploadWindows.widen(client.attributes, size);
+                }
+                receive(client, blob);
+            });
+            client.awaitEnd();
         } finally {
+            threads.requests().narrow(isWidened.get() ? size : 0);
             threads.requests().readAgain();
         }
-        client.awaitEnd();
         client.send(BlobsResponse.getDefaultInstance());
     }
 

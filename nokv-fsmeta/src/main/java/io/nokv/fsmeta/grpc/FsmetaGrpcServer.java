@@ -182,7 +182,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 .permitKeepAliveTime(options.minKeepAliveMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(options.keepAliveMillis(), TimeUnit.MILLISECONDS)
-                .addTransportFilter(legacy).intercept(legacy)
+                .addTransportFilter(legacy).intercept(legacy).intercept(new UploadWindows())
                 .keepAliveTimeout(Watchdog.timeoutMillis() / 3, TimeUnit.MILLISECONDS)
                 .maxConnectionIdle(options.maxConnectionIdleMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS).addTransportFilter(counting(metrics))

@@ -56,6 +56,7 @@ final class LegacyJavaClients extends ServerTransportFilter implements ServerInt
             super.write(context, message, promise);
             if (http2 != null) {
                 context.pipeline().remove(this);
+                UploadWindows.observe(http2.decoder());
                 observeSettings(http2.decoder());
             }
         }

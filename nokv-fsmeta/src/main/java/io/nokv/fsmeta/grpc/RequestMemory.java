@@ -87,6 +87,19 @@ final class RequestMemory extends ServerStreamTracer.Factory {
         return false;
     }
 
+    /** Returns whether the window of an upload may grow by so many bytes; if so {@link #narrow} must follow. It leaves room for further uploads. */
+    boolean widen(int bytes) {
+        if (arriving.addAndGet(bytes) <= maxBytes * 3 / 8) {
+            return true;
+        }
+        narrow(bytes);
+        return false;
+    }
+
+    void narrow(int bytes) {
+        arriving.addAndGet(-bytes);
+    }
+
     void readAgain() {
         arriving.addAndGet(-WINDOW_BYTES);
     }

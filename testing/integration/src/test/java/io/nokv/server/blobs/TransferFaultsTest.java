@@ -4,6 +4,7 @@ import static io.nokv.server.blobs.ServedMount.MOUNT;
 import static io.nokv.server.blobs.ServedMount.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -12,6 +13,13 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.nokv.base.error.Closer;
 import io.nokv.content.FileAppender;
 import io.nokv.content.MountContents;
@@ -30,11 +38,17 @@ import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.proto.fsmeta.v1.BlobsResponse;
 import io.nokv.proto.fsmeta.v1.WriteBlobsRequest;
 import io.nokv.server.cluster.TestCluster;
+import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
@@ -78,6 +92,57 @@ class TransferFaultsTest {
                 assertArrayEquals(data, contents.readAll(file, 0));
             }
         }
+    }
+
+    /** The client sends frames itself, and waits for the window before it sends any data. */
+    @Test
+    @Tag(Tier.SYSTEM)
+    void anUploadWithItsMemoryGetsAWindowForAllItsBytes() throws Exception {
+        int size = 4 << 20;
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(),
+                        Integer.parseInt(server.grpcAddress().replaceFirst(".*:", "")))) {
+            Namespace admin = server.database().namespace();
+            ServedMount.useStore(admin, scratch.resolve("blobs"));
+            BlobId blob = admin.contents().beginUploads(MOUNT, 0, 1, 0).blobs().getFirst();
+            byte[] request = WriteBlobsRequest.newBuilder().setMount(MOUNT)
+                    .addUploads(
+                            WriteBlobsRequest.Upload.newBuilder().setBlob(WireContents.blob(blob)).setDataBytes(size))
+                    .build().toByteArray();
+            ByteBuf headers = Unpooled.buffer();
+            new DefaultHttp2HeadersEncoder().encodeHeaders(1,
+                    new DefaultHttp2Headers().method("POST").scheme("http").authority("localhost")
+                            .path("/" + Rpc.WRITE_BLOBS.method().getFullMethodName())
+                            .add("content-type", "application/grpc").add("te", "trailers"),
+                    headers);
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+            writeFrame(out, Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
+            writeFrame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 1, ByteBufUtil.getBytes(headers));
+            writeFrame(out, Http2FrameTypes.DATA, 0, 1,
+                    ByteBuffer.allocate(5 + request.length).put((byte) 0).putInt(request.length).put(request).array());
+
+            long[] granted = new long[2];
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            while (granted[0] < size || granted[1] < size) {
+                int lengthAndType = in.readInt();
+                in.skipNBytes(1);
+                int stream = in.readInt();
+                byte[] payload = in.readNBytes(lengthAndType >>> 8);
+                assertNotEquals(Http2FrameTypes.HEADERS, (byte) lengthAndType, "the call has ended without its window");
+                if ((byte) lengthAndType == Http2FrameTypes.WINDOW_UPDATE) {
+                    granted[stream] += ByteBuffer.wrap(payload).getInt();
+                }
+            }
+        }
+    }
+
+    private static void writeFrame(DataOutputStream out, byte type, int flags, int stream, byte[] payload)
+            throws IOException {
+        out.writeInt(payload.length << 8 | type);
+        out.writeByte(flags);
+        out.writeInt(stream);
+        out.write(payload);
     }
 
     /** The stalled calls announce more bytes than the server's heap has. */

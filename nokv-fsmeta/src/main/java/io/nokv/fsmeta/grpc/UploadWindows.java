@@ -1,0 +1,96 @@
+package io.nokv.fsmeta.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP/2 windows of uploads of blobs. A fixed window moves half its size in each round trip. An upload that has its memory therefore gets a window for
+ * all its bytes, so that neither the delay nor the window limits it. gRPC's own tuning would enlarge the windows of all calls, outside the memory budget.
+ */
+final class UploadWindows implements ServerInterceptor {
+
+    /** The window of a connection with large uploads. It takes no memory, because gRPC refills it when bytes arrive, and not when they are read. */
+    private static final int CONNECTION_BYTES = 64 << 20;
+    private static final Attributes.Key<Window> WINDOW = Attributes.Key.create("nokv-upload-window");
+
+    /** The stream whose headers this event loop is passing to gRPC, which does not expose it. */
+    private static final ThreadLocal<@Nullable Window> STARTING = new ThreadLocal<>();
+
+    /** The window of one stream. */
+    private record Window(ChannelHandlerContext context, Http2Connection connection, int streamId) {
+
+        void widen(int bytes) {
+            Http2LocalFlowController flow = connection.local().flowController();
+            Http2Stream whole = connection.connectionStream();
+            Http2Stream stream = connection.stream(streamId);
+            try {
+                if (stream != null && stream.state().remoteSideOpen()) {
+                    flow.incrementWindowSize(whole, CONNECTION_BYTES - flow.initialWindowSize(whole));
+                    flow.incrementWindowSize(stream, bytes);
+                    context.flush();
+                }
+            } catch (Http2Exception e) {
+                context.fireExceptionCaught(e);
+            }
+        }
+    }
+
+    /** Observes the new streams of a connection. */
+    static void observe(Http2ConnectionDecoder decoder) {
+        decoder.frameListener(new Http2FrameListenerDecorator(decoder.frameListener()) {
+
+            @Override
+            public void onHeadersRead(ChannelHandlerContext context, int streamId, Http2Headers headers,
+                    int dependency, short weight, boolean exclusive, int padding, boolean endOfStream)
+                    throws Http2Exception {
+                STARTING.set(new Window(context, decoder.connection(), streamId));
+                try {
+                    super.onHeadersRead(context, streamId, headers, dependency, weight, exclusive, padding,
+                            endOfStream);
+                } finally {
+                    STARTING.set(null);
+                }
+            }
+        });
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,
+            ServerCallHandler<Q, R> next) {
+        Window window = STARTING.get();
+        if (window == null || !call.getMethodDescriptor().getFullMethodName()
+                .equals(Rpc.WRITE_BLOBS.method().getFullMethodName())) {
+            return next.startCall(call, headers);
+        }
+        Attributes attributes = call.getAttributes().toBuilder().set(WINDOW, window).build();
+        return next.startCall(new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+
+            @Override
+            public Attributes getAttributes() {
+                return attributes;
+            }
+        }, headers);
+    }
+
+    /** Lets the client of an upload send so many more bytes ahead of the reader. Any thread can call it. */
+    static void widen(Attributes call, int bytes) {
+        Window window = call.get(WINDOW);
+        if (window != null) {
+            window.context.executor().execute(() -> window.widen(bytes));
+        }
+    }
+}
