@@ -21,6 +21,9 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** The writes of a pull. Files are collected in a {@link DownloadDirectory}, and renamed into place after all of them have been verified. */
 final class FolderWriter {
     /** The result of {@link #fetch} for a file that needed no download. */
-    static final long LOCAL = -1;
+    private static final long LOCAL = -1;
     /** The bytes after which a download starts a shared sync, so that the disk writes while the other downloads go on. */
     private static final long MAX_UNSYNCED_BYTES = 64 << 20;
     private static final Map<Integer, FileAttribute<Set<PosixFilePermission>>> PERMISSIONS = new ConcurrentHashMap<>();
@@ -108,11 +111,37 @@ final class FolderWriter {
     }
 
     /**
+     * Prepares files, and returns the number of bytes of each download. Of several files with the same bytes, it downloads only the first.
+     *
+     * @param localByDigest files of the folder
+     */
+    List<Long> fetchAll(List<String> files, Map<Digest, String> localByDigest) throws IOException {
+        transfers.listener.phase("downloading", files.stream().mapToLong(path -> stored.item(path).size()).sum());
+        Map<Digest, String> firstByDigest = new HashMap<>();
+        Map<Boolean, List<String>> byIsFirst = files.stream().collect(Collectors.partitioningBy(path -> {
+            Digest digest = stored.item(path).digest();
+            return digest == null || firstByDigest.putIfAbsent(digest, path) == null;
+        }));
+        List<Long> downloaded = Collections.synchronizedList(new ArrayList<>());
+        for (boolean isFirst : List.of(true, false)) {
+            stored.forEachLoaded(Objects.requireNonNull(byIsFirst.get(isFirst)), transfers, path -> {
+                Digest digest = stored.item(path).digest();
+                long bytes = fetch(path, localByDigest.get(digest), isFirst ? null : firstByDigest.get(digest));
+                if (bytes != LOCAL) {
+                    downloaded.add(bytes);
+                }
+            });
+        }
+        return downloaded;
+    }
+
+    /**
      * Prepares a file, and returns the number of downloaded bytes, or {@link #LOCAL}.
      *
      * @param equal a file of the folder with the same bytes, or null
+     * @param prepared a file with the same bytes that has been prepared, or null
      */
-    long fetch(String path, @Nullable String equal) throws IOException {
+    private long fetch(String path, @Nullable String equal, @Nullable String prepared) throws IOException {
         Stat stat = load(path, Stat.Part.XATTRS, Stat.Part.CONTENT);
         Path file = download(path);
         boolean isSyncedLater = syncs.covers(downloads);
@@ -125,7 +154,7 @@ final class FolderWriter {
                 Files.deleteIfExists(file);
             }
             try {
-                downloaded = write(path, stat, equal);
+                downloaded = write(path, stat, equal, prepared);
             } catch (MissingBytesException e) {
                 throw StoredTree.damage(path + ": " + e.getMessage(), e);
             }
@@ -146,12 +175,18 @@ final class FolderWriter {
         return downloaded;
     }
 
-    /** Writes a download from the cheapest source whose bytes match: the folder, the cache, the file that it replaces, or the store. */
-    private long write(String path, Stat stat, @Nullable String equal) throws IOException {
+    /** Writes a download from the cheapest source whose bytes match: the folder, another download, the cache, the file that it replaces, or the store. */
+    private long write(String path, Stat stat, @Nullable String equal, @Nullable String prepared) throws IOException {
         if (equal != null) {
             try (OutputStream out = create(path, download(path))) {
                 folder.copy(equal, out, transfers.listener::advance);
             }
+            return LOCAL;
+        }
+        // Inline bytes have arrived with the metadata.
+        boolean isInline = stat.content() != null && stat.content().content().kind() == Content.Kind.INLINE;
+        if (prepared != null && !isInline
+                && tryWrite(path, () -> Files.newInputStream(download(prepared), LinkOption.NOFOLLOW_LINKS))) {
             return LOCAL;
         }
         Path cached = cache.find(stored.item(path));
@@ -260,8 +295,8 @@ final class FolderWriter {
 
     /** Gives these paths their stored state, durably. */
     void apply(NavigableSet<String> paths) throws IOException {
-        transfers.forEach(paths.stream().filter(path -> Item.isDirectory(stored.items.get(path))).toList(),
-                path -> load(path, Stat.Part.XATTRS));
+        stored.forEachLoaded(paths.stream().filter(path -> Item.isDirectory(stored.items.get(path))).toList(),
+                transfers, path -> load(path, Stat.Part.XATTRS));
         // After a power cut, a file that lost its bytes would count as a local change, and be pushed.
         syncs.sync();
         transfers.listener.phase("updating " + folder.top, 0);

@@ -18,14 +18,17 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The uploads of a {@link PushPlan}, and the staging of its edits. It stages small batches, so that an interruption loses few uploads. */
 final class PatchUpload implements AutoCloseable {
-    /** Files up to this size are stored with their metadata. One transaction publishes them all, so it is below the database's limit. */
-    private static final int MAX_INLINE_BYTES = 1_024;
+    /** Files up to this size are stored with their metadata, whatever the mount's setting. */
+    private static final int MIN_INLINE_BYTES = 1_024;
+    /** The limit on the larger inline files of a push together, because one transaction publishes them all. */
+    private static final long MAX_LARGER_INLINE_BYTES = 256 << 20;
     /** Files up to this size are read into memory, so that their digests are known before their upload. */
     private static final int MAX_BUFFERED_BYTES = 256 << 10;
     private static final int SAMPLE_BYTES = 4_096;
@@ -60,6 +63,7 @@ final class PatchUpload implements AutoCloseable {
     /** The digests of the uploads, and the files that equal one of them. */
     private final Set<Digest> claimed = ConcurrentHashMap.newKeySet();
     private final Queue<String> duplicates = new ConcurrentLinkedQueue<>();
+    private final AtomicLong largerInlineBytes = new AtomicLong();
     final LongAdder sentFiles = new LongAdder();
     final LongAdder sentBytes = new LongAdder();
     private int stagedBatches;
@@ -140,7 +144,7 @@ final class PatchUpload implements AutoCloseable {
         if (bytes != null) {
             plan.folder.copy(path, bytes, transfers.listener::advance);
         }
-        if (bytes != null && size <= MAX_INLINE_BYTES) {
+        if (bytes != null && takesInline(size)) {
             add(edits(path, size == 0 ? MountContents.EMPTY : Content.inline(bytes.toByteArray())), null);
             sentBytes.add(size);
         } else if (!plan.folder.item(path).lacksDigest() && !claimed.add(digest(path))) {
@@ -160,6 +164,11 @@ final class PatchUpload implements AutoCloseable {
             add(edits, blobs);
         }
         sentFiles.increment();
+    }
+
+    private boolean takesInline(long size) {
+        return size <= MIN_INLINE_BYTES || (size <= dataset.contents().inlineBytes()
+                && largerInlineBytes.addAndGet(size) <= MAX_LARGER_INLINE_BYTES);
     }
 
     /** @param bytes the file's bytes, or null if they have not been read */

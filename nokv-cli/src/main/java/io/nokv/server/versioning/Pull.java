@@ -9,9 +9,7 @@ import io.nokv.load.posix.SharedSyncs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -343,18 +341,13 @@ public final class Pull {
     /** Returns the number of bytes of each download. */
     private Collection<Long> write(StoredTree stored, NavigableSet<String> taken, List<String> files,
             Map<Digest, String> localByDigest) throws IOException {
-        List<Long> downloaded = Collections.synchronizedList(new ArrayList<>());
+        List<Long> downloaded;
         try (SharedSyncs syncs = transfers.syncs.apply(files.size());
                 DownloadDirectory downloads = new DownloadDirectory(folder)) {
             FolderWriter writer = new FolderWriter(folder, stored, state, options.cache, downloads.path, transfers,
                     syncs);
             NameCollisions.check(taken, folder, stored, NameCollisions.in(downloads.path));
-            transfers.forEach("downloading", stored, files, path -> {
-                long bytes = writer.fetch(path, localByDigest.get(stored.item(path).digest()));
-                if (bytes != FolderWriter.LOCAL) {
-                    downloaded.add(bytes);
-                }
-            });
+            downloaded = writer.fetchAll(files, localByDigest);
             // The base also needs the digests of the stored files that have lost a conflict.
             stored.hash((path, _) -> isSelected(path), transfers);
             NavigableMap<String, Item> next = nextBase(stored);

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -53,6 +54,7 @@ final class StoredTree extends FileTree {
     /** Reading one changed entry costs about as much as listing this many. */
     private static final int ENTRIES_PER_LOOKUP = 8;
     private static final int MIN_LOOKUPS = 256;
+    private static final int MAX_LOADED = 10_000;
 
     /** The inode of the directory, or 0 if it does not exist. */
     final long directory;
@@ -61,12 +63,14 @@ final class StoredTree extends FileTree {
     final NavigableMap<String, Item> skippedItems = new TreeMap<>();
     private final MountContents contents;
     private final Map<String, Stat> preloaded = new ConcurrentHashMap<>();
+    private StatBatches batches;
 
     private StoredTree(MountContents contents, long directory, long version, SortedMap<String, Item> initial) {
         super(initial);
         this.contents = contents;
         this.directory = directory;
         this.version = version;
+        this.batches = new StatBatches(contents.namespace(), contents.mount(), directory, version);
     }
 
     /** Lists a directory. If the listing in a folder's state is of a readable version, it reads only the differences from that. */
@@ -127,6 +131,7 @@ final class StoredTree extends FileTree {
                 for (int i = 0; i < page.contents().size(); i++) {
                     Entry entry = page.page().entries().get(i);
                     String path = RelativePaths.child(parent.getKey(), text(entry.name().bytes(), parent.getKey()));
+                    batches.addListed(path, entry, page.contents().get(i));
                     if (Item.isDirectory(visit(path, entry.attributes(), page.contents().get(i), known))) {
                         directories.push(Map.entry(path, entry.inode()));
                     }
@@ -200,6 +205,7 @@ final class StoredTree extends FileTree {
     /** Returns a listing of the same version without the paths that a folder skips. */
     StoredTree seenFrom(FileTree folder) {
         StoredTree part = new StoredTree(contents, directory, version, items);
+        part.batches = batches;
         part.skipAs(folder);
         return part;
     }
@@ -239,14 +245,28 @@ final class StoredTree extends FileTree {
 
     /** Caches the metadata of entries, so that they can be read after the version has expired. */
     void preload(Collection<String> paths, Transfers transfers) throws IOException {
-        transfers.forEach(paths, path -> {
-            Stat stat = stat(path, Stat.Part.XATTRS, Stat.Part.CONTENT);
-            ContentPage first = stat.content();
-            preloaded.put(path, first == null
-                    ? stat
-                    : new Stat(stat.entry(), stat.xattrs(),
-                            new ContentPage(whole(stat.entry().inode(), first), 0, version), version));
-        });
+        transfers.forEachBatch(paths.stream().filter(path -> !preloaded.containsKey(path)).toList(), StatBatches.BATCH,
+                batch -> {
+                    Iterator<String> path = batch.iterator();
+                    for (Stat stat : batches.read(batch)) {
+                        preloaded.put(path.next(), stat.entry().attributes().type() != FileType.FILE
+                                ? stat
+                                : new Stat(stat.entry(), stat.xattrs(),
+                                        new ContentPage(whole(stat.entry().inode(), stat.content()), 0, version),
+                                        version));
+                    }
+                });
+    }
+
+    /** Runs a task for each path in parallel. It reads their metadata in batches before, and caches only a limited number at a time. */
+    void forEachLoaded(List<String> paths, Transfers transfers, Transfers.Task task) throws IOException {
+        for (int from = 0; from < paths.size(); from += MAX_LOADED) {
+            List<String> some = paths.subList(from, Math.min(paths.size(), from + MAX_LOADED));
+            List<String> added = some.stream().filter(path -> !preloaded.containsKey(path)).toList();
+            preload(added, transfers);
+            transfers.forEach(some, task);
+            added.forEach(preloaded::remove);
+        }
     }
 
     Stat stat(String path, Stat.Part... parts) {

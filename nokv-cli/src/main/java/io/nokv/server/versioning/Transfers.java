@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
+import java.util.stream.Gatherers;
 
 /** The parallel execution of the phases of a push or pull, and their progress. Thread-safe. */
 public final class Transfers {
@@ -32,6 +33,11 @@ public final class Transfers {
     /** The work on one path. */
     interface Task {
         void run(String path) throws IOException;
+    }
+
+    /** The work on one item. */
+    interface Work<T> {
+        void run(T item) throws IOException;
     }
 
     final Listener listener;
@@ -57,15 +63,24 @@ public final class Transfers {
 
     /** Runs a task for each path. After a failure it starts no further task, and waits for the running ones. */
     void forEach(Collection<String> paths, Task task) throws IOException {
-        Queue<String> waiting = new ConcurrentLinkedQueue<>(paths);
+        runAll(paths, task::run);
+    }
+
+    /** Works like {@link #forEach(Collection, Task)} for consecutive batches of paths. */
+    void forEachBatch(List<String> paths, int size, Work<List<String>> work) throws IOException {
+        runAll(paths.stream().gather(Gatherers.windowFixed(size)).toList(), work);
+    }
+
+    private <T> void runAll(Collection<T> items, Work<T> work) throws IOException {
+        Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
         List<Future<?>> workers = new ArrayList<>();
         try (ExecutorService pool = Executors
                 .newThreadPerTaskExecutor(Thread.ofPlatform().name("nokv-folder-", 0).factory())) {
-            for (int i = 0; i < Math.min(threads, paths.size()); i++) {
+            for (int i = 0; i < Math.min(threads, items.size()); i++) {
                 workers.add(pool.submit(() -> {
                     try {
-                        for (String path = waiting.poll(); path != null; path = waiting.poll()) {
-                            task.run(path);
+                        for (T item = waiting.poll(); item != null; item = waiting.poll()) {
+                            work.run(item);
                         }
                         return true;
                     } finally {

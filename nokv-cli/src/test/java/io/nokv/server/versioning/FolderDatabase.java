@@ -25,6 +25,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
@@ -55,6 +56,8 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
     /** The names of the calls that fail as they do before their format is active. */
     List<String> unsupported = List.of();
     final List<String> notices = new ArrayList<>();
+    /** The names of the calls of the last command. */
+    final List<String> calls = Collections.synchronizedList(new ArrayList<>());
     final Path blobs;
     Step step = _ -> {};
     Runnable afterRead = () -> {};
@@ -123,6 +126,7 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
     private Report run(Path folder, Body body) throws IOException {
         phase = "";
         notices.clear();
+        calls.clear();
         try (MountContents own = MountContents.open(stepping(Namespace.class, asUser()), MOUNT,
                 ContentOptions.DEFAULT)) {
             Dataset dataset = new Dataset(own, PATH);
@@ -142,6 +146,7 @@ final class FolderDatabase implements AutoCloseable, Transfers.Listener {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
             try {
                 advance(0);
+                calls.add(method.getName());
                 if (unsupported.contains(method.getName())) {
                     throw new NamespaceException(Reason.UNSUPPORTED, "format 7 is not active");
                 }
