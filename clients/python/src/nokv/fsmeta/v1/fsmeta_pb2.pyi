@@ -784,6 +784,7 @@ class DirectoryEvent(_message.Message):
     KIND_CHANGED: DirectoryEvent.Kind
     KIND_CREATED: DirectoryEvent.Kind
     KIND_FIELD_NUMBER: _ClassVar[int]
+    KIND_LABELED: DirectoryEvent.Kind
     KIND_LINKED: DirectoryEvent.Kind
     KIND_REMOVED: DirectoryEvent.Kind
     KIND_RENAMED_FROM: DirectoryEvent.Kind
@@ -2099,13 +2100,14 @@ class OpenRequest(_message.Message):
     def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., session: _Optional[int] = ...) -> None: ...
 
 class PatchAttempt(_message.Message):
-    __slots__ = ["attempt", "author", "base_version", "directory", "id", "label", "message", "mount"]
+    __slots__ = ["attempt", "author", "base_version", "directory", "id", "label", "lineage", "message", "mount"]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     AUTHOR_FIELD_NUMBER: _ClassVar[int]
     BASE_VERSION_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     ID_FIELD_NUMBER: _ClassVar[int]
     LABEL_FIELD_NUMBER: _ClassVar[int]
+    LINEAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     attempt: int
@@ -2114,37 +2116,45 @@ class PatchAttempt(_message.Message):
     directory: int
     id: int
     label: str
+    lineage: VersionLineage
     message: str
     mount: str
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., id: _Optional[int] = ..., attempt: _Optional[int] = ..., base_version: _Optional[int] = ..., label: _Optional[str] = ..., message: _Optional[str] = ..., author: _Optional[str] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., id: _Optional[int] = ..., attempt: _Optional[int] = ..., base_version: _Optional[int] = ..., label: _Optional[str] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., lineage: _Optional[_Union[VersionLineage, _Mapping]] = ...) -> None: ...
 
 class PatchStep(_message.Message):
-    __slots__ = ["content", "kind", "mode", "mtime_ns", "path", "target", "uid"]
+    __slots__ = ["content", "gid", "kind", "mode", "mtime_ns", "path", "target", "uid", "value"]
     class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
         __slots__ = []
     CONTENT_FIELD_NUMBER: _ClassVar[int]
+    GID_FIELD_NUMBER: _ClassVar[int]
     KIND_ADD_EXTENTS: PatchStep.Kind
     KIND_FIELD_NUMBER: _ClassVar[int]
     KIND_MAKE_DIRECTORY: PatchStep.Kind
     KIND_MAKE_SYMLINK: PatchStep.Kind
     KIND_PUT_FILE: PatchStep.Kind
     KIND_REMOVE: PatchStep.Kind
+    KIND_REMOVE_XATTR: PatchStep.Kind
     KIND_RENAME: PatchStep.Kind
     KIND_SET_MODE: PatchStep.Kind
+    KIND_SET_OWNER: PatchStep.Kind
+    KIND_SET_XATTR: PatchStep.Kind
     KIND_UNSPECIFIED: PatchStep.Kind
     MODE_FIELD_NUMBER: _ClassVar[int]
     MTIME_NS_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
     TARGET_FIELD_NUMBER: _ClassVar[int]
     UID_FIELD_NUMBER: _ClassVar[int]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
     content: Content
+    gid: int
     kind: PatchStep.Kind
     mode: int
     mtime_ns: int
     path: str
     target: str
     uid: int
-    def __init__(self, kind: _Optional[_Union[PatchStep.Kind, str]] = ..., path: _Optional[str] = ..., target: _Optional[str] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., content: _Optional[_Union[Content, _Mapping]] = ...) -> None: ...
+    value: bytes
+    def __init__(self, kind: _Optional[_Union[PatchStep.Kind, str]] = ..., path: _Optional[str] = ..., target: _Optional[str] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., content: _Optional[_Union[Content, _Mapping]] = ..., value: _Optional[bytes] = ..., gid: _Optional[int] = ...) -> None: ...
 
 class PathSpec(_message.Message):
     __slots__ = ["path", "start", "symlinks"]
@@ -3484,13 +3494,14 @@ class SetXattrRequest(_message.Message):
     def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., name: _Optional[bytes] = ..., value: _Optional[bytes] = ..., mode: _Optional[_Union[XattrMode, str]] = ...) -> None: ...
 
 class SnapshotDetails(_message.Message):
-    __slots__ = ["author", "created_at_ms", "exact", "expires_at_ms", "fixed", "label", "message", "mount", "path", "read_version", "root_inode"]
+    __slots__ = ["author", "created_at_ms", "exact", "expires_at_ms", "fixed", "label", "lineage", "message", "mount", "path", "read_version", "root_inode"]
     AUTHOR_FIELD_NUMBER: _ClassVar[int]
     CREATED_AT_MS_FIELD_NUMBER: _ClassVar[int]
     EXACT_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_MS_FIELD_NUMBER: _ClassVar[int]
     FIXED_FIELD_NUMBER: _ClassVar[int]
     LABEL_FIELD_NUMBER: _ClassVar[int]
+    LINEAGE_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
@@ -3502,12 +3513,13 @@ class SnapshotDetails(_message.Message):
     expires_at_ms: int
     fixed: bool
     label: str
+    lineage: VersionLineage
     message: str
     mount: str
     path: bytes
     read_version: int
     root_inode: int
-    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ..., label: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ..., exact: bool = ..., fixed: bool = ..., path: _Optional[bytes] = ..., message: _Optional[str] = ..., author: _Optional[str] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ..., label: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ..., exact: bool = ..., fixed: bool = ..., path: _Optional[bytes] = ..., message: _Optional[str] = ..., author: _Optional[str] = ..., lineage: _Optional[_Union[VersionLineage, _Mapping]] = ...) -> None: ...
 
 class SnapshotDiffRequest(_message.Message):
     __slots__ = ["directory", "from_version", "mount", "to_version"]
@@ -3922,6 +3934,16 @@ class UploadsResponse(_message.Message):
     expires_at_ms: int
     def __init__(self, blobs: _Optional[_Iterable[bytes]] = ..., expires_at_ms: _Optional[int] = ...) -> None: ...
 
+class VersionLineage(_message.Message):
+    __slots__ = ["force", "parent_directory", "parents"]
+    FORCE_FIELD_NUMBER: _ClassVar[int]
+    PARENTS_FIELD_NUMBER: _ClassVar[int]
+    PARENT_DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    force: bool
+    parent_directory: int
+    parents: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, parents: _Optional[_Iterable[int]] = ..., parent_directory: _Optional[int] = ..., force: bool = ...) -> None: ...
+
 class WatchRequest(_message.Message):
     __slots__ = ["close", "id", "messages", "open"]
     CLOSE_FIELD_NUMBER: _ClassVar[int]
@@ -3945,10 +3967,11 @@ class WatchResponse(_message.Message):
     def __init__(self, id: _Optional[int] = ..., message: _Optional[_Union[WatchSubtreeResponse, _Mapping]] = ..., end: _Optional[_Union[PipelineError, _Mapping]] = ...) -> None: ...
 
 class WatchSubtreeRequest(_message.Message):
-    __slots__ = ["cursor", "database_id", "directory", "mount", "progress_notify", "recursive", "window_events"]
+    __slots__ = ["cursor", "database_id", "directory", "labels", "mount", "progress_notify", "recursive", "window_events"]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     DATABASE_ID_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    LABELS_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_NOTIFY_FIELD_NUMBER: _ClassVar[int]
     RECURSIVE_FIELD_NUMBER: _ClassVar[int]
@@ -3956,11 +3979,12 @@ class WatchSubtreeRequest(_message.Message):
     cursor: int
     database_id: int
     directory: int
+    labels: bool
     mount: str
     progress_notify: bool
     recursive: bool
     window_events: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., cursor: _Optional[int] = ..., window_events: _Optional[int] = ..., recursive: bool = ..., progress_notify: bool = ..., database_id: _Optional[int] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., cursor: _Optional[int] = ..., window_events: _Optional[int] = ..., recursive: bool = ..., progress_notify: bool = ..., database_id: _Optional[int] = ..., labels: bool = ...) -> None: ...
 
 class WatchSubtreeResponse(_message.Message):
     __slots__ = ["events", "progress", "ready"]
@@ -3970,12 +3994,14 @@ class WatchSubtreeResponse(_message.Message):
         cursor: int
         def __init__(self, cursor: _Optional[int] = ...) -> None: ...
     class Ready(_message.Message):
-        __slots__ = ["cursor", "database_id"]
+        __slots__ = ["cursor", "database_id", "labels"]
         CURSOR_FIELD_NUMBER: _ClassVar[int]
         DATABASE_ID_FIELD_NUMBER: _ClassVar[int]
+        LABELS_FIELD_NUMBER: _ClassVar[int]
         cursor: int
         database_id: int
-        def __init__(self, cursor: _Optional[int] = ..., database_id: _Optional[int] = ...) -> None: ...
+        labels: bool
+        def __init__(self, cursor: _Optional[int] = ..., database_id: _Optional[int] = ..., labels: bool = ...) -> None: ...
     EVENTS_FIELD_NUMBER: _ClassVar[int]
     PROGRESS_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]

@@ -16,7 +16,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.TreeRef;
-import io.nokv.server.versions.VersionHistory;
+import io.nokv.fsmeta.merge.VersionHistory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

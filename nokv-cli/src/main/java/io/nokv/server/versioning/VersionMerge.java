@@ -4,7 +4,7 @@ import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.merge.MergePlan;
-import io.nokv.server.versions.VersionHistory;
+import io.nokv.fsmeta.merge.VersionHistory;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;

@@ -5,12 +5,12 @@ import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.DirectoryAttachments;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Stat;
-import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +116,7 @@ final class VersionPush {
         }
         preparation.run(publication.report().bytes());
         Patch patch = publication.stage(record.patchId,
-                VersionHistory.withParents(Objects.requireNonNull(options.label()), parentVersions));
+                Lineage.withParents(Objects.requireNonNull(options.label()), parentVersions));
         resumes = true;
         long committed = publication.publish(patch);
         published = live;
@@ -140,7 +140,7 @@ final class VersionPush {
 
     private void archive(List<Long> versions) {
         try {
-            dataset.history().archive(versions);
+            dataset.history().archive(versions).forEach(mutation -> dataset.namespace().apply(mutation, null));
         } catch (NamespaceException e) {
             if (e.reason() != Reason.PERMISSION_DENIED && e.reason() != Reason.XATTR_NOT_FOUND) {
                 throw e;

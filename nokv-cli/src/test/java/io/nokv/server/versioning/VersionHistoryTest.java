@@ -284,13 +284,13 @@ class VersionHistoryTest {
                 // Each byte of these names takes three in the archive.
                 SnapshotInfo label = dataset.label(new CommitLabel(i + "?".repeat(250), "", ""));
                 if (i % 100 == 99) {
-                    dataset.history().archive(List.of(label.readVersion()));
+                    dataset.history().archive(List.of(label.readVersion()))
+                            .forEach(step -> namespace.apply(step, null));
                 }
             }
             List<Xattr> archive = namespace.listXattrs("default", dataset.find(0), 0);
             assertEquals(16, archive.size());
-            dataset.history().archive(List.of(dataset.versions().getFirst().readVersion()));
-            assertEquals(archive, namespace.listXattrs("default", dataset.find(0), 0));
+            assertEquals(List.of(), dataset.history().archive(List.of(dataset.versions().getFirst().readVersion())));
             assertEquals(801, dataset.history().nodes().size());
         }
     }

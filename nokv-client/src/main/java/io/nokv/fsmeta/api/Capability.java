@@ -48,6 +48,8 @@ public enum Capability {
     WRITE_LIMITS(8, "finding the limits of a file", "GetWriteLimits"),
     ATTACHMENTS(8, "finding what is attached to a directory", "GetAttachments"),
     RECORDED_SCANS(8, "recording a scan", "RecordScan", "ListImports", "ListKeptAttributes"),
+    CHILD_VERSIONS(9, "publishing a child of a version"),
+    LABEL_EVENTS(9, "watching for labels"),
     ;
 
     private final int release;

@@ -87,8 +87,8 @@ public interface Drafts {
      * Applies a patch and creates its label in one transaction, and returns the version of the commit. Repeating the call returns the same version.
      *
      * @param progress receives the number of edits so far. An exception from it cancels the call
-     * @throws NamespaceException CONDITION_FAILED if the directory has changed since the base version; NOT_FOUND if the patch is gone; or the error of
-     *         an edit
+     * @throws NamespaceException CONDITION_FAILED if the directory has changed since the base version, or if a patch with a {@link Lineage} would
+     *         discard what no label holds; SNAPSHOT_NOT_FOUND for a missing parent; NOT_FOUND if the patch is gone; or the error of an edit
      */
     default long publishPatch(String mount, Patch patch, LongConsumer progress) {
         throw NamespaceException.notImplemented(this, "publishPatch");

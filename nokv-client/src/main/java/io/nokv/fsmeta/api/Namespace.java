@@ -577,6 +577,15 @@ public interface Namespace extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "watchSubtree");
     }
 
+    /**
+     * Works like {@link #watchSubtree}, and also reports each new fixed snapshot of the directory or of one below it.
+     *
+     * @throws NamespaceException UNSUPPORTED before format 9
+     */
+    default Watch watchSubtreeWithLabels(String mount, long directory, long cursor) {
+        throw NamespaceException.notImplemented(this, "watchSubtreeWithLabels");
+    }
+
     /** A subscription. One reader. */
     interface Watch extends AutoCloseable {
         /** The cursor from which a later subscription goes on. */

@@ -1,17 +1,22 @@
 package io.nokv.fsmeta.api;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One change of a {@link Patch}. Its paths are relative to the patch's directory, follow no symlink, and mean the tree after the earlier edits.
  *
- * @param target the new path of a rename, or the target of a symlink
+ * @param target the new path of a rename, the target of a symlink, or the escaped name of an extended attribute
  * @param uid the owner of a new entry; null for the owner of the patch's directory. A call with a POSIX identity ignores it
+ * @param gid the group that {@link Kind#SET_OWNER} sets
+ * @param value the value that {@link Kind#SET_XATTR} sets
  */
+@SuppressWarnings("ArrayRecordComponent") // The methods equals and hashCode compare the bytes.
 public record PatchEdit(Kind kind, String path, String target, int mode, @Nullable Integer uid, long mtimeNs,
-        Content content) {
+        Content content, int gid, byte[] value) {
     private static final Content NO_CONTENT = Content.none(0);
     private static final int FIXED_BYTES = 96;
     private static final int EXTENT_BYTES = 64;
@@ -25,15 +30,39 @@ public record PatchEdit(Kind kind, String path, String target, int mode, @Nullab
         /** Creates a file. If it replaces another, it takes that file's owner and extended attributes. */
         PUT_FILE,
         /** Adds extents to the file of the preceding edit. */
-        ADD_EXTENTS, SET_MODE;
+        ADD_EXTENTS, SET_MODE, SET_XATTR,
+        /** Removes an extended attribute, unless it is missing. */
+        REMOVE_XATTR, SET_OWNER;
 
         /** The kinds in the order of their stored and transmitted numbers, which start at 1. */
         public static final List<Kind> BY_NUMBER = List.of(REMOVE, RENAME, MAKE_DIRECTORY, MAKE_SYMLINK, PUT_FILE,
-                ADD_EXTENTS, SET_MODE);
+                ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER);
 
         public int number() {
             return BY_NUMBER.indexOf(this) + 1;
         }
+
+        /** Returns whether the edit changes an owner or an extended attribute, which needs format 9. */
+        public boolean isOfAttributes() {
+            return this == SET_XATTR || this == REMOVE_XATTR || this == SET_OWNER;
+        }
+    }
+
+    public PatchEdit(Kind kind, String path, String target, int mode, @Nullable Integer uid, long mtimeNs,
+            Content content) {
+        this(kind, path, target, mode, uid, mtimeNs, content, 0, new byte[0]);
+    }
+
+    public static PatchEdit setXattr(String path, Xattr xattr) {
+        return new PatchEdit(Kind.SET_XATTR, path, xattr.name().escaped(), 0, null, 0, NO_CONTENT, 0, xattr.value());
+    }
+
+    public static PatchEdit removeXattr(String path, XattrName name) {
+        return new PatchEdit(Kind.REMOVE_XATTR, path, name.escaped(), 0, null, 0, NO_CONTENT);
+    }
+
+    public static PatchEdit setOwner(String path, int uid, int gid) {
+        return new PatchEdit(Kind.SET_OWNER, path, "", 0, uid, 0, NO_CONTENT, gid, new byte[0]);
     }
 
     public static PatchEdit remove(String path) {
@@ -71,6 +100,21 @@ public record PatchEdit(Kind kind, String path, String target, int mode, @Nullab
     public long encodedBytes() {
         long chars = (long) path.length() + target.length() + content.checksum().length() + content.location().length()
                 + content.versionId().length() + content.etag().length();
-        return FIXED_BYTES + 3 * chars + content.data().length + (long) EXTENT_BYTES * content.extents().size();
+        return FIXED_BYTES + 3 * chars + value.length + content.data().length
+                + (long) EXTENT_BYTES * content.extents().size();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PatchEdit that && fields().equals(that.fields());
+    }
+
+    @Override
+    public int hashCode() {
+        return fields().hashCode();
+    }
+
+    private List<@Nullable Object> fields() {
+        return Arrays.asList(kind, path, target, mode, uid, mtimeNs, content, gid, ByteBuffer.wrap(value));
     }
 }

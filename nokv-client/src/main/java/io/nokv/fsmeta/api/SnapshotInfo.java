@@ -19,10 +19,16 @@ public record SnapshotInfo(String mount, long rootInode, long readVersion, Strin
      * The properties that only a fixed snapshot has.
      *
      * @param path the absolute path of its directory at its version
+     * @param parents the versions from which it was published; null unless it is a version of a tracked dataset
      */
-    public record Fixed(EntryPath path, String message, String author) {
+    public record Fixed(EntryPath path, String message, String author, @Nullable List<Long> parents) {
         public static final int MAX_MESSAGE_BYTES = 4_096;
         public static final int MAX_AUTHOR_BYTES = 255;
+
+        /** Creates the properties of a snapshot whose parents, if it has any, are named only in its message. */
+        public Fixed(EntryPath path, String message, String author) {
+            this(path, message, author, Lineage.parentsIn(message));
+        }
     }
 
     /** The longest lifetime of a snapshot that expires: 100 years. */

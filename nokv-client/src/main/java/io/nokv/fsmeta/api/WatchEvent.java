@@ -10,7 +10,12 @@ package io.nokv.fsmeta.api;
 public record WatchEvent(long cursor, long version, Kind kind, String mount, long parent, FileName name, long inode,
         long otherParent, FileName otherName) {
     public enum Kind {
-        CREATED, REMOVED, LINKED, CHANGED, RENAMED_FROM, RENAMED_TO
+        CREATED, REMOVED, LINKED, CHANGED, RENAMED_FROM, RENAMED_TO,
+        /**
+         * The directory has a new fixed snapshot. The name is its label, or null if that is no valid file name. Only
+         * {@link Namespace#watchSubtreeWithLabels} reports it.
+         */
+        LABELED
     }
 
     /** The same for somebody who must not know of the other end of a rename. */

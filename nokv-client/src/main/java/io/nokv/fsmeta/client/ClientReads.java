@@ -243,4 +243,9 @@ public sealed interface ClientReads extends Namespace permits NamespaceClient {
     default Watch watchSubtree(String mount, long directory, long cursor) {
         return connection().watch(Messages.watch(mount, directory, cursor).setRecursive(true));
     }
+
+    @Override
+    default Watch watchSubtreeWithLabels(String mount, long directory, long cursor) {
+        return connection().watch(Messages.watch(mount, directory, cursor).setRecursive(true).setLabels(true));
+    }
 }

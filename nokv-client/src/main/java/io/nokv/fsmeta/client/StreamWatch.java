@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.client;
 
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -152,6 +153,10 @@ final class StreamWatch implements Watch {
             } else if (delivery instanceof Delivery.Message message) {
                 WatchSubtreeResponse response = message.response;
                 losses = 0;
+                if (response.hasReady() && request.getLabels() && !response.getReady().getLabels()) {
+                    end = new Delivery.End(message.from, Reason.UNSUPPORTED, Capability.LABEL_EVENTS.requirement());
+                    break;
+                }
                 if (response.hasReady()) {
                     cursor = response.getReady().getCursor();
                     // During an upgrade, the next server may send no id.

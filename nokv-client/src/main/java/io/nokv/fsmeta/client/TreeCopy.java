@@ -169,7 +169,7 @@ public final class TreeCopy implements AutoCloseable {
                     in.entries.remove(event.name());
                 }
             }
-            case CHANGED -> {
+            case CHANGED, LABELED -> {
                 // Names have no attributes.
             }
         }

@@ -16,6 +16,12 @@ public enum FormatFeature {
     CONFIGURATION_RECORD(9, "the record of a data directory's configuration"),
     /** An earlier release would take the table's definition for damaged. */
     PARTIAL_INDEXES(9, "a partial index"),
+    /** An earlier release would drop the parent when it rewrites the row of a draft or a snapshot. */
+    VERSION_PARENTS(9, "the parents of a version"),
+    /** An earlier release would take the staged patch for damaged. */
+    ATTRIBUTE_EDITS(9, "a patch that sets owners or extended attributes"),
+    /** An earlier release would take the event for damaged. */
+    LABEL_EVENTS(9, "an event for a new label"),
     ;
 
     private final int format;

@@ -84,7 +84,10 @@ final class CallGuard {
     /** Checks that a user who is no superuser may retire a snapshot. */
     void requireRetire(NamespaceView latest, SnapshotInfo snapshot) {
         requireWrite(snapshot.mount(), SnapshotPlace.governing(latest, snapshot));
-        if (snapshot.owner() != Principals.NO_ID && !rights.owns(snapshot.owner())) {
+        // The labels of a dropped user belong to the writers of their dataset.
+        if (snapshot.isFixed()
+                ? rights.isOtherUser(snapshot.owner())
+                : snapshot.owner() != Principals.NO_ID && !rights.owns(snapshot.owner())) {
             throw rights.notOwner("the snapshot of " + snapshot.rootInode() + " at version " + snapshot.readVersion());
         }
     }

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.DraftInfo;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.MergeOptions;
 import io.nokv.fsmeta.api.MergeResult;
@@ -117,6 +118,10 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         rights.requireWrite(mount);
         LongConsumer checked = guard.whileWritableInOneCommit(mount, patch.directory(), progress);
         guard.requireSeen(mount, patch.directory(), patch.baseVersion());
+        Lineage lineage = patch.lineage();
+        if (lineage != null && !lineage.parents().isEmpty()) {
+            guard.requireSeen(mount, lineage.parentDirectory(), lineage.parents().getFirst());
+        }
         return guard.change(List.of(mount), () -> all.drafts().publishPatch(mount, patch, checked));
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The reads of entries, and the watches, of a {@link GuardedNamespace}. */
@@ -202,12 +203,21 @@ interface GuardedReads extends GuardedCalls {
 
     @Override
     default Watch watchSubtree(String mount, long directory, long cursor) {
+        return watchTree(mount, directory, () -> all().watchSubtree(mount, directory, cursor));
+    }
+
+    @Override
+    default Watch watchSubtreeWithLabels(String mount, long directory, long cursor) {
+        return watchTree(mount, directory, () -> all().watchSubtreeWithLabels(mount, directory, cursor));
+    }
+
+    private Watch watchTree(String mount, long directory, Supplier<Watch> subscribe) {
         Runnable check = () -> guard().read(mount, 0, () -> null, part -> {
             part.requireList(directory);
             rights().requireWholeTrees("watching a whole tree");
             return null;
         });
         check.run();
-        return new GuardedWatch(all().watchSubtree(mount, directory, cursor), all(), rights(), mount, check);
+        return new GuardedWatch(subscribe.get(), all(), rights(), mount, check);
     }
 }

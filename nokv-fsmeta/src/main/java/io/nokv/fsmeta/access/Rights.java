@@ -138,6 +138,11 @@ final class Rights {
         return owner != Principals.NO_ID && owner == id;
     }
 
+    /** Returns whether {@code owner} is the id of another user who has not been dropped. */
+    boolean isOtherUser(long owner) {
+        return owner != Principals.NO_ID && !owns(owner) && users.all().stream().anyMatch(user -> user.id() == owner);
+    }
+
     /** Returns whether {@code ids} has the id of this user or of one of the user's roles. */
     boolean isAmong(List<Long> ids) {
         User user = user();

@@ -177,7 +177,13 @@ interface ExecutorReads extends ExecutorCalls {
     @Override
     default Watch watchSubtree(String mount, long directory, long cursor) {
         Watches.checkCursor(cursor);
-        return gate().change(() -> parts().watches.ofSubtree(mount, directory, cursor));
+        return gate().change(() -> parts().watches.ofSubtree(mount, directory, cursor, false));
+    }
+
+    @Override
+    default Watch watchSubtreeWithLabels(String mount, long directory, long cursor) {
+        Watches.checkCursor(cursor);
+        return gate().change(() -> parts().watches.ofSubtree(mount, directory, cursor, true));
     }
 
     private static void checkBatch(int size) {

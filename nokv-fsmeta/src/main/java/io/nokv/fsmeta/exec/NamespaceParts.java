@@ -153,7 +153,7 @@ final class NamespaceParts {
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options, policies.numbering());
         quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion, allowances);
         DirectoryCache directories = policies.newDirectoryCache();
-        snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories);
+        snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories, journaled);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
         directoryLeases = new DirectoryLeases(runner, given, mounts, () -> !users.isOutdated());
@@ -198,7 +198,7 @@ final class NamespaceParts {
         horizons = changeSets.horizons;
         uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons, changeSets.blobFence);
         patches = new PatchTable(runner, transactions, commitLabels, uploads);
-        publisher = new PatchPublisher(runner, ports, mounts, transactions, commitLabels);
+        publisher = new PatchPublisher(runner, ports, mounts, transactions, commitLabels, merges);
         historyMarks = new HistoryMarks(runner, ports, attempts, mounts);
         holds = new BackupHolds(runner, expiry, attempts, mounts, storedHolds::blobPins);
         collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, holds);

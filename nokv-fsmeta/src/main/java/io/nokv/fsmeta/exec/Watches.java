@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.exec.read.Restores;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeeds;
+import io.nokv.fsmeta.watch.FeedEvent;
 import org.jspecify.annotations.Nullable;
 
 /** The validation and subscription of new watches. Thread-safe. */
@@ -47,14 +49,17 @@ final class Watches {
     }
 
     Watch ofDirectory(String mount, long directory, long cursor, int windowEvents) {
-        return new Identified(mount,
+        return new Identified(mount, false,
                 feed.ofDirectory(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
                         cursor,
                         windowEvents));
     }
 
-    Watch ofSubtree(String mount, long directory, long cursor) {
-        return new Identified(mount,
+    Watch ofSubtree(String mount, long directory, long cursor, boolean reportsLabels) {
+        if (reportsLabels) {
+            runner.require(FormatFeature.LABEL_EVENTS);
+        }
+        return new Identified(mount, reportsLabels,
                 feed.ofSubtree(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
                         cursor));
     }
@@ -65,11 +70,13 @@ final class Watches {
         private static final int ID_BITS = 52;
 
         private final String mount;
+        private final boolean reportsLabels;
         private final Watch subscription;
         private long databaseId;
 
-        Identified(String mount, Watch subscription) {
+        Identified(String mount, boolean reportsLabels, Watch subscription) {
             this.mount = mount;
+            this.reportsLabels = reportsLabels;
             this.subscription = subscription;
         }
 
@@ -96,7 +103,14 @@ final class Watches {
 
         @Override
         public @Nullable WatchEvent next(long timeoutMillis) {
-            return subscription.next(timeoutMillis);
+            WatchEvent event = subscription.next(timeoutMillis);
+            while (event != null && event.kind() == WatchEvent.Kind.LABELED) {
+                if (reportsLabels) {
+                    return FeedEvent.withLabelAsName(event);
+                }
+                event = subscription.next(timeoutMillis);
+            }
+            return event;
         }
 
         @Override

@@ -125,14 +125,16 @@ final class WatchDelivery implements StreamRegistry.Stream {
             return new Failure(Reason.INVALID_ARGUMENT, "watch window must be between 1 and " + Rpc.MAX_WATCH_WINDOW
                     + " events, not " + Integer.toUnsignedString(window));
         }
-        try (Watch watch = request.getRecursive()
-                ? server.namespace().watchSubtree(mount, request.getDirectory(), request.getCursor())
-                : server.namespace().watch(mount, request.getDirectory(), request.getCursor(), window)) {
+        if (request.getLabels() && !request.getRecursive()) {
+            return new Failure(Reason.INVALID_ARGUMENT, "a watch for labels must be recursive");
+        }
+        try (Watch watch = subscribe(mount, window)) {
             subscription = watch.requireDatabase(request.getDatabaseId());
             // How far a resumed watch has already advanced depends on events that the user may not see.
             long from = request.getCursor() != 0 ? request.getCursor() : watch.cursor();
             outlet.send(WatchSubtreeResponse.newBuilder()
-                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from).setDatabaseId(watch.databaseId()))
+                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from).setDatabaseId(watch.databaseId())
+                            .setLabels(request.getLabels()))
                     .build());
             while (outlet.isOpen()) {
                 if (draining) {
@@ -151,6 +153,15 @@ final class WatchDelivery implements StreamRegistry.Stream {
             }
             return draining ? SHUTTING_DOWN : null;
         }
+    }
+
+    private Watch subscribe(String mount, int window) {
+        if (request.getLabels()) {
+            return server.namespace().watchSubtreeWithLabels(mount, request.getDirectory(), request.getCursor());
+        }
+        return request.getRecursive()
+                ? server.namespace().watchSubtree(mount, request.getDirectory(), request.getCursor())
+                : server.namespace().watch(mount, request.getDirectory(), request.getCursor(), window);
     }
 
     private void progress(long cursor) {

@@ -87,7 +87,7 @@ public final class FeedEvents {
         /** @param isHolder whether the event may start a {@link RemovedTree} */
         void event(long mount, long directory, boolean isHolder);
 
-        /** Receives a directory with a name of a changed, hard-linked inode. */
+        /** Receives a directory with a new label, or with a name of a changed, hard-linked inode. */
         default void otherName(long mount, long directory) {
             event(mount, directory, false);
         }
@@ -108,7 +108,12 @@ public final class FeedEvents {
             long mount = in.varint();
             in.skipBytes();
             long directory = in.varint();
-            places.event(mount, directory, kind == WatchEvent.Kind.CREATED.ordinal() && Inodes.isTrash(directory));
+            if (kind == WatchEvent.Kind.LABELED.ordinal()) {
+                // The commit of a label need not write a row of the directory.
+                places.otherName(mount, directory);
+            } else {
+                places.event(mount, directory, kind == WatchEvent.Kind.CREATED.ordinal() && Inodes.isTrash(directory));
+            }
             in.skipBytes();
             in.varint();
             in.varint();

@@ -37,7 +37,12 @@ public record JournalMark(List<Long> mounts, String user, List<byte[]> settings,
 
     /** Returns the annotation of a commit that has only this mark. */
     public byte[] toAnnotation() {
-        return Annotations.join(Bytes.EMPTY, this, FeedEvents.encode(List.of()));
+        return toAnnotation(List.of());
+    }
+
+    /** Returns the annotation of a commit that has this mark and some events. */
+    public byte[] toAnnotation(List<FeedEvent> events) {
+        return Annotations.join(Bytes.EMPTY, this, FeedEvents.encode(events));
     }
 
     byte[] encode() {

@@ -312,7 +312,7 @@ final class ModelHistory {
                     : Inodes.mayBeDirectory(e.inode())
                             ? new Mutation.RemoveDir(MOUNT, e.directory(), e.name())
                             : new Mutation.Unlink(MOUNT, e.directory(), e.name());
-            case CHANGED, RENAMED_FROM -> null;
+            case CHANGED, RENAMED_FROM, LABELED -> null;
         };
     }
 

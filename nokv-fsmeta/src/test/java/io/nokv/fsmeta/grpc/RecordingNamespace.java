@@ -494,6 +494,11 @@ public final class RecordingNamespace implements Namespace {
     }
 
     @Override
+    public Watch watchSubtreeWithLabels(String mount, long directory, long cursor) {
+        return call("watchSubtreeWithLabels", mount, directory, cursor);
+    }
+
+    @Override
     public void close() {
         call("close");
     }

@@ -150,6 +150,9 @@ final class Events {
                 case RENAMED_TO -> line(out, "s3:ObjectCreated:Copy", event);
                 case RENAMED_FROM -> line(out, "s3:ObjectRemoved:Delete", event);
                 case REMOVED -> removed = event;
+                case LABELED -> {
+                    // The watch has not asked for labels.
+                }
                 case CHANGED -> {
                     if (isFirst) {
                         line(out, "s3:ObjectCreated:Put", event);

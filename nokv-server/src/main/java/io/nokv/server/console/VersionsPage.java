@@ -10,7 +10,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.User;
-import io.nokv.server.versions.VersionHistory;
+import io.nokv.fsmeta.merge.VersionHistory;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -150,7 +150,10 @@ public enum NamespaceTable {
                     (_, s) -> SnapshotRow.ofFixed(s, SnapshotInfo.Fixed::message)).asNullable().asSystem(),
             text("author", SnapshotInfo.Fixed.MAX_AUTHOR_BYTES,
                     "User who created a fixed snapshot; NULL for other snapshots",
-                    (_, s) -> SnapshotRow.ofFixed(s, SnapshotInfo.Fixed::author)).asNullable().asSystem())),
+                    (_, s) -> SnapshotRow.ofFixed(s, SnapshotInfo.Fixed::author)).asNullable().asSystem(),
+            text("parents", SnapshotInfo.Fixed.MAX_MESSAGE_BYTES,
+                    "Read versions of the parents of a tracked dataset's version, separated by spaces; NULL for other snapshots",
+                    (_, s) -> SnapshotRow.parents(s)).asNullable().asSystem())),
     /** Source rows: {@link Session}. */
     SUBTREES(2, 10, "Directory trees that only the holder of their authority can modify", List.of(EntryColumns.mount(),
             bigint("directory", "Inode number of the subtree's root directory",

@@ -246,18 +246,18 @@ public enum TableFunction {
             List.of(bigint("database_id", "Id to save with a cursor; a restored copy has another one",
                     (_, s) -> (Long) s))),
     /** Source rows: {@link WatchRow}. */
-    WATCH_SUBTREE("WATCH_SUBTREE(path [, cursor] [, timeout] [, database_id => id])",
+    WATCH_SUBTREE("WATCH_SUBTREE(path [, cursor] [, timeout] [, database_id => id] [, labels => TRUE])",
             "Returns the change events of a directory tree after cursor, or from now on, waiting"
                     + " up to timeout seconds for the first. The last row, PROGRESS, has the cursor for"
                     + " the next call",
             false,
             List.of(Parameter.text("path"), Parameter.number("cursor"), Parameter.number("timeout"),
-                    Parameter.number("database_id")),
-            List.of(List.of("path", "cursor", "timeout")), List.of("cursor", "timeout", "database_id"),
+                    Parameter.number("database_id"), new Parameter("labels", SqlTypeName.BOOLEAN)),
+            List.of(List.of("path", "cursor", "timeout")), List.of("cursor", "timeout", "database_id", "labels"),
             List.of(bigint("cursor", "Position of the event; pass it to a later call to resume after this row",
                     (_, s) -> ((WatchRow) s).cursor()),
                     text("event", 12,
-                            "CREATED, REMOVED, LINKED, CHANGED, RENAMED_FROM, RENAMED_TO, or PROGRESS for a row"
+                            "CREATED, REMOVED, LINKED, CHANGED, RENAMED_FROM, RENAMED_TO, LABELED, or PROGRESS for a row"
                                     + " with only a cursor",
                             (_, s) -> ((WatchRow) s).event() == null
                                     ? "PROGRESS"

@@ -2,6 +2,7 @@ package io.nokv.server.cli.transfer;
 
 import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.merge.VersionHistory;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.Table;
@@ -9,7 +10,6 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.TrackedPath;
-import io.nokv.server.versions.VersionHistory;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.HistoryMark;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchEdit;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.proto.fsmeta.v1.MountHistoryMark;
 import io.nokv.proto.fsmeta.v1.PatchAttempt;
 import io.nokv.proto.fsmeta.v1.PatchStep;
+import io.nokv.proto.fsmeta.v1.VersionLineage;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,20 +21,31 @@ public final class WirePatches {
     private WirePatches() {}
 
     public static PatchAttempt patch(String mount, Patch patch) {
-        return PatchAttempt.newBuilder().setMount(mount).setDirectory(patch.directory()).setId(patch.id())
-                .setAttempt(patch.attempt()).setBaseVersion(patch.baseVersion()).setLabel(patch.label().name())
-                .setMessage(patch.label().message()).setAuthor(patch.label().author()).build();
+        PatchAttempt.Builder message = PatchAttempt.newBuilder().setMount(mount).setDirectory(patch.directory())
+                .setId(patch.id()).setAttempt(patch.attempt()).setBaseVersion(patch.baseVersion())
+                .setLabel(patch.label().name()).setMessage(patch.label().message()).setAuthor(patch.label().author());
+        Lineage lineage = patch.lineage();
+        if (lineage != null) {
+            message.setLineage(VersionLineage.newBuilder().addAllParents(lineage.parents())
+                    .setParentDirectory(lineage.parentDirectory()).setForce(lineage.force()));
+        }
+        return message.build();
     }
 
     public static Patch patch(PatchAttempt patch) {
+        VersionLineage lineage = patch.getLineage();
         return new Patch(patch.getDirectory(), patch.getId(), patch.getAttempt(), patch.getBaseVersion(),
-                new CommitLabel(patch.getLabel(), patch.getMessage(), patch.getAuthor()));
+                new CommitLabel(patch.getLabel(), patch.getMessage(), patch.getAuthor()),
+                patch.hasLineage()
+                        ? new Lineage(lineage.getParentsList(), lineage.getParentDirectory(), lineage.getForce())
+                        : null);
     }
 
     public static List<PatchStep> steps(List<PatchEdit> edits) {
         return edits.stream().map(edit -> {
             PatchStep.Builder step = PatchStep.newBuilder().setKindValue(edit.kind().number()).setPath(edit.path())
-                    .setTarget(edit.target()).setMode(edit.mode()).setMtimeNs(edit.mtimeNs())
+                    .setTarget(edit.target()).setMode(edit.mode()).setMtimeNs(edit.mtimeNs()).setGid(edit.gid())
+                    .setValue(WireValues.wrap(edit.value()))
                     .setContent(WireContents.content(new ContentPage(edit.content(), 0, 0)));
             Optional.ofNullable(edit.uid()).ifPresent(step::setUid);
             return step.build();
@@ -50,7 +63,8 @@ public final class WirePatches {
                     step.getTarget(), step.getMode(), step.hasUid() ? step.getUid() : null, step.getMtimeNs(),
                     step.hasContent()
                             ? WireContents.content(step.getContent(), Reason.INVALID_ARGUMENT)
-                            : Content.none(0));
+                            : Content.none(0),
+                    step.getGid(), step.getValue().toByteArray());
         }).toList();
     }
 

@@ -36,6 +36,8 @@ import io.nokv.proto.fsmeta.v1.SessionInfo;
 import io.nokv.proto.fsmeta.v1.SnapshotDetails;
 import io.nokv.proto.fsmeta.v1.SnapshotScheduleInfo;
 import io.nokv.proto.fsmeta.v1.SourceFactsInfo;
+import io.nokv.proto.fsmeta.v1.VersionLineage;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** Answers of the namespace as messages, and back. */
@@ -250,6 +252,9 @@ public final class WireValues {
         if (fixed != null) {
             out.setFixed(true).setPath(ByteString.copyFrom(fixed.path().bytes())).setMessage(fixed.message())
                     .setAuthor(fixed.author());
+            if (fixed.parents() != null) {
+                out.setLineage(VersionLineage.newBuilder().addAllParents(fixed.parents()));
+            }
         }
         return out.build();
     }
@@ -257,9 +262,15 @@ public final class WireValues {
     public static SnapshotInfo snapshot(SnapshotDetails s) {
         return new SnapshotInfo(s.getMount(), s.getRootInode(), s.getReadVersion(), s.getLabel(), s.getCreatedAtMs(),
                 Principals.NO_ID, s.getExpiresAtMs(), !s.getExact(),
-                s.getFixed()
-                        ? new SnapshotInfo.Fixed(EntryPath.of(s.getPath().toByteArray()), s.getMessage(), s.getAuthor())
-                        : null);
+                s.getFixed() ? fixed(s) : null);
+    }
+
+    private static SnapshotInfo.Fixed fixed(SnapshotDetails s) {
+        EntryPath path = EntryPath.of(s.getPath().toByteArray());
+        return s.hasLineage()
+                ? new SnapshotInfo.Fixed(path, s.getMessage(), s.getAuthor(),
+                        List.copyOf(s.getLineage().getParentsList()))
+                : new SnapshotInfo.Fixed(path, s.getMessage(), s.getAuthor());
     }
 
     // ---- sessions ---------------------------------------------------------------------------------------------
@@ -304,6 +315,7 @@ public final class WireValues {
             case CHANGED -> DirectoryEvent.Kind.KIND_CHANGED;
             case RENAMED_FROM -> DirectoryEvent.Kind.KIND_RENAMED_FROM;
             case RENAMED_TO -> DirectoryEvent.Kind.KIND_RENAMED_TO;
+            case LABELED -> DirectoryEvent.Kind.KIND_LABELED;
         };
     }
 
@@ -316,6 +328,7 @@ public final class WireValues {
             case KIND_CHANGED -> WatchEvent.Kind.CHANGED;
             case KIND_RENAMED_FROM -> WatchEvent.Kind.RENAMED_FROM;
             case KIND_RENAMED_TO -> WatchEvent.Kind.RENAMED_TO;
+            case KIND_LABELED -> WatchEvent.Kind.LABELED;
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
                     "event kind " + e.getKindValue() + " is unknown to this client; upgrade the client");
         };

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
@@ -225,6 +226,13 @@ public final class MountChanges {
             return;
         }
         changes.event(new FeedEvent(kind, mount, reads.mountName, directory, name, inode, 0, null));
+    }
+
+    /** Reports the fixed snapshot that this transaction creates of a directory. */
+    public void labeled(long directory, String label) {
+        if (changes.shared.runner.isActive(FormatFeature.LABEL_EVENTS)) {
+            changes.event(FeedEvent.ofLabel(mount, reads.mountName, directory, label));
+        }
     }
 
     void renamed(WatchEvent.Kind kind, long directory, FileName name, long inode, long otherDirectory,

@@ -1,9 +1,13 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.LedMounts;
@@ -15,15 +19,20 @@ import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.merge.VersionHistory;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * The fixed snapshots that transactions create of their own commits. The key of a snapshot contains its version, which a transaction does not know. It
@@ -69,15 +78,46 @@ public final class CommitLabels {
                 .anyMatch(one -> one.rootInode() == root && one.readVersion() == version);
     }
 
+    /** Returns the fixed snapshots of a dataset, the newest first. They include those of earlier directories at its path. */
+    List<SnapshotInfo> ofDataset(NamespaceReads reads, long directory) {
+        byte[] path = reads.pathOf(directory);
+        return snapshots.list(reads).stream()
+                .filter(one -> one.fixed() != null
+                        && (one.rootInode() == directory || Arrays.equals(one.fixed().path().bytes(), path)))
+                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).toList();
+    }
+
     /** Adds a {@linkplain #check checked} label to a transaction. The caller makes the commit depend on the path of {@code root}. */
     void add(MountChanges m, long root, CommitLabel label) {
+        add(m, root, label, UnaryOperator.identity());
+    }
+
+    /** Works like {@link #add} for a version of a tracked dataset. It also writes the history in the forms that release 0.8.0 reads. */
+    void addVersion(ChangeSet changes, String mount, long root, CommitLabel label, List<Long> parents) {
+        MountChanges m = changes.on(mount);
+        CommitLabel described = Lineage.withParents(label, parents);
+        Snapshots.requireFixedTexts(described.name(), described.message(), described.author());
+        NamespaceReads committed = new NamespaceReads(runner.viewAt(m.txn.version()), m.mount, m.reads.mountName);
+        VersionHistory.Xattrs xattrs = (directory, version) -> (version == 0
+                ? m.reads
+                : new NamespaceReads(runner.viewAt(version), m.mount, m.reads.mountName)).xattrs(directory);
+        new VersionHistory(xattrs, m.reads.mountName, root, ofDataset(committed, root)).archive(parents)
+                .forEach(changes::apply);
+        add(m, root, described,
+                record -> runner.isActive(FormatFeature.VERSION_PARENTS) ? record.withParents(parents) : record);
+    }
+
+    private void add(MountChanges m, long root, CommitLabel label, UnaryOperator<SnapshotRecord> complete) {
         byte[] key = Keys.snapshot(m.mount, root, SnapshotRecord.OWN_COMMIT);
         if (m.txn.get(key) != null) {
             // Moving the row of an earlier commit makes this transaction conflict, so it cannot overwrite that row.
             move(new Mounts.Registered(m.reads.mountName, m.mount), root);
         }
         m.txn.put(key,
-                snapshots.claimFixed(m.txn, m.reads, root, label.name(), label.message(), label.author()).encode());
+                complete.apply(
+                        snapshots.claimFixed(m.txn, m.reads, root, label.name(), label.message(), label.author()))
+                        .encode());
+        m.labeled(root, label.name());
         Topic.COMMIT_LABELS.announce(m.txn, m.mount);
     }
 

@@ -32,8 +32,13 @@ import java.util.stream.LongStream;
 public final class DraftTable {
     private static final long SWEEP_NANOS = 60_000_000_000L;
 
-    /** @param writtenAt the version at which the draft was created or last merged */
-    record Row(DraftInfo info, long writtenAt, Base base, List<String> mergedPaths) {
+    /**
+     * A stored draft.
+     *
+     * @param writtenAt the version at which the draft was created or last merged
+     * @param parent the version of the origin's label that the draft was created at or last published as, or 0
+     */
+    record Row(DraftInfo info, long writtenAt, Base base, List<String> mergedPaths, long parent) {
         /** Returns whether the row is still that of the commit which created the draft. */
         boolean isNew() {
             return info.baseVersion() == writtenAt;
@@ -79,7 +84,8 @@ public final class DraftTable {
         long draft = ((RowKey.Draft) RowKey.parse(key)).directory();
         return new Row(new DraftInfo(mount, draft, record.origin(),
                 record.baseVersion() == 0 ? version : record.baseVersion(), record.createdAtMillis(),
-                record.base() == Base.ORIGIN ? record.origin() : draft), version, record.base(), record.mergedPaths());
+                record.base() == Base.ORIGIN ? record.origin() : draft), version, record.base(), record.mergedPaths(),
+                record.parent() == DraftRecord.OWN_COMMIT ? version : record.parent());
     }
 
     /** Returns the row of a draft, or fails with NOT_FOUND. */
@@ -93,11 +99,11 @@ public final class DraftTable {
     }
 
     /** Makes a directory a draft, whose base is the version at which {@code changes} commit. */
-    static void add(ChangeSet changes, String mount, long draft, long origin, Base base) {
+    static void add(ChangeSet changes, String mount, long draft, long origin, Base base, long parent) {
         MountChanges m = changes.on(mount);
         Horizons.pin(m.txn, m.reads, m.txn.version());
         m.txn.put(Keys.draft(m.mount, draft),
-                new DraftRecord(origin, 0, changes.nowNs / 1_000_000, base, List.of()).encode());
+                new DraftRecord(origin, 0, changes.nowNs / 1_000_000, base, List.of(), parent).encode());
         Topic.DRAFTS.announce(m.txn, m.mount);
     }
 
@@ -120,7 +126,18 @@ public final class DraftTable {
         txn.put(Keys.draft(mount, draft.inode()),
                 new DraftRecord(draft.origin(), base.version(), draft.createdAtMillis(),
                         row.base == Base.ORIGIN && base.directory() == draft.inode() ? Base.DRAFT : row.base,
-                        mergedPaths).encode());
+                        mergedPaths, row.parent).encode());
+    }
+
+    /** Makes the label that a transaction creates the parent of the next version of a draft. */
+    static void setParentToOwnCommit(Txn txn, long mount, long draft) {
+        byte[] key = Keys.draft(mount, draft);
+        byte[] row = txn.get(key);
+        if (row != null) {
+            DraftRecord old = NamespaceReads.decoded(key, row, DraftRecord::decode);
+            txn.put(key, new DraftRecord(old.origin(), old.baseVersion(), old.createdAtMillis(), old.base(),
+                    old.mergedPaths(), DraftRecord.OWN_COMMIT).encode());
+        }
     }
 
     static void delete(Txn txn, long mount, long draft) {

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.NewFile;
@@ -18,7 +19,10 @@ import io.nokv.fsmeta.exec.snapshot.ContentCopy;
 import io.nokv.fsmeta.exec.snapshot.SubtreeClone;
 import io.nokv.fsmeta.record.inode.ContentRecord;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +33,20 @@ final class EntryWriter {
     private final ChangeSet changes;
     private final String mount;
     private final LongConsumer progress;
+    private final EntryRemover remover;
+    private final LongPredicate keepsAttributes;
     private long count;
 
     /** @param progress receives {@link #count} before each mutation */
     EntryWriter(ChangeSet changes, String mount, LongConsumer progress) {
+        this(changes, mount, progress, EntryRemover.toTrash(changes, mount), _ -> false);
+    }
+
+    /** @param keepsAttributes selects the inodes that {@link #update} leaves alone */
+    EntryWriter(ChangeSet changes, String mount, LongConsumer progress, EntryRemover remover,
+            LongPredicate keepsAttributes) {
+        this.remover = remover;
+        this.keepsAttributes = keepsAttributes;
         this.changes = changes;
         this.mount = mount;
         this.progress = progress;
@@ -90,6 +104,9 @@ final class EntryWriter {
 
     /** Gives {@code target} the attributes of {@code source}, which has the same type and content. */
     void update(TreeNode target, TreeNode source) {
+        if (keepsAttributes.test(target.inode())) {
+            return;
+        }
         Attributes is = target.attributes();
         Attributes a = source.attributes();
         apply(new Mutation.SetAttr(mount, is.inode(), ifChanged(a.mode(), is.mode()), ifChanged(a.uid(), is.uid()),
@@ -98,6 +115,27 @@ final class EntryWriter {
         // A change of the mode can have rewritten the ACL.
         setXattrs(is.inode(), target.mayHaveXattrs() ? changes.on(mount).reads.xattrs(is.inode()) : List.of(),
                 source.xattrs());
+        count++;
+    }
+
+    /** Gives a directory the attributes in which {@code source} differs from {@code base}, and leaves its other attributes alone. */
+    void applyChanges(long directory, TreeNode base, TreeNode source) {
+        if (TreeNode.areEqual(base, source)) {
+            return;
+        }
+        Attributes was = base.attributes();
+        Attributes is = source.attributes();
+        apply(new Mutation.SetAttr(mount, directory, ifChanged(is.mode(), was.mode()), ifChanged(is.uid(), was.uid()),
+                ifChanged(is.gid(), was.gid()), null, null, null, null));
+        List<Xattr> before = base.xattrs();
+        List<Xattr> after = source.xattrs();
+        Set<XattrName> changed = Stream.concat(before.stream(), after.stream())
+                .filter(xattr -> before.contains(xattr) != after.contains(xattr)).map(Xattr::name)
+                .collect(Collectors.toSet());
+        setXattrs(directory,
+                changes.on(mount).reads.xattrs(directory).stream().filter(xattr -> changed.contains(xattr.name()))
+                        .toList(),
+                after.stream().filter(xattr -> changed.contains(xattr.name())).toList());
         count++;
     }
 
@@ -136,9 +174,15 @@ final class EntryWriter {
                 Mutation.RenameMode.NO_REPLACE));
     }
 
+    /** Returns whether an entry can still be renamed after its directory has been removed. */
+    boolean keepsRemovedEntries() {
+        return !(remover instanceof VersionRemover);
+    }
+
     /** @param isReplaced whether another entry takes the name, and is counted instead */
-    void moveToTrash(EntryKey at, boolean isReplaced) {
-        apply(new Mutation.RemoveSubtree(mount, at.parent(), at.name()));
+    void remove(EntryKey at, boolean isReplaced) {
+        beforeMutation();
+        remover.remove(at, isReplaced);
         count += isReplaced ? 0 : 1;
     }
 }

@@ -97,7 +97,7 @@ final class MergeWriter {
             batch.forEach(this::apply);
         }
         Invariant.check(movesByDestination.isEmpty(), "a merge has not reached the new name of a renamed entry");
-        removals.forEach(at -> writer.moveToTrash(at, false));
+        removals.forEach(at -> writer.remove(at, false));
     }
 
     private void prefetch(List<Edit> batch) {
@@ -182,7 +182,13 @@ final class MergeWriter {
             target = null;
         }
         if (target != null && (incoming != null || !canBecome(target, source) || mustLink(target, source))) {
-            writer.moveToTrash(at, true);
+            if (TreeNode.isDirectory(target) && (incoming != null || !movesByDestination.isEmpty())
+                    && !writer.keepsRemovedEntries()) {
+                memory.accept(ENTRY_BYTES);
+                removals.add(writer.putAside(at, target.inode()));
+            } else {
+                writer.remove(at, true);
+            }
             target = null;
         }
         if (incoming != null) {
@@ -214,7 +220,7 @@ final class MergeWriter {
             memory.accept(ENTRY_BYTES);
             removals.add(at);
         } else {
-            writer.moveToTrash(at, false);
+            writer.remove(at, false);
         }
     }
 

@@ -5,12 +5,14 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -27,7 +29,9 @@ import io.nokv.fsmeta.txn.View;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,25 +45,34 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  * For example, the base is version 10, and the log has no change of the directory up to 20. A write at 21 anywhere in the store fails the commit at 22. The
  * next attempt finds that write in the log, and fails with CONDITION_FAILED if it was in the directory.
+ *
+ * <p>The base of a patch with a {@link Lineage} is its first parent. Each attempt lets a {@link VersionWriter} restore that tree first, so a concurrent
+ * change of the directory only causes another attempt.
  */
 public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Transactions transactions,
-        CommitLabels labels) {
+        CommitLabels labels, TreeMerges merges) {
     private static final int OPTIMISTIC_ATTEMPTS = 3;
     /** Repeating a patch with more batches may cost more than reading the tree. */
     private static final int MAX_OPTIMISTIC_BATCHES = 8;
 
     /** Implements {@link Drafts#publishPatch}. */
     public long publish(String mount, Patch patch, LongConsumer progress) {
-        if (patch.baseVersion() <= 0) {
+        Lineage lineage = patch.lineage();
+        if (lineage == null && patch.baseVersion() <= 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "a patch needs the version of its base, not " + patch.baseVersion());
+        } else if (lineage != null && (patch.baseVersion() != 0 || lineage.parents().size() > Lineage.MAX_PARENTS
+                || Set.copyOf(lineage.parents()).size() < lineage.parents().size())) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a patch with a lineage takes at most "
+                    + Lineage.MAX_PARENTS + " distinct parents, and no base version");
         }
         runner.awaitDurable();
         int[] attempts = {0};
         Attempts.Done<Long> done;
         try (TreeWork work = new TreeWork(ports, progress)) {
-            done = transactions.runLarge(changes -> attempt(changes, mount, patch, ++attempts[0], work),
-                    earlier -> earlier != 0, () -> work.accept(0));
+            done = keepingParent(mount, patch,
+                    () -> transactions.runLarge(changes -> attempt(changes, mount, patch, ++attempts[0], work),
+                            earlier -> earlier != 0, () -> work.accept(0)));
         }
         if (done.value() != 0) {
             runner.awaitReplicated();
@@ -67,6 +80,31 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
         }
         labels.committed(new Mounts.Registered(mount, mounts.number(runner.latest(), mount)), patch.directory());
         return done.version();
+    }
+
+    /** Keeps the blobs of the first parent while {@code action} runs, even if its label is retired meanwhile. */
+    private <T> T keepingParent(String mount, Patch patch, Supplier<T> action) {
+        Lineage lineage = patch.lineage();
+        NamespaceReads now = mounts.reads(runner.latest(), mount);
+        if (lineage == null || lineage.parents().isEmpty()
+                || PatchTable.read(now, patch.directory(), patch.id(), 0).commitVersion() != 0) {
+            return action.get();
+        }
+        TreeMerges.requireLive(now, patch.directory(), "the target of the patch", "");
+        SnapshotInfo parent = parents(labels.ofDataset(now, patch.directory()), lineage).getFirst();
+        try (History.Retention _ = runner.history().retain(parent.readVersion(), "push")) {
+            return merges.keepingBlobs(new TreeNode.Reader(mounts.reads(runner.viewAt(parent.readVersion()), mount))
+                    .inode(parent.rootInode()), false, action);
+        }
+    }
+
+    private static List<SnapshotInfo> parents(List<SnapshotInfo> labels, Lineage lineage) {
+        return lineage.parents().stream().map(version -> labels.stream()
+                .filter(one -> one.readVersion() == version && (!version.equals(lineage.parents().getFirst())
+                        || one.rootInode() == lineage.parentDirectory()))
+                .findFirst().orElseThrow(() -> new NamespaceException(Reason.SNAPSHOT_NOT_FOUND, "the parent " + version
+                        + " is no fixed snapshot of the dataset, or was retired; choose another parent")))
+                .toList();
     }
 
     /** Returns the version at which an earlier call has published the patch, or 0. */
@@ -87,12 +125,53 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
         if (allChanges.isEmpty()) {
             readTree(changes, now, patch.directory(), who, work);
         }
-        requireUnchanged(mount, patch, patch.baseVersion(), changes.txn.version(), work);
+        Lineage lineage = patch.lineage();
+        if (lineage == null && hasChanged(mount, patch, patch.baseVersion(), changes.txn.version(), work)) {
+            throw changed(mount, patch);
+        }
         labels.check(now, patch.directory(), patch.label());
         TreeMerges.checkPath(changes, now, patch.directory());
-
         changes.deferQuotas();
-        PatchWriter writer = new PatchWriter(changes, mount, patch.directory(), work::report);
+        if (lineage == null) {
+            applyEdits(new PatchWriter(changes, mount, patch.directory(), null, work::report), now, patch, head);
+            labels.add(changes.on(mount), patch.directory(), patch.label());
+        } else {
+            writeVersion(changes, now, patch, lineage, head, work);
+            labels.addVersion(changes, mount, patch.directory(), patch.label(), lineage.parents());
+        }
+        QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
+        PatchTable.markPublished(changes.on(mount), patch, head.batches());
+        changes.limitMemory(List.of());
+        changes.requireNotTooLarge();
+        if (allChanges.isPresent()) {
+            long latest = runner.readVersion();
+            boolean hasChanged = hasChanged(mount, patch, changes.txn.version(), latest, work);
+            if (hasChanged && lineage == null) {
+                throw changed(mount, patch);
+            }
+            // After a change, the earlier version makes the commit conflict.
+            changes.txn.requireUnchanged(allChanges.getAsLong(), hasChanged ? changes.txn.version() : latest);
+        }
+        return 0;
+    }
+
+    private void writeVersion(ChangeSet changes, NamespaceReads now, Patch patch, Lineage lineage, PatchBatch head,
+            TreeWork work) {
+        try (LiveDataset live = new LiveDataset(runner,
+                new TreeNode.Reader(CachingView.around(now)).inode(patch.directory()),
+                labels.ofDataset(now, patch.directory()), work)) {
+            List<TreeNode> parents = parents(live.labels, lineage).stream().map(live::treeOf).toList();
+            VersionWriter version = new VersionWriter(changes, runner, live, work);
+            version.switchTo(parents.isEmpty() ? null : parents.getFirst());
+            applyEdits(new PatchWriter(changes, now.mountName, patch.directory(), version, work::report), now, patch,
+                    head);
+            version.finish(parents, lineage.force());
+        } finally {
+            work.close();
+        }
+    }
+
+    private static void applyEdits(PatchWriter writer, NamespaceReads now, Patch patch, PatchBatch head) {
         for (int batch = 0; batch < head.batches(); batch++) {
             List<PatchEdit> edits = PatchTable.edits(now, patch.id(), batch);
             if (edits == null) {
@@ -100,31 +179,21 @@ public record PatchPublisher(TxnRunner runner, Ports ports, Mounts mounts, Trans
             }
             writer.apply(edits);
         }
-        QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
-        PatchTable.markPublished(changes.on(mount), patch, head.batches());
-        changes.limitMemory(List.of());
-        changes.requireNotTooLarge();
-        labels.add(changes.on(mount), patch.directory(), patch.label());
-
-        if (allChanges.isPresent()) {
-            long latest = runner.readVersion();
-            requireUnchanged(mount, patch, changes.txn.version(), latest, work);
-            changes.txn.requireUnchanged(allChanges.getAsLong(), latest);
-        }
-        return 0;
     }
 
-    private void requireUnchanged(String mount, Patch patch, long from, long to, TreeWork work) {
+    private static NamespaceException changed(String mount, Patch patch) {
+        return new NamespaceException(Reason.CONDITION_FAILED, "directory " + patch.directory() + " of mount " + mount
+                + " has changed since version " + patch.baseVersion() + "; push again");
+    }
+
+    private boolean hasChanged(String mount, Patch patch, long from, long to, TreeWork work) {
         View earlier = runner.viewAt(from);
         try (History.Retention _ = runner.history().retain(from, "push");
                 History.Retention _ = runner.history().retain(to, "push")) {
             TreeNode before = new TreeNode.Reader(mounts.reads(earlier, mount)).inode(patch.directory());
             TreeNode after = new TreeNode.Reader(mounts.reads(runner.viewAt(to), mount)).inode(patch.directory());
-            if (TreeMerges.firstDifference(before, after, ChangedEntries.between(before, after, runner, work),
-                    work) != null) {
-                throw new NamespaceException(Reason.CONDITION_FAILED, "directory " + patch.directory() + " of mount "
-                        + mount + " has changed since version " + patch.baseVersion() + "; push again");
-            }
+            return TreeMerges.firstDifference(before, after, ChangedEntries.between(before, after, runner, work),
+                    work) != null;
         } finally {
             work.close();
         }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.draft;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.CallContext;
@@ -8,6 +9,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -16,6 +18,7 @@ import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Uploads;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.change.ContentChecks;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.content.UploadLeases;
@@ -57,6 +60,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
     /** Implements {@link Drafts#stagePatch}, and returns the head of the patch. */
     public PatchRecord stage(String mount, Patch patch, int batch, List<PatchEdit> edits) {
         validate(batch, edits);
+        if (edits.stream().anyMatch(edit -> edit.kind().isOfAttributes())) {
+            runner.require(FormatFeature.ATTRIBUTE_EDITS);
+        }
         byte[] row = PatchRecord.encodeEdits(edits);
         List<BlobId> blobs = edits.stream().flatMap(edit -> edit.content().extents().stream()).map(Extent::blob)
                 .distinct().toList();
@@ -71,7 +77,9 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             }
             Usage staged = Usage.NONE;
             if (batch == 0) {
-                labels.check(m.reads, patch.directory(), patch.label());
+                Lineage lineage = patch.lineage();
+                labels.check(m.reads, patch.directory(),
+                        lineage == null ? patch.label() : Lineage.withParents(patch.label(), lineage.parents()));
                 supersede(m, patch.id(), head == null ? 0 : head.batches(), discarded);
                 deleteBatches(m, CallContext.current().actorId(), patch.id(), head == null ? 0 : head.batches());
             } else if (head == null || !isOf(head, patch) || batch != head.batches()) {
@@ -104,6 +112,8 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
             PatchWriter.names(edit.path());
             if (edit.kind() == PatchEdit.Kind.RENAME) {
                 PatchWriter.names(edit.target());
+            } else if (edit.kind() == PatchEdit.Kind.SET_XATTR || edit.kind() == PatchEdit.Kind.REMOVE_XATTR) {
+                XattrName.ofEscaped(edit.target());
             }
             ContentChecks.check(new ContentChange.Replace(edit.content()));
         }
@@ -114,7 +124,7 @@ public record PatchTable(TxnRunner runner, Transactions transactions, CommitLabe
         for (PatchEdit edit : edits) {
             sum = switch (edit.kind()) {
                 case PUT_FILE, MAKE_DIRECTORY, MAKE_SYMLINK -> plus(sum, new Usage(edit.content().size(), 1));
-                case REMOVE, RENAME, ADD_EXTENTS, SET_MODE -> sum;
+                case REMOVE, RENAME, ADD_EXTENTS, SET_MODE, SET_XATTR, REMOVE_XATTR, SET_OWNER -> sum;
             };
         }
         return sum;

@@ -18,21 +18,19 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ContentPrimitive;
 import io.nokv.fsmeta.exec.change.NewFile;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.StoredContent;
-import io.nokv.fsmeta.exec.read.DentryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.record.inode.ContentRecord;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -51,6 +49,9 @@ final class PatchWriter {
     private final Attributes top;
     private final @Nullable Permissions permissions;
     private final LongConsumer progress;
+    /** Null unless the patch publishes a version of a tracked dataset. */
+    private final @Nullable VersionWriter version;
+    private final EntryRemover remover;
     private long count;
     /** The last resolved directory. Consecutive edits mostly share it. */
     private List<FileName> cachedPath = List.of();
@@ -58,7 +59,8 @@ final class PatchWriter {
     /** The file of the preceding edit, or 0. */
     private long lastFile;
 
-    PatchWriter(ChangeSet changes, String mount, long directory, LongConsumer progress) {
+    PatchWriter(ChangeSet changes, String mount, long directory, @Nullable VersionWriter version,
+            LongConsumer progress) {
         Identity who = CallContext.current().identity();
         this.changes = changes;
         this.mount = mount;
@@ -66,6 +68,8 @@ final class PatchWriter {
         this.top = reads.getAttr(directory);
         this.permissions = who == null || who.isRoot() ? null : new Permissions(reads, who);
         this.progress = progress;
+        this.version = version;
+        this.remover = version == null ? EntryRemover.toTrash(changes, mount) : version.remover;
         this.cachedDirectory = directory;
     }
 
@@ -113,16 +117,39 @@ final class PatchWriter {
     /** Returns the inode of the file that the edit has written, or 0. */
     private long apply(PatchEdit edit) {
         EntryKey at = resolve(edit.path());
+        if (adopts(at, edit)) {
+            return 0;
+        }
         switch (edit.kind()) {
             case REMOVE -> remove(at);
             case RENAME -> {
                 EntryKey to = resolve(edit.target());
+                adopts(to, edit);
                 checked(new Mutation.Rename(mount, at.parent(), at.name(), mount, to.parent(), to.name(),
                         Mutation.RenameMode.NO_REPLACE));
             }
             case MAKE_DIRECTORY -> checked(creation(at, edit, FileType.DIRECTORY));
             case MAKE_SYMLINK -> checked(creation(at, edit, FileType.SYMLINK));
-            case SET_MODE -> checked(setMode(reads.requireDentry(at.parent(), at.name()).inode(), edit.mode()));
+            case SET_MODE -> {
+                Attributes old = attributes(at);
+                checked(setMode(old.inode(), modeFor(old, edit)));
+            }
+            case SET_XATTR -> checked(new Mutation.SetXattr(mount, attributes(at).inode(),
+                    XattrName.ofEscaped(edit.target()), edit.value(), Mutation.XattrMode.ANY));
+            case REMOVE_XATTR -> {
+                long inode = attributes(at).inode();
+                XattrName name = XattrName.ofEscaped(edit.target());
+                if (reads.xattrs(inode).stream().anyMatch(xattr -> xattr.name().equals(name))) {
+                    checked(new Mutation.RemoveXattr(mount, inode, name));
+                }
+            }
+            case SET_OWNER -> {
+                if (permissions == null) {
+                    checked(new Mutation.SetAttr(mount, attributes(at).inode(), null, edit.uid(), edit.gid(), null,
+                            null,
+                            null, null));
+                }
+            }
             case PUT_FILE -> {
                 Found old = reads.dentry(at.parent(), at.name());
                 return old == null ? createFile(at, edit) : replaceFile(at, reads.attributes(old), edit);
@@ -136,6 +163,31 @@ final class PatchWriter {
             }
         }
         return 0;
+    }
+
+    /**
+     * Returns whether an edit creates a directory that the switch to the parent has {@linkplain VersionRemover spared}.
+     * The directory keeps its rights. For any other edit, the spared directory is removed.
+     */
+    private boolean adopts(EntryKey at, PatchEdit edit) {
+        Found found = version == null ? null : reads.dentry(at.parent(), at.name());
+        if (version == null || found == null || !version.remover.adopt(found.inode())) {
+            return false;
+        } else if (edit.kind() != PatchEdit.Kind.MAKE_DIRECTORY) {
+            remover.remove(at, true);
+            return false;
+        }
+        reads.xattrs(found.inode()).stream().filter(xattr -> !xattr.name().isAcl())
+                .forEach(xattr -> changes.apply(new Mutation.RemoveXattr(mount, found.inode(), xattr.name())));
+        return true;
+    }
+
+    private Attributes attributes(EntryKey at) {
+        return reads.attributes(reads.requireDentry(at.parent(), at.name()));
+    }
+
+    private int modeFor(Attributes old, PatchEdit edit) {
+        return version == null || old.isDirectory() ? edit.mode() : version.modeFor(old, edit.mode());
     }
 
     /** Resolves a path. The cache stays valid, because no edit moves or removes the directory that it has resolved last, or an ancestor of it. */
@@ -181,27 +233,16 @@ final class PatchWriter {
                         type == FileType.SYMLINK ? edit.target().getBytes(UTF_8) : null).inheritingGroup());
     }
 
-    /** Moves an entry to the trash. An identity cannot use the trash, and removes a tree entry by entry. */
+    /** Removes a tree. An identity cannot use the trash, and removes it entry by entry. */
     private void remove(EntryKey at) {
         if (permissions == null) {
-            checked(new Mutation.RemoveSubtree(mount, at.parent(), at.name()));
+            remover.remove(at, false);
             return;
         }
-        record Level(Found directory, DentryListing entries) {}
-        Deque<Level> levels = new ArrayDeque<>();
-        Found next = reads.requireDentry(at.parent(), at.name());
-        do {
+        EntryRemover.walk(reads, reads.requireDentry(at.parent(), at.name()), _ -> true, entry -> {
             beforeMutation();
-            if (next == null) {
-                Found emptied = levels.pop().directory;
-                checked(new Mutation.RemoveDir(mount, emptied.parent(), emptied.name()));
-            } else if (next.isDirectory()) {
-                levels.push(new Level(next, DentryListing.whole(() -> reads, next.inode())));
-            } else {
-                checked(new Mutation.Unlink(mount, next.parent(), next.name()));
-            }
-            next = levels.isEmpty() ? null : levels.element().entries.next();
-        } while (!levels.isEmpty());
+            checked(EntryRemover.deletion(mount, entry));
+        });
     }
 
     private long createFile(EntryKey at, PatchEdit edit) {
@@ -229,17 +270,19 @@ final class PatchWriter {
         }
         if (permissions != null && !permissions.owns(old)) {
             permissions.require(old, Permissions.WRITE);
-            if (edit.mode() != old.mode()) {
+            if (modeFor(old, edit) != old.mode()) {
                 permissions.requireOwner(old);
             }
         }
         List<Xattr> xattrs = ContentPrimitive.validXattrs(reads.xattrs(old.inode()),
                 StoredContent.ofRow(reads, old.inode()).record(), ContentRecord.of(edit.content()),
                 old.size() == edit.content().size());
-        int mode = permissions == null ? edit.mode() : edit.mode() & PERMISSION_BITS;
-        changes.apply(permissions == null
-                ? new Mutation.RemoveSubtree(mount, at.parent(), at.name())
-                : new Mutation.Unlink(mount, at.parent(), at.name()));
+        int mode = permissions == null ? modeFor(old, edit) : modeFor(old, edit) & PERMISSION_BITS;
+        if (permissions == null) {
+            remover.remove(at, true);
+        } else {
+            changes.apply(new Mutation.Unlink(mount, at.parent(), at.name()));
+        }
         long inode = changes.apply(new Mutation.Create(mount, at.parent(), at.name(),
                 new NewInode(FileType.FILE, mode, old.uid(), old.gid(), 0, 0, null, null))).entry().inode();
         write(inode, new ContentChange.Replace(edit.content()), edit);

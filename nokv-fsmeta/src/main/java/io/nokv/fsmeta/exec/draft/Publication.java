@@ -18,15 +18,22 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The merges and the label of a client's transaction. Not thread-safe. */
 public final class Publication {
     private sealed interface Step {}
 
-    /** A merge, with the mark of the transaction's events after it. */
-    private record Merge(DraftInfo draft, long events) implements Step {}
+    /**
+     * A merge, with the mark of the transaction's events after it.
+     *
+     * @param version null unless a label of the origin makes the merge a version of a tracked dataset
+     */
+    private record Merge(DraftInfo draft, long events, @Nullable UnlabelledVersion version) implements Step {}
 
     private record Label(Mounts.Registered mount, long root, CommitLabel label, CallContext context) implements Step {}
 
@@ -61,9 +68,10 @@ public final class Publication {
             throw new NamespaceException(Reason.UNSUPPORTED, "cannot merge draft " + inode
                     + " after the transaction has changed files or merged into the same tree; merge first, and make the other changes afterwards");
         }
-        MergeResult result = merges.mergeInto(changes, mount, inode, options, progress, atEnd::push);
+        Deque<UnlabelledVersion> version = new ArrayDeque<>();
+        MergeResult result = merges.mergeInto(changes, mount, inode, options, progress, atEnd::push, version::push);
         if (result.merged()) {
-            steps.add(new Merge(draft, changes.mark().events()));
+            steps.add(new Merge(draft, changes.mark().events(), version.peek()));
         }
         return result;
     }
@@ -89,8 +97,15 @@ public final class Publication {
                     "cannot label directory " + root + ", which this transaction has created; create it beforehand");
         }
         labels.check(committed, root, label);
+        versionOf(mount, root).ifPresent(UnlabelledVersion::check);
         TreeMerges.checkPath(changes, committed, root);
         steps.add(new Label(new Mounts.Registered(mount, committed.mount), root, label, CallContext.current()));
+    }
+
+    private Optional<UnlabelledVersion> versionOf(String mount, long dataset) {
+        return all(Merge.class).stream()
+                .filter(merge -> merge.draft.mount().equals(mount) && merge.draft.origin() == dataset)
+                .flatMap(merge -> Stream.ofNullable(merge.version)).findFirst();
     }
 
     private NamespaceReads committed(String mount) {
@@ -111,11 +126,22 @@ public final class Publication {
 
     /** Writes the label. This waits for the commit, because the transaction can still move or remove the directory. */
     public void prepare() {
+        for (Merge merge : all(Merge.class)) {
+            if (merge.version != null && merge.version.needsLabel() && all(Label.class).stream().noneMatch(
+                    label -> label.mount.name().equals(merge.draft.mount()) && label.root == merge.draft.origin())) {
+                throw new NamespaceException(Reason.CONDITION_FAILED, "draft " + merge.draft.inode()
+                        + " was created at a label of a tracked dataset, which has another version now; label the dataset in"
+                        + " this transaction to publish a child of that label, or merge outside a transaction block to"
+                        + " change the live directory");
+            }
+        }
         for (Label step : all(Label.class)) {
             MountChanges m = changes.on(step.mount.name());
             m.reads.requireDirectory(step.root);
             step.context.call(() -> {
-                labels.add(m, step.root, step.label);
+                versionOf(step.mount.name(), step.root).ifPresentOrElse(
+                        version -> version.label(labels, changes, step.label),
+                        () -> labels.add(m, step.root, step.label));
                 return true;
             });
         }

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.draft;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.DraftInfo;
@@ -84,8 +85,11 @@ public final class TreeMerges {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot create a draft inside its origin, directory "
                     + origin.top() + " of mount " + mount + "; choose a path outside that directory");
         }
+        boolean isAtLabel = !selection.isPartial() && runner.isActive(FormatFeature.VERSION_PARENTS)
+                && labels.ofDataset(latest, origin.top()).stream()
+                        .anyMatch(one -> one.rootInode() == origin.top() && one.readVersion() == origin.version());
         long inode = clone.run(selection, (changes, top) -> DraftTable.add(changes, mount, top, origin.top(),
-                selection.isPartial() ? Base.PARTIAL_DRAFT : Base.DRAFT));
+                selection.isPartial() ? Base.PARTIAL_DRAFT : Base.DRAFT, isAtLabel ? origin.version() : 0));
         DraftInfo draft = DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, latest.mount), inode);
         if (selection.isPartial()) {
             requireUnchangedUntilBase(origin, draft);
@@ -127,7 +131,7 @@ public final class TreeMerges {
             if (!TreeNode.areEqual(reader.inode(draft), model)) {
                 new EntryWriter(changes, mount, _ -> {}).update(reader.inode(draft), model);
             }
-            DraftTable.add(changes, mount, draft, origin, Base.ORIGIN);
+            DraftTable.add(changes, mount, draft, origin, Base.ORIGIN, 0);
             return reads.mount;
         }).value();
         return DraftTable.pinOwnTree(attempts, horizons, new Mounts.Registered(mount, number), draft);
@@ -160,10 +164,10 @@ public final class TreeMerges {
             requireNotBeforeBase(info, options.version());
             TreeNode source = new TreeNode.Reader(reads).inode(draft);
             if (options.dryRun()) {
-                return attemptMerge(null, runner.readVersion(), source, options, work);
+                return attemptMerge(null, runner.readVersion(), source, options, null, work);
             }
             Attempts.Done<MergeResult> done = keepingBlobs(source, true, () -> transactions.runLarge(
-                    changes -> attemptMerge(changes, changes.txn.version(), source, options, work),
+                    changes -> attemptMerge(changes, changes.txn.version(), source, options, null, work),
                     result -> !result.merged(), () -> work.accept(0)));
             MergeResult result = done.value();
             if (result.merged() && options.label() != null) {
@@ -184,9 +188,10 @@ public final class TreeMerges {
      * Merges in a transaction that the caller commits.
      *
      * @param atEnd receives the actions that release the merged version after the transaction
+     * @param versions receives the merge if a label would make it a version of a tracked dataset
      */
     MergeResult mergeInto(ChangeSet changes, String mount, long draft, MergeOptions options, LongConsumer progress,
-            Consumer<Runnable> atEnd) {
+            Consumer<Runnable> atEnd, Consumer<UnlabelledVersion> versions) {
         long version = options.version() == 0 ? changes.txn.version() : options.version();
         atEnd.accept(runner.history().retain(version, "merge")::close);
         NamespaceReads reads = CachingView.around(mounts.reads(runner.viewAt(version), mount));
@@ -199,7 +204,7 @@ public final class TreeMerges {
         });
         pin(source, true);
         try (TreeWork work = new TreeWork(ports, progress)) {
-            return attemptMerge(changes, changes.txn.version(), source, options, work);
+            return attemptMerge(changes, changes.txn.version(), source, options, versions, work);
         }
     }
 
@@ -211,9 +216,14 @@ public final class TreeMerges {
         }
     }
 
-    /** @param changes null for a dry run */
+    /**
+     * Merges at one version of the origin.
+     *
+     * @param changes null for a dry run
+     * @param versions null unless the merge is in a client's transaction, which may get a label later
+     */
     private MergeResult attemptMerge(@Nullable ChangeSet changes, long version, TreeNode source, MergeOptions options,
-            TreeWork work) {
+            @Nullable Consumer<UnlabelledVersion> versions, TreeWork work) {
         String mount = source.reader().reads().mountName;
         long reviewed = source.reader().reads().view.version();
         NamespaceReads now = CachingView.around(mounts.reads(runner.viewAt(version), mount));
@@ -225,7 +235,8 @@ public final class TreeMerges {
         if (label != null || options.requiresUnchangedOrigin() || draft.baseDirectory() != draft.inode()) {
             // These options and an attachment promise a certain state, which a concurrent merge of a later version has passed.
             requireNotBeforeBase(draft, reviewed);
-        } else if (reviewed <= draft.baseVersion()) {
+        } else if (reviewed < draft.baseVersion()
+                || (reviewed == draft.baseVersion() && (versions == null || row.parent() == 0))) {
             // An earlier or concurrent merge has included this version.
             return new MergeResult(changes != null, draft.baseVersion(), 0, 0, List.of());
         }
@@ -250,6 +261,30 @@ public final class TreeMerges {
                         row.base() == Base.PARTIAL_DRAFT ? new TreeNode.Reader(then).inode(draft.origin()) : base,
                         target, work);
             }
+            if (row.parent() != 0 && (label != null || versions != null)) {
+                try (LiveDataset live = new LiveDataset(runner, target, labels.ofDataset(now, draft.origin()), work)) {
+                    if (live.isTracked() && (versions == null || !live.isAt(row.parent()))) {
+                        if (changes == null) {
+                            return new MergeResult(false, reviewed, 0, 0, List.of());
+                        }
+                        long count = writeVersion(changes, live, base, source, changed, work);
+                        DraftTable.setBase(changes.txn, now.mount, row, draft.at(reviewed), List.of());
+                        UnlabelledVersion written = new UnlabelledVersion(draft, row.parent(), true, null);
+                        if (versions != null) {
+                            versions.accept(written);
+                        } else {
+                            written.label(labels, changes, Objects.requireNonNull(label));
+                        }
+                        return new MergeResult(true, reviewed, 0, count, List.of());
+                    } else if (live.isTracked() && versions != null) {
+                        versions.accept(new UnlabelledVersion(draft, row.parent(), false,
+                                VersionWriter.describeLoss(live, live.unlabelled().stream()
+                                        .filter(one -> !LiveDataset.areSame(one.after(),
+                                                source.resolve(one.path().bytes())))
+                                        .toList())));
+                    }
+                }
+            }
             MergePlan<TreeNode> plan;
             try (OriginHistory history = new OriginHistory(runner, then, now, row)) {
                 plan = new MergePlan<>(new DraftSides(changed, history, work), target, options.winner(), work)
@@ -271,6 +306,18 @@ public final class TreeMerges {
             }
             return new MergeResult(true, reviewed, 0, count, plan.conflicts, undone);
         }
+    }
+
+    /** Gives a tracked dataset the tree of a draft, and returns the number of changes. The commit checks each entry of the dataset. */
+    private long writeVersion(ChangeSet changes, LiveDataset live, TreeNode base, TreeNode draft,
+            ChangedEntries sinceBase, TreeWork work) {
+        NamespaceReads now = live.top.reader().reads();
+        checkPath(changes, now, live.top.inode());
+        VersionWriter writer = new VersionWriter(changes, runner, live, work);
+        writer.copyDraft(base, draft, sinceBase);
+        writer.finish(List.of(base), false);
+        requireFits(changes, now.mountName);
+        return writer.count();
     }
 
     /** Reads the whole origin. The commit then checks each of its entries, and the row of each directory, which changes with a new entry. */
@@ -334,12 +381,7 @@ public final class TreeMerges {
         ChangedEntries changed = target == null
                 ? ChangedEntries.UNKNOWN
                 : ChangedEntries.between(target, source, runner, work);
-        // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
-        List<MergeWriter.Edit> edits = changed.hasAtMost(MAX_PLANNED_ROLLBACK_NAMES)
-                ? MergeWriter.Edit.of(
-                        new MergePlan<>(new DraftSides(changed, null, work), target, Winner.DRAFT, work).compute(tops),
-                        directory)
-                : List.of(new MergeWriter.Edit(directory, tops, true));
+        List<MergeWriter.Edit> edits = planRollback(tops, changed, directory, work);
         checkPath(changes, now, directory);
         long count = write(changes, tops, edits, changed, changed, work);
         NamespaceReads result = changes.on(mount).reads;
@@ -355,6 +397,22 @@ public final class TreeMerges {
         return new RollbackResult(0, count, LostObjects.describe(source, top, now));
     }
 
+    /**
+     * Returns the edits that make one tree like another.
+     *
+     * @param tops the target as {@code before}, and the source as {@code after}
+     * @param directory contains the target
+     */
+    static List<MergeWriter.Edit> planRollback(Pair<TreeNode> tops, ChangedEntries changed, long directory,
+            TreeWork work) {
+        // One edit of the whole tree needs no memory for each change. Separate edits preserve more hard links.
+        return changed.hasAtMost(MAX_PLANNED_ROLLBACK_NAMES)
+                ? MergeWriter.Edit
+                        .of(new MergePlan<>(new DraftSides(changed, null, work), tops.before(), Winner.DRAFT, work)
+                                .compute(tops), directory)
+                : List.of(new MergeWriter.Edit(directory, tops, true));
+    }
+
     /** Returns the number of changes. */
     private static long write(ChangeSet changes, Pair<TreeNode> tops, List<MergeWriter.Edit> edits,
             ChangedEntries sinceBase,
@@ -363,10 +421,14 @@ public final class TreeMerges {
         changes.deferQuotas();
         EntryWriter writer = new EntryWriter(changes, mount, work::report);
         new MergeWriter(writer, tops, edits, differing, work).run(sinceBase.renames());
+        requireFits(changes, mount);
+        return writer.count();
+    }
+
+    private static void requireFits(ChangeSet changes, String mount) {
         QuotaCheck.requireNetGrowthFits(changes.on(mount), 0);
         changes.limitMemory(List.of());
         changes.requireNotTooLarge();
-        return writer.count();
     }
 
     /**
@@ -375,7 +437,7 @@ public final class TreeMerges {
      *
      * @param becomesBase whether the action stores the version as the base of the draft {@code source}
      */
-    private <T> T keepingBlobs(TreeNode source, boolean becomesBase, Supplier<T> action) {
+    <T> T keepingBlobs(TreeNode source, boolean becomesBase, Supplier<T> action) {
         NamespaceReads reads = source.reader().reads();
         Mounts.Registered mount = new Mounts.Registered(reads.mountName, reads.mount);
         FileName lease = reclaimer.beginCopy(mount, reads.view.version());

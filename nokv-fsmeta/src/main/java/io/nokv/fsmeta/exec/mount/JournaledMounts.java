@@ -15,6 +15,8 @@ import io.nokv.fsmeta.record.journal.JournalSettings;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.fsmeta.watch.FeedEvent;
+import io.nokv.fsmeta.watch.FeedEvents;
 import io.nokv.fsmeta.watch.JournalMark;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,11 @@ public final class JournaledMounts {
 
     /** Marks a transaction that has changed users, quotas, snapshots or views. Call it last before the commit. */
     public void markSettings(Txn txn) {
+        markSettings(txn, List.of());
+    }
+
+    /** Works like {@link #markSettings(Txn)} for a transaction that also has events. */
+    public void markSettings(Txn txn, List<FeedEvent> events) {
         List<byte[]> keys = txn.isReadOnly()
                 ? List.of()
                 : txn.writtenSince(0).stream().filter(JournaledMounts::isRecorded).toList();
@@ -91,7 +98,10 @@ public final class JournaledMounts {
         List<Long> mounts = at(txn).keySet().stream()
                 .filter(mount -> owners.contains(mount) || owners.contains(Keys.MOUNT_GROUP)).toList();
         if (!mounts.isEmpty()) {
-            txn.annotate(new JournalMark(mounts, nameOf(CallContext.current().actor()), keys, "").toAnnotation(), 1);
+            txn.annotate(new JournalMark(mounts, nameOf(CallContext.current().actor()), keys, "").toAnnotation(events),
+                    Math.max(1, events.size()));
+        } else if (!events.isEmpty()) {
+            txn.annotate(FeedEvents.encode(events), events.size());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.base.format.FormatFeature;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.EntryPath;
@@ -10,6 +11,7 @@ import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.mount.JournaledMounts;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryCache;
@@ -30,6 +32,7 @@ import io.nokv.fsmeta.record.history.SnapshotRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.fsmeta.watch.FeedEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,10 +56,12 @@ public final class Snapshots {
     private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
+    private final JournaledMounts journaled;
     public final FixedLabels labels;
 
     public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led,
-            DirectoryCache directories) {
+            DirectoryCache directories, JournaledMounts journaled) {
+        this.journaled = journaled;
         this.runner = runner;
         this.expiry = expiry;
         this.attempts = attempts;
@@ -165,6 +170,11 @@ public final class Snapshots {
             horizons.pinTree(txn, reads, version, root);
             txn.insert(Keys.snapshot(reads.mount, root, version), record.encode());
             return info(name, root, version, record);
+        }, txn -> {
+            if (!txn.isReadOnly() && runner.isActive(FormatFeature.LABEL_EVENTS)) {
+                journaled.markSettings(txn, List.of(FeedEvent.ofLabel(mounts.number(txn, name), name, root, label)));
+            }
+            return txn.commit();
         }).value();
     }
 

@@ -46,7 +46,11 @@ public final class Attempts {
 
     /** As {@link #run(Function)}, with pauses that grow long enough for every node of a large cluster to take a turn. */
     public <T> Done<T> runContended(Function<Txn, T> body) {
-        return run(body, Txn::commit, CONTENDED_DOUBLINGS);
+        return runContended(body, Txn::commit);
+    }
+
+    public <T> Done<T> runContended(Function<Txn, T> body, Function<Txn, CommitOutcome> commit) {
+        return run(body, commit, CONTENDED_DOUBLINGS);
     }
 
     public <T> Done<T> run(Function<Txn, T> body, Function<Txn, CommitOutcome> commit) {

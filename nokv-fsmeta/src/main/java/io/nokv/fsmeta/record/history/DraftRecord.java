@@ -15,10 +15,14 @@ import java.util.List;
  *
  * @param baseVersion 0 in the commit that creates the draft, which cannot know its own version. The base is then the version of the row
  * @param mergedPaths a sample of the escaped paths that merges have written
+ * @param parent the version of the origin's label that the draft was created at or last published as; {@link #OWN_COMMIT} for the version of the row;
+ *        0 if there is none
  */
 public record DraftRecord(long origin, long baseVersion, long createdAtMillis, Base base,
-        List<String> mergedPaths) {
+        List<String> mergedPaths, long parent) {
+    public static final long OWN_COMMIT = -1;
     private static final int EXTENDED = 2;
+    private static final int WITH_PARENT = 3;
 
     /** The kinds of bases by their stored numbers. */
     private static final List<Base> STORED_BASES = List.of(Base.DRAFT, Base.ORIGIN, Base.PARTIAL_DRAFT);
@@ -30,20 +34,26 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, B
         PARTIAL_DRAFT
     }
 
+    public DraftRecord(long origin, long baseVersion, long createdAtMillis, Base base, List<String> mergedPaths) {
+        this(origin, baseVersion, createdAtMillis, base, mergedPaths, 0);
+    }
+
     public byte[] encode() {
-        boolean isExtended = base != Base.DRAFT || !mergedPaths.isEmpty();
-        ByteWriter out = ValueHeader.write(RowKind.DRAFT, isExtended ? EXTENDED : ValueHeader.VERSION).varint(origin)
+        boolean isExtended = parent != 0 || base != Base.DRAFT || !mergedPaths.isEmpty();
+        ByteWriter out = ValueHeader
+                .write(RowKind.DRAFT, parent != 0 ? WITH_PARENT : isExtended ? EXTENDED : ValueHeader.VERSION)
+                .varint(origin)
                 .varint(baseVersion).varint(createdAtMillis);
         if (isExtended) {
             out.u8(STORED_BASES.indexOf(base)).varint(mergedPaths.size());
             mergedPaths.forEach(path -> out.bytes(path.getBytes(StandardCharsets.UTF_8)));
         }
-        return out.toBytes();
+        return (parent == 0 ? out : out.u64(parent)).toBytes();
     }
 
     public static DraftRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.DRAFT, EXTENDED);
+        int version = ValueHeader.read(in, RowKind.DRAFT, WITH_PARENT);
         long origin = in.varint();
         long baseVersion = in.varint();
         long createdAtMillis = in.varint();
@@ -55,7 +65,8 @@ public record DraftRecord(long origin, long baseVersion, long createdAtMillis, B
         for (long left = version >= EXTENDED ? in.varint() : 0; left > 0; left--) {
             paths.add(in.utf8());
         }
-        ValueHeader.end(in, version, EXTENDED);
-        return new DraftRecord(origin, baseVersion, createdAtMillis, STORED_BASES.get(base), paths);
+        long parent = version >= WITH_PARENT ? in.u64() : 0;
+        ValueHeader.end(in, version, WITH_PARENT);
+        return new DraftRecord(origin, baseVersion, createdAtMillis, STORED_BASES.get(base), paths, parent);
     }
 }

@@ -12,6 +12,9 @@ import io.nokv.fsmeta.record.OwnerField;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.ValueHeader;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param hasLegacyRights whether the snapshot is from format 1 or 2, and the migration of its mount has kept the POSIX rights of that format
  * @param keepsHistory whether all later versions stay readable too, as they do for every snapshot of format 3 or earlier
  * @param fixed null unless the snapshot is fixed
+ * @param storesParents whether the row has the parents of {@code fixed}. Otherwise only its message can name them
  */
 public record SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis,
-        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed) {
+        boolean hasLegacyRights, boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed, boolean storesParents) {
     /** The version that appends the expiry to the owner. */
     private static final int EXPIRING = 3;
     /** The version that has the same fields and says {@code hasLegacyRights}. Release 0.3.0 reads it as {@link #EXPIRING}. */
@@ -33,8 +37,15 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     private static final int EXACT = 5;
     /** The version of a fixed snapshot. It appends the path, the message and the author. */
     private static final int FIXED = 6;
+    /** The version of a fixed snapshot that appends its parents. */
+    private static final int WITH_PARENTS = 7;
     /** The version in the key of a snapshot whose real version is that of the commit which wrote the row. */
     public static final long OWN_COMMIT = 0;
+
+    public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis, boolean hasLegacyRights,
+            boolean keepsHistory, SnapshotInfo.@Nullable Fixed fixed) {
+        this(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory, fixed, false);
+    }
 
     public SnapshotRecord(String label, long createdAtMillis, long owner, long expiresAtMillis) {
         this(label, createdAtMillis, owner, expiresAtMillis, false, true, null);
@@ -49,20 +60,36 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
     }
 
     public SnapshotRecord withLegacyRights() {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, true, keepsHistory, fixed,
+                storesParents);
     }
 
     public SnapshotRecord withHistory(boolean keeps) {
-        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keeps, fixed,
+                storesParents);
+    }
+
+    /** Returns a fixed snapshot whose row stores its parents. */
+    public SnapshotRecord withParents(List<Long> parents) {
+        SnapshotInfo.Fixed old = Objects.requireNonNull(fixed);
+        return new SnapshotRecord(label, createdAtMillis, owner, expiresAtMillis, hasLegacyRights, keepsHistory,
+                new SnapshotInfo.Fixed(old.path(), old.message(), old.author(), parents), true);
     }
 
     public byte[] encode() {
         if (fixed != null) {
-            return ValueHeader.write(RowKind.SNAPSHOT, FIXED).varint(createdAtMillis)
+            ByteWriter out = ValueHeader.write(RowKind.SNAPSHOT, storesParents ? WITH_PARENTS : FIXED)
+                    .varint(createdAtMillis)
                     .bytes(label.getBytes(StandardCharsets.UTF_8)).u64(owner).varint(0).u8(0)
                     .bytes(fixed.path().bytes())
                     .bytes(fixed.message().getBytes(StandardCharsets.UTF_8))
-                    .bytes(fixed.author().getBytes(StandardCharsets.UTF_8)).toBytes();
+                    .bytes(fixed.author().getBytes(StandardCharsets.UTF_8));
+            if (storesParents) {
+                List<Long> parents = Objects.requireNonNull(fixed.parents());
+                out.varint(parents.size());
+                parents.forEach(out::varint);
+            }
+            return out.toBytes();
         }
         if (expiresAtMillis != 0 || hasLegacyRights || !keepsHistory) {
             int version = hasLegacyRights ? LEGACY_RIGHTS : EXPIRING;
@@ -85,7 +112,10 @@ public record SnapshotRecord(String label, long createdAtMillis, long owner, lon
         SnapshotRecord record = new SnapshotRecord(label, created, in.u64(), in.varint(),
                 version < EXACT ? version == LEGACY_RIGHTS : in.u8() != 0, version < EXACT,
                 version < FIXED ? null : readFixed(in));
-        ValueHeader.end(in, version, FIXED);
+        if (version >= WITH_PARENTS) {
+            record = record.withParents(Stream.generate(in::varint).limit(in.varint(in.remaining())).toList());
+        }
+        ValueHeader.end(in, version, WITH_PARENTS);
         return record;
     }
 

@@ -27,7 +27,7 @@ final class WatchScan implements Source {
         this.waitsLeft = seconds * 1_000 / WAIT_MILLIS;
     }
 
-    /** @param a path, cursor, timeout, database_id */
+    /** @param a path, cursor, timeout, database_id, labels */
     static WatchScan open(Execution x, Object[] a) {
         long seconds = a[2] == null ? 0 : Values.whole(a[2]);
         if (seconds < 0 || seconds > MOST_SECONDS) {
@@ -38,8 +38,10 @@ final class WatchScan implements Source {
         long directory = path.directory(x.views().current()).inode();
         long cursor = a[1] == null ? 0 : Values.whole(a[1]);
         long databaseId = a[3] == null ? 0 : Values.whole(a[3]);
-        return new WatchScan(x, x.namespace().watchSubtree(path.mount(), directory, cursor).requireDatabase(databaseId),
-                seconds);
+        Watch watch = Boolean.TRUE.equals(a[4])
+                ? x.namespace().watchSubtreeWithLabels(path.mount(), directory, cursor)
+                : x.namespace().watchSubtree(path.mount(), directory, cursor);
+        return new WatchScan(x, watch.requireDatabase(databaseId), seconds);
     }
 
     /** Implements WATCH_DATABASE, whose argument is a path. */

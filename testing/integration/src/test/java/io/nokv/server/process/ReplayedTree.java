@@ -68,7 +68,7 @@ final class ReplayedTree {
             case CREATED, LINKED -> assertNull(names.put(name, event.inode()), event::toString);
             case RENAMED_TO -> names.put(name, event.inode());
             case REMOVED, RENAMED_FROM -> assertEquals(event.inode(), names.remove(name), event::toString);
-            case CHANGED -> assertEquals(event.inode(), names.get(name), event::toString);
+            case CHANGED, LABELED -> assertEquals(event.inode(), names.get(name), event::toString);
         }
     }
 

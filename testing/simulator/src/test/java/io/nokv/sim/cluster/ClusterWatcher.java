@@ -303,6 +303,7 @@ final class ClusterWatcher {
         Long before = copy.entries.get(event.name());
         boolean fits = switch (event.kind()) {
             case CREATED, LINKED, RENAMED_TO -> before == null;
+            case LABELED -> false;
             case REMOVED, RENAMED_FROM, CHANGED -> before != null && before == event.inode();
         };
         broken(fits, "events fit the copy", event + " while the name is " + before);
@@ -314,7 +315,7 @@ final class ClusterWatcher {
                         new Copy(event.kind() == WatchEvent.Kind.CREATED ? event.cursor() : UNKNOWN));
             }
             case REMOVED, RENAMED_FROM -> copy.entries.remove(event.name());
-            case CHANGED -> {
+            case CHANGED, LABELED -> {
                 // The copy has no attributes.
             }
         }

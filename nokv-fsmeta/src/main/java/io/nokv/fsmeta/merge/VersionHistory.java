@@ -1,8 +1,8 @@
-package io.nokv.server.versions;
+package io.nokv.fsmeta.merge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -25,20 +25,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of a dataset with their parents. Not thread-safe.
  *
- * <p>The last line of a label's message names its parents, so they are committed with it. Before a version gets a
- * child, it is also copied into the <i>archive</i>, a series of extended attributes of the dataset. So the tree of
- * each label contains its whole ancestry, whichever other labels are retired. A label without that line was taken of
- * the live directory, so its parent is the preceding version.
+ * <p>A label is committed with its parents. Before a version gets a child, it is also copied into the <i>archive</i>, a
+ * series of extended attributes of the dataset. So the tree of each label contains its whole ancestry, whichever other
+ * labels are retired. A label without parents was taken of the live directory, so its parent is the preceding version.
  */
 public final class VersionHistory {
-    private static final Pattern PARENTS = Pattern.compile("(?:^|\n\n)Parents: (none|\\d{1,19}(?: \\d{1,19})*)\\z");
     private static final String SEGMENT = "user.nokv.history.";
     private static final Pattern SEGMENT_NAME = Pattern.compile(Pattern.quote(SEGMENT) + "(\\d{1,9})");
     private static final Pattern RECORD = Pattern.compile("(\\d{1,19})((?: \\d{1,19})*): ((?:[^%]|%\\p{XDigit}{2})*+)");
@@ -53,7 +50,12 @@ public final class VersionHistory {
      */
     public record Node(long version, String label, List<Long> parents, @Nullable SnapshotInfo snapshot) {}
 
-    private final Namespace namespace;
+    /** The reader of the extended attributes of a directory. The version 0 is the latest. */
+    public interface Xattrs {
+        List<Xattr> list(long directory, long version);
+    }
+
+    private final Xattrs xattrs;
     private final String mount;
     private final long directory;
     private final NavigableMap<Long, Node> nodes = new TreeMap<>();
@@ -68,7 +70,11 @@ public final class VersionHistory {
      * @param labels the fixed snapshots of the dataset, the newest first
      */
     public VersionHistory(Namespace namespace, String mount, long directory, List<SnapshotInfo> labels) {
-        this.namespace = namespace;
+        this((inode, version) -> namespace.listXattrs(mount, inode, version), mount, directory, labels);
+    }
+
+    public VersionHistory(Xattrs xattrs, String mount, long directory, List<SnapshotInfo> labels) {
+        this.xattrs = xattrs;
         this.mount = mount;
         this.directory = directory;
         this.segments = directory == 0 ? new TreeMap<>() : readArchive(directory, 0);
@@ -84,7 +90,7 @@ public final class VersionHistory {
 
     private NavigableMap<Integer, String> readArchive(long inode, long version) {
         NavigableMap<Integer, String> found = new TreeMap<>();
-        for (Xattr xattr : namespace.listXattrs(mount, inode, version)) {
+        for (Xattr xattr : xattrs.list(inode, version)) {
             Matcher name = SEGMENT_NAME.matcher(xattr.name().toString());
             if (name.matches()) {
                 found.put(Integer.valueOf(name.group(1)), new String(xattr.value(), UTF_8));
@@ -99,17 +105,23 @@ public final class VersionHistory {
     }
 
     private static List<Long> numbers(String text, long below) {
-        return Stream.of(text.split(" ", -1)).filter(word -> word.matches("\\d+")).map(Long::parseUnsignedLong)
-                .filter(number -> number > 0 && number < below).distinct().toList();
+        return earlier(Stream.of(text.split(" ", -1)).filter(word -> word.matches("\\d+")).map(Long::parseUnsignedLong),
+                below);
+    }
+
+    private static List<Long> earlier(Stream<Long> versions, long below) {
+        return versions.filter(number -> number > 0 && number < below).distinct().toList();
     }
 
     private void add(SnapshotInfo label) {
         long version = label.readVersion();
-        Matcher line = PARENTS.matcher(Objects.requireNonNull(label.fixed()).message());
+        List<Long> named = Objects.requireNonNull(label.fixed()).parents();
         Node known = nodes.get(version);
         List<Long> parents = known != null
                 ? known.parents
-                : line.find() ? numbers(line.group(1), version) : Stream.ofNullable(nodes.lowerKey(version)).toList();
+                : named != null
+                        ? earlier(named.stream(), version)
+                        : Stream.ofNullable(nodes.lowerKey(version)).toList();
         nodes.put(version, new Node(version, label.label(), parents, label));
     }
 
@@ -117,16 +129,9 @@ public final class VersionHistory {
         return Objects.requireNonNull(nodes.get(version));
     }
 
-    /** Returns the label to commit, whose message names the parents. */
-    public static CommitLabel withParents(CommitLabel label, List<Long> parents) {
-        return new CommitLabel(label.name(), (label.message().isEmpty() ? "" : label.message() + "\n\n") + "Parents: "
-                + (parents.isEmpty() ? "none" : parents.stream().map(String::valueOf).collect(Collectors.joining(" "))),
-                label.author());
-    }
-
     /** Returns the user's part of a label's message. */
     public static String message(SnapshotInfo label) {
-        return PARENTS.matcher(Objects.requireNonNull(label.fixed()).message()).replaceFirst("");
+        return Lineage.withoutParents(Objects.requireNonNull(label.fixed()).message());
     }
 
     /** Returns all versions, the newest first. */
@@ -209,8 +214,8 @@ public final class VersionHistory {
         });
     }
 
-    /** Adds these versions and their ancestors to the archive of the live directory. */
-    public void archive(List<Long> versions) {
+    /** Returns the mutations that add these versions and their ancestors to the archive of the live directory. */
+    public List<Mutation> archive(List<Long> versions) {
         long floor = segments.isEmpty() || segments.firstKey() == 0 || archived.isEmpty() ? 0 : archived.first();
         NavigableMap<Integer, StringBuilder> changed = new TreeMap<>();
         int number = segments.isEmpty() ? 0 : segments.lastKey();
@@ -230,12 +235,12 @@ public final class VersionHistory {
                 changed.put(number, text);
             }
         }
+        List<Mutation> mutations = new ArrayList<>();
         for (int old : segments.headMap(number - MAX_SEGMENTS, true).keySet()) {
-            namespace.apply(new Mutation.RemoveXattr(mount, directory, XattrName.of(SEGMENT + old)),
-                    null);
+            mutations.add(new Mutation.RemoveXattr(mount, directory, XattrName.of(SEGMENT + old)));
         }
-        changed.tailMap(number - MAX_SEGMENTS, false).forEach((at, lines) -> namespace
-                .apply(new Mutation.SetXattr(mount, directory, XattrName.of(SEGMENT + at),
-                        lines.toString().getBytes(UTF_8), Mutation.XattrMode.ANY), null));
+        changed.tailMap(number - MAX_SEGMENTS, false).forEach((at, lines) -> mutations.add(new Mutation.SetXattr(mount,
+                directory, XattrName.of(SEGMENT + at), lines.toString().getBytes(UTF_8), Mutation.XattrMode.ANY)));
+        return mutations;
     }
 }

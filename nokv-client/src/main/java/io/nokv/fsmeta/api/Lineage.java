@@ -1,0 +1,49 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parents of a {@link Patch} that publishes a version of a tracked dataset. The new version is the first parent
+ * with the patch's edits, whichever branch the live directory has.
+ *
+ * @param parents the versions of fixed snapshots of the dataset. Without any, the edits apply to an empty tree
+ * @param parentDirectory the root inode of the first parent, or 0 if there is none
+ * @param force whether to discard the changes of the live directory that no label holds
+ */
+public record Lineage(List<Long> parents, long parentDirectory, boolean force) {
+    public static final int MAX_PARENTS = 16;
+    /** The last line of a version's message. Release 0.8.0 knows the parents only from this line. */
+    private static final Pattern LINE = Pattern.compile("(?:^|\n\n)Parents: (none|\\d{1,19}(?: \\d{1,19})*)\\z");
+
+    public Lineage {
+        parents = List.copyOf(parents);
+    }
+
+    /** Returns a label whose message ends with the line that names the parents. */
+    public static CommitLabel withParents(CommitLabel label, List<Long> parents) {
+        return new CommitLabel(label.name(), (label.message().isEmpty() ? "" : label.message() + "\n\n") + "Parents: "
+                + (parents.isEmpty() ? "none" : parents.stream().map(String::valueOf).collect(Collectors.joining(" "))),
+                label.author());
+    }
+
+    /** Returns a message without the line that names the parents. */
+    public static String withoutParents(String message) {
+        return LINE.matcher(message).replaceFirst("");
+    }
+
+    /** Returns the parents that a message names, or null if it lacks that line. */
+    static @Nullable List<Long> parentsIn(String message) {
+        Matcher line = LINE.matcher(message);
+        if (!line.find()) {
+            return null;
+        }
+        return line.group(1).equals("none")
+                ? List.of()
+                : Stream.of(line.group(1).split(" ", -1)).map(Long::parseUnsignedLong).toList();
+    }
+}
