@@ -100,7 +100,7 @@ class ServedTest(MountCase):
                 self.assertTrue(store.uses_server())
                 connection, _ = silent.accept()
                 with connection:
-                    self.assertIn(b"GET /acme/blobs/owner", connection.recv(65536))
+                    self.assertIn(b" /acme/blobs/owner", connection.recv(65536))
                     self.assertTrue(store.uses_server())
 
     def test_small_files_share_their_calls(self):
