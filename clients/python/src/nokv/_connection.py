@@ -10,6 +10,7 @@ import re
 import time
 from typing import Any, Iterator, Sequence
 
+from nokv._forks import never_finalized_by_child
 from nokv._routing import Destination, Router
 from nokv._wire import MAX_RESPONSE_BYTES, Failure, Metadata, Stream, Tls, Transfer, Wire, is_loopback, open_wire
 from nokv.errors import NokvError, UnknownOutcome, error
@@ -37,9 +38,6 @@ _INCONCLUSIVE_REASONS = _TRANSIENT_REASONS | {
 _REASON_OF_CODE = {
     "DEADLINE_EXCEEDED": "TIMEOUT", "UNIMPLEMENTED": "UNSUPPORTED", "UNAUTHENTICATED": "NOT_AUTHENTICATED",
     "PERMISSION_DENIED": "NOT_PERMITTED", "INVALID_ARGUMENT": "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED": "TOO_LARGE"}
-
-# The wires that a forked child has inherited. They are never closed, because their sockets belong to the parent.
-_inherited: list[Wire] = []
 
 
 class Repeat(enum.Enum):
@@ -167,8 +165,7 @@ class Connection:
         wires = self._blob_wires if for_blobs else self._wires
         wire = wires.get(pid)
         if wire is None:
-            _inherited.extend(other for owner, other in list(wires.items()) if owner != pid)
-            wire = wires.setdefault(pid, open_wire(self._tls))
+            wire = wires.setdefault(pid, never_finalized_by_child(open_wire(self._tls)))
         return wire
 
     def router(self) -> Router | None:

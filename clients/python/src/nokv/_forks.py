@@ -1,4 +1,4 @@
-"""The protection of a parent's connections to object stores from its forked children.
+"""The protection of a parent's connections from its forked children.
 
 A child shares the sockets and the epoll instance of its parent's event loop. fsspec drops its cached file systems in a child, and their
 finalizers then remove the sockets from that epoll instance. The parent would wait forever for its next response.
@@ -11,17 +11,22 @@ import os
 import sys
 import threading
 import weakref
-from typing import Any
+from typing import Any, TypeVar
 
+_T = TypeVar("_T")
 _in_use: weakref.WeakValueDictionary[int, Any] = weakref.WeakValueDictionary()
 _forking = threading.local()
 
 
 def protected(filesystem: Any) -> Any:
     """Returns the file system, which no forked child will finalize."""
-    if getattr(filesystem, "async_impl", False):
-        _in_use[id(filesystem)] = filesystem
-    return filesystem
+    return never_finalized_by_child(filesystem) if getattr(filesystem, "async_impl", False) else filesystem
+
+
+def never_finalized_by_child(owner: _T) -> _T:
+    """Returns an object whose sockets belong to this process. Closing a gRPC channel can crash a child, even while it exits."""
+    _in_use[id(owner)] = owner
+    return owner
 
 
 def _before_fork() -> None:
