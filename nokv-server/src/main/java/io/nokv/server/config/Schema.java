@@ -1,8 +1,8 @@
 package io.nokv.server.config;
 
+import io.nokv.base.text.Spelling;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,44 +62,12 @@ final class Schema {
         List<String> known = FIELDS.keySet().stream()
                 .filter(field -> field.startsWith(section) && field.indexOf('.', dot) < 0)
                 .map(field -> field.substring(dot)).sorted().toList();
-        List<String> nearest = new ArrayList<>();
-        int least = Math.max(1, name.length() / 3) + 1;
-        for (String candidate : known) {
-            int distance = distance(name.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
-            if (distance < least) {
-                least = distance;
-                nearest.clear();
-            }
-            if (distance == least && distance <= Math.max(1, name.length() / 3)) {
-                nearest.add(candidate);
-            }
-        }
+        List<String> nearest = new ArrayList<>(Spelling.nearest(name, known));
         if (nearest.isEmpty()) {
             FIELDS.keySet().stream().filter(field -> field.substring(field.lastIndexOf('.') + 1).equalsIgnoreCase(name))
                     .forEach(nearest::add);
         }
         return (nearest.isEmpty() ? "" : "; did you mean \"" + String.join("\" or \"", nearest) + "\"?")
                 + "; known here: " + String.join(", ", known);
-    }
-
-    /** Levenshtein's: how many letters to insert, delete or replace; 1 when they only stand in another order. */
-    private static int distance(String a, String b) {
-        if (!a.equals(b) && Arrays.equals(a.chars().sorted().toArray(), b.chars().sorted().toArray())) {
-            return 1;
-        }
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[b.length()];
     }
 }

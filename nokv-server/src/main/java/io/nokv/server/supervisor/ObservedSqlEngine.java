@@ -378,18 +378,8 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
-        public List<SqlCatalog.Index> indexes() {
-            return executor.indexes();
-        }
-
-        @Override
         public SqlCatalog catalog() {
             return executor.catalog();
-        }
-
-        @Override
-        public SqlCatalog builtInCatalog() {
-            return executor.builtInCatalog();
         }
 
         @Override

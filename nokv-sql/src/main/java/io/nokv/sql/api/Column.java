@@ -1,5 +1,7 @@
 package io.nokv.sql.api;
 
+import java.util.List;
+
 /**
  * A column of a result or of a table.
  *
@@ -7,15 +9,34 @@ package io.nokv.sql.api;
  * @param table table it comes from, or empty
  * @param precision length for VARCHAR and VARBINARY, fraction digits for TIMESTAMP, digits for DECIMAL, else 0
  * @param enumName the enum type whose labels a column of text or of text arrays has, or empty
+ * @param origin null unless it is a column of a result that shows a column of a table unchanged
  */
 public record Column(String label, String table, Type type, int precision, int scale, boolean nullable,
-        String remarks, String enumName) {
+        String remarks, String enumName, Origin origin) {
+    /**
+     * A column of a table, as the system catalog has it.
+     *
+     * @param number counts from 1
+     * @param isNumbered whether it is a serial or identity column
+     */
+    public record Origin(long oid, String table, int number, String column, boolean isNumbered) {}
+
     public Column(String label, String table, Type type, int precision, int scale, boolean nullable, String remarks) {
-        this(label, table, type, precision, scale, nullable, remarks, "");
+        this(label, table, type, precision, scale, nullable, remarks, "", null);
     }
 
     public Column withLabel(String other) {
-        return new Column(other, table, type, precision, scale, nullable, remarks, enumName);
+        return new Column(other, table, type, precision, scale, nullable, remarks, enumName, origin);
+    }
+
+    /** Returns whether two results have the same columns, apart from their origins. */
+    public static boolean areAlike(List<Column> first, List<Column> second) {
+        return withoutOrigins(first).equals(withoutOrigins(second));
+    }
+
+    private static List<Column> withoutOrigins(List<Column> columns) {
+        return columns.stream().map(c -> new Column(c.label, c.table, c.type, c.precision, c.scale, c.nullable,
+                c.remarks, c.enumName, null)).toList();
     }
 
     /** How values travel in rows and parameters. */

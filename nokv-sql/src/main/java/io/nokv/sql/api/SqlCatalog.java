@@ -1,109 +1,49 @@
 package io.nokv.sql.api;
 
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What DatabaseMetaData tells. Immutable.
+ * The relations that a session sees at one moment. The lists are those of {@link java.sql.DatabaseMetaData} for a connection without
+ * {@code compatibility=postgresql}, with the columns and the order that JDBC prescribes.
  *
- * @param schema of names without one
- * @param twins the other schemas with the built-in tables
- * @param tables the built-in relations, and those of users unless it {@link #separatesSchemas}
- * @param defined users' relations if it does
+ * <p>Names and patterns match in any case. A null pattern matches every name, and a null schema means the search path.
  */
-public record SqlCatalog(String schema, List<String> twins, List<Table> tables, List<Function> functions,
-        List<Table> defined) {
-    /** The type of a temporary table. */
-    public static final String TEMPORARY_TABLE = "LOCAL TEMPORARY";
+public interface SqlCatalog {
+    List<List<@Nullable Object>> schemas(@Nullable String pattern);
 
-    private static final String BUILT_IN_SCHEMA = "NOKV";
+    List<List<@Nullable Object>> tableTypes();
 
-    public SqlCatalog(String schema, List<String> twins, List<Table> tables, List<Function> functions) {
-        this(schema, twins, tables, functions, List.of());
-    }
+    /** @param types null or empty for all */
+    List<List<@Nullable Object>> tables(@Nullable String schemaPattern, @Nullable String tablePattern,
+            @Nullable List<String> types);
 
-    /** Returns a catalog with a further schema, which has only users' relations. */
-    public SqlCatalog withDefaultSchema(String name) {
-        return new SqlCatalog(name, Stream.concat(Stream.of(schema), twins.stream()).toList(), tables, functions,
-                defined);
-    }
+    List<List<@Nullable Object>> columns(@Nullable String schemaPattern, @Nullable String tablePattern,
+            @Nullable String columnPattern);
 
-    /** Returns whether users' relations have a schema of their own. */
-    public boolean separatesSchemas() {
-        return twins.contains(BUILT_IN_SCHEMA);
-    }
+    /** Lists the system columns, each with its type name as a further value. */
+    List<List<@Nullable Object>> pseudoColumns(@Nullable String schemaPattern, @Nullable String tablePattern,
+            @Nullable String columnPattern);
 
-    /** Returns the schemas in which a name without one is looked up. The last one has the built-in tables and functions. */
-    public List<String> searchPath() {
-        return separatesSchemas() ? List.of(schema, BUILT_IN_SCHEMA) : List.of(schema);
-    }
+    List<List<@Nullable Object>> primaryKeys(@Nullable String schema, @Nullable String table);
 
-    /** Returns the relations of a schema of this catalog. A user's table belongs to one mount, so only the default schema has it. */
-    public List<Table> tablesIn(String name) {
-        if (!name.equals(schema)) {
-            return tables.stream().filter(table -> table.definition() == null).toList();
-        }
-        return separatesSchemas() ? defined : tables;
-    }
+    /** Lists the columns of the foreign keys between two tables. A null name means any table. */
+    List<List<@Nullable Object>> foreignKeys(@Nullable String schema, @Nullable String parent, @Nullable String child);
+
+    List<List<@Nullable Object>> indexes(@Nullable String schema, @Nullable String table, boolean onlyUnique);
+
+    /** Lists NoKV's own functions. */
+    List<List<@Nullable Object>> functions(@Nullable String schemaPattern, @Nullable String functionPattern);
+
+    List<List<@Nullable Object>> types();
 
     /**
-     * @param primaryKey column names in key order; empty for views
-     * @param definition null unless it is a table that a user has created
-     */
-    public record Table(String name, String type, String remarks, List<Column> columns, List<String> primaryKey,
-            @Nullable Definition definition) {
-        public Table(String name, String type, String remarks, List<Column> columns, List<String> primaryKey) {
-            this(name, type, remarks, columns, primaryKey, null);
-        }
-
-        /** Returns the name of the primary key. */
-        public String keyName() {
-            return definition == null ? name + "_pk" : definition.keyName;
-        }
-    }
-
-    /**
-     * The further properties of a table that a user has created.
+     * Returns the names of the columns of a table or view, or null if it does not exist.
      *
-     * @param keyName the name of the primary key, or empty
-     * @param defaults the text of each default, by column name
-     * @param numbered the names of the serial and identity columns
+     * @param builtInFirst whether a built-in table takes precedence over a user's relation
      */
-    public record Definition(String keyName, Map<String, String> defaults, Set<String> numbered, List<Index> indexes,
-            List<Reference> references) {
-        public Definition(String keyName, Map<String, String> defaults, Set<String> numbered, List<Index> indexes) {
-            this(keyName, defaults, numbered, indexes, List.of());
-        }
-    }
+    @Nullable
+    List<String> columnNames(String table, boolean builtInFirst);
 
-    /**
-     * A foreign key. The rules and the deferrability are constants of {@link java.sql.DatabaseMetaData}.
-     *
-     * @param parentKey the name of the referenced key; null if the user cannot see the parent
-     */
-    public record Reference(String name, List<String> columns, String parent, List<String> parentColumns,
-            @Nullable String parentKey, int updateRule, int deleteRule, int deferrability) {}
-
-    /**
-     * An index beside the primary key. These come and go, so a session knows them.
-     *
-     * @param condition of the rows that are in it; null for all
-     * @param position of the column, from 1; an index has one of these records for each column
-     */
-    public record Index(String name, String table, String column, String condition, int position,
-            boolean descending, boolean unique) {
-        public Index(String name, String table, String column, String condition, int position, boolean descending) {
-            this(name, table, column, condition, position, descending, false);
-        }
-
-        public Index(String name, String table, String column, String condition) {
-            this(name, table, column, condition, 1, false);
-        }
-    }
-
-    /** @param signature for people */
-    public record Function(String name, boolean table, String signature, String remarks) {}
+    boolean isTemporaryTable(String name);
 }

@@ -119,12 +119,6 @@ public interface SqlExecutor extends AutoCloseable {
     /** See {@link SqlSession#catalog}. */
     SqlCatalog catalog();
 
-    /** See {@link SqlSession#builtInCatalog}. */
-    SqlCatalog builtInCatalog();
-
-    /** See {@link SqlSession#indexes}. */
-    List<SqlCatalog.Index> indexes();
-
     /** Starts to follow the changes below a directory, with the rights of the session's user. The caller must close the result. */
     Notifications listen(String directory);
 

@@ -139,14 +139,11 @@ public interface SqlSession extends AutoCloseable {
 
     String mount();
 
-    /** Tables, columns, keys and functions, for DatabaseMetaData. */
+    /** Returns whether users' relations have a schema of their own. */
+    boolean isPostgresMode();
+
+    /** Reads the relations that the next statement would see, without beginning a transaction. */
     SqlCatalog catalog();
-
-    /** Returns the part of the {@link #catalog} that all sessions share. It reads nothing from the database. */
-    SqlCatalog builtInCatalog();
-
-    /** The indexes of its mount beside the primary keys, for DatabaseMetaData. */
-    List<SqlCatalog.Index> indexes();
 
     /** Rolls back and closes open results. */
     @Override

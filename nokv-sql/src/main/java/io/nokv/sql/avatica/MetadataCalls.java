@@ -1,7 +1,12 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.api.SqlSession;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.calcite.avatica.ColumnMetaData;
 import org.apache.calcite.avatica.remote.ProtobufMeta;
@@ -22,6 +27,8 @@ abstract class MetadataCalls implements ProtobufMeta {
     private static final String PSEUDO_COLUMNS = "nokv:pseudo-columns";
     /** As the only entry of getTables' type list: one row with the status of the session. */
     private static final String SESSION = "nokv:session";
+    /** As the only entry of getTables' type list: one row with the mount of the session. */
+    private static final String MOUNT = "nokv:mount";
     /** As the only entry of getTables' type list: one row with {@code application_name}. A catalog {@code =NAME} sets it first. */
     private static final String APPLICATION_NAME = "nokv:application-name";
     /** As the only entry of getTables' type list: one row with the result of {@code continueText}. The catalog is {@code last} or null. */
@@ -30,21 +37,34 @@ abstract class MetadataCalls implements ProtobufMeta {
     /** Runs {@code work} in the connection's turn, with failures translated. */
     abstract <T> T on(String connectionId, Function<ClientConnection, T> work);
 
-    private MetaResultSet answer(ConnectionHandle ch, Function<MetadataRows, MetadataRows.Answer> question) {
-        return on(ch.id, c -> answer(c, question.apply(new MetadataRows(c.session.catalog()))));
+    private MetaResultSet list(ConnectionHandle ch, ListLayout layout, Function<SqlCatalog, List<List<Object>>> query) {
+        return on(ch.id, c -> answer(c, layout.columns(), query.apply(c.session.catalog())));
     }
 
-    private static MetaResultSet answer(ClientConnection c, MetadataRows.Answer answer) {
-        Signature signature = new Signature(answer.columns(), "", List.of(), Map.of(), CursorFactory.LIST,
+    private static MetaResultSet row(ClientConnection c, ListLayout layout, Object... values) {
+        return answer(c, layout.columns(), List.of(Arrays.asList(values)));
+    }
+
+    /** Reads nothing from the database, and starts no transaction. */
+    private static MetaResultSet status(ClientConnection c) {
+        SqlSession session = c.session;
+        return row(c, ListLayout.STATUS, session.autoCommit(), session.inTransaction(),
+                session.holdsLocks() || session.hasObjects(), session.zone().getId(),
+                session.autoCommit() + " " + session.readOnly() + " " + new TreeMap<>(session.settings()));
+    }
+
+    private static MetaResultSet answer(ClientConnection c, List<ColumnMetaData> columns, List<List<Object>> rows) {
+        Signature signature = new Signature(columns, "", List.of(), Map.of(), CursorFactory.LIST,
                 StatementType.SELECT);
-        return MetaResultSet.create(c.id, c.nextStatementId(), true, signature, new Frame(0, true, answer.rows()));
+        return MetaResultSet.create(c.id, c.nextStatementId(), true, signature,
+                new Frame(0, true, new ArrayList<>(rows)));
     }
 
     /** No rows, with one column, as nothing reads it. */
     private MetaResultSet none(ConnectionHandle ch, String column) {
         List<ColumnMetaData> columns = List
                 .of(org.apache.calcite.avatica.MetaImpl.columnMetaData(column, 0, String.class, true));
-        return on(ch.id, c -> answer(c, new MetadataRows.Answer(columns, List.of())));
+        return on(ch.id, c -> answer(c, columns, List.of()));
     }
 
     @Override
@@ -58,25 +78,28 @@ abstract class MetadataCalls implements ProtobufMeta {
                     return getIndexInfo(ch, catalog, schema.s, table.s, UNIQUE.equals(catalog), true);
                 }
                 case FOREIGN_KEYS -> {
-                    return answer(ch, m -> m.foreignKeys(schema.s, catalog, table.s));
+                    return list(ch, ListLayout.FOREIGN_KEYS, m -> m.foreignKeys(schema.s, catalog, table.s));
                 }
                 case PSEUDO_COLUMNS -> {
                     return getPseudoColumns(ch, null, schema, table, Pat.of(catalog));
                 }
                 case SESSION -> {
-                    return on(ch.id, c -> answer(c, MetadataRows.status(c.session)));
+                    return on(ch.id, MetadataCalls::status);
+                }
+                case MOUNT -> {
+                    return on(ch.id, c -> row(c, ListLayout.TEXT_VALUE, c.session.mount()));
                 }
                 case APPLICATION_NAME -> {
                     return on(ch.id, c -> {
                         if (catalog != null && catalog.startsWith("=")) {
                             c.session.setApplicationName(catalog.substring(1));
                         }
-                        return answer(c, MetadataRows.value(String.class, c.session.applicationName()));
+                        return row(c, ListLayout.TEXT_VALUE, c.session.applicationName());
                     });
                 }
                 case CONTINUE_TEXT -> {
-                    return on(ch.id, c -> answer(c,
-                            MetadataRows.value(boolean.class, c.session.continueText("last".equals(catalog)))));
+                    return on(ch.id,
+                            c -> row(c, ListLayout.BOOLEAN_VALUE, c.session.continueText("last".equals(catalog))));
                 }
                 case FUNCTIONS -> {
                     return getFunctions(ch, catalog, schema, table);
@@ -86,49 +109,48 @@ abstract class MetadataCalls implements ProtobufMeta {
                 }
             }
         }
-        return answer(ch, m -> m.tables(schema, table, types));
+        return list(ch, ListLayout.TABLES, m -> m.tables(schema.s, table.s, types));
     }
 
     @Override
     public MetaResultSet getColumns(ConnectionHandle ch, String catalog, Pat schema, Pat table, Pat column) {
-        return answer(ch, m -> m.columns(schema, table, column));
+        return list(ch, ListLayout.COLUMNS, m -> m.columns(schema.s, table.s, column.s));
     }
 
     @Override
     public MetaResultSet getSchemas(ConnectionHandle ch, String catalog, Pat schema) {
-        return answer(ch, m -> m.schemas(schema));
+        return list(ch, ListLayout.SCHEMAS, m -> m.schemas(schema.s));
     }
 
     @Override
     public MetaResultSet getCatalogs(ConnectionHandle ch) {
-        return answer(ch, MetadataRows::catalogs);
+        return list(ch, ListLayout.CATALOGS, _ -> List.of());
     }
 
     @Override
     public MetaResultSet getTableTypes(ConnectionHandle ch) {
-        return answer(ch, MetadataRows::tableTypes);
+        return list(ch, ListLayout.TABLE_TYPES, SqlCatalog::tableTypes);
     }
 
     @Override
     public MetaResultSet getTypeInfo(ConnectionHandle ch) {
-        return answer(ch, _ -> MetadataRows.typeInfo());
+        return list(ch, ListLayout.TYPES, SqlCatalog::types);
     }
 
     @Override
     public MetaResultSet getPrimaryKeys(ConnectionHandle ch, String catalog, String schema, String table) {
-        return answer(ch, m -> m.primaryKeys(schema, table));
+        return list(ch, ListLayout.PRIMARY_KEYS, m -> m.primaryKeys(schema, table));
     }
 
     @Override
     public MetaResultSet getIndexInfo(ConnectionHandle ch, String catalog, String schema, String table, boolean unique,
             boolean approximate) {
-        return on(ch.id, c -> answer(c, new MetadataRows(c.session.catalog()).indexInfo(schema, table, unique,
-                unique ? List.of() : c.session.indexes())));
+        return list(ch, ListLayout.INDEXES, m -> m.indexes(schema, table, unique));
     }
 
     @Override
     public MetaResultSet getFunctions(ConnectionHandle ch, String catalog, Pat schema, Pat name) {
-        return answer(ch, m -> m.functions(schema, name));
+        return list(ch, ListLayout.FUNCTIONS, m -> m.functions(schema.s, name.s));
     }
 
     @Override
@@ -165,18 +187,18 @@ abstract class MetadataCalls implements ProtobufMeta {
 
     @Override
     public MetaResultSet getImportedKeys(ConnectionHandle ch, String catalog, String schema, String table) {
-        return answer(ch, m -> m.foreignKeys(schema, null, table));
+        return list(ch, ListLayout.FOREIGN_KEYS, m -> m.foreignKeys(schema, null, table));
     }
 
     @Override
     public MetaResultSet getExportedKeys(ConnectionHandle ch, String catalog, String schema, String table) {
-        return answer(ch, m -> m.foreignKeys(schema, table, null));
+        return list(ch, ListLayout.FOREIGN_KEYS, m -> m.foreignKeys(schema, table, null));
     }
 
     @Override
     public MetaResultSet getCrossReference(ConnectionHandle ch, String parentCatalog, String parentSchema,
             String parentTable, String foreignCatalog, String foreignSchema, String foreignTable) {
-        return answer(ch, m -> m.foreignKeys(foreignSchema, parentTable, foreignTable));
+        return list(ch, ListLayout.FOREIGN_KEYS, m -> m.foreignKeys(foreignSchema, parentTable, foreignTable));
     }
 
     @Override
@@ -211,8 +233,6 @@ abstract class MetadataCalls implements ProtobufMeta {
 
     @Override
     public MetaResultSet getPseudoColumns(ConnectionHandle ch, String catalog, Pat schema, Pat table, Pat column) {
-        return on(ch.id, c -> answer(c,
-                new MetadataRows(c.session.catalog()).pseudoColumns(schema, table, column,
-                        c.session.builtInCatalog())));
+        return list(ch, ListLayout.PSEUDO_COLUMNS, m -> m.pseudoColumns(schema.s, table.s, column.s));
     }
 }

@@ -8,10 +8,10 @@ import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.PreparedSql;
-import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.sql.setting.SettingRegistry;
@@ -288,7 +288,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
             c.mayHaveCommittedEarly = false;
             SqlSession s = c.session;
-            checkSchema(wanted.getSchema(), s.builtInCatalog());
+            checkSchema(wanted.getSchema(), defaultSchema(s));
             if (wanted.getCatalog() != null && !wanted.getCatalog().isEmpty()) {
                 throw Failures.of("3D000", "UNKNOWN_CATALOG",
                         "catalog '" + wanted.getCatalog() + "' does not exist; NoKV does not use catalogs");
@@ -302,16 +302,21 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 c.ranStatement = false;
             }
             return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), c.reportIsolation(),
-                    "", s.builtInCatalog().schema());
+                    "", defaultSchema(s));
         });
     }
 
-    private static void checkSchema(String wanted, SqlCatalog catalog) {
-        if (wanted == null || wanted.isEmpty() || catalog.searchPath().stream().anyMatch(wanted::equalsIgnoreCase)) {
+    private static String defaultSchema(SqlSession session) {
+        return session.isPostgresMode() ? Catalog.PUBLIC : Catalog.SCHEMA;
+    }
+
+    private static void checkSchema(String wanted, String defaultSchema) {
+        if (wanted == null || wanted.isEmpty() || wanted.equalsIgnoreCase(defaultSchema)
+                || wanted.equalsIgnoreCase(Catalog.SCHEMA)) {
             return;
         }
-        if (catalog.twins().stream().anyMatch(wanted::equalsIgnoreCase)) {
-            throw Failures.of("0A000", "SCHEMA_NOT_SUPPORTED", "the default schema is always " + catalog.schema()
+        if (wanted.equalsIgnoreCase(Catalog.ALL_MOUNTS)) {
+            throw Failures.of("0A000", "SCHEMA_NOT_SUPPORTED", "the default schema is always " + defaultSchema
                     + "; to use schema " + wanted + ", qualify the table names with it");
         }
         throw Failures.of("3F000", "UNKNOWN_SCHEMA", "schema '" + wanted + "' does not exist");
@@ -410,7 +415,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (s.prepared != prepared) {
             s.memory.setStatement(prepared.sql(), prepared, COLUMN_BYTES * prepared.columns().size());
             s.prepared = prepared;
-            s.signature = WireTypes.signature(prepared, c.session.builtInCatalog().schema(), c.options.likePostgres());
+            s.signature = WireTypes.signature(prepared, defaultSchema(c.session), c.options.likePostgres());
         }
         s.maxRows = Math.max(0, maxRowCount);
     }
@@ -647,7 +652,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                     ? SettingRegistry.POSTGRES_VERSION + " (NoKV " + options.productVersion() + ")"
                     : options.productVersion());
             map.put(DatabaseProperty.GET_DEFAULT_TRANSACTION_ISOLATION,
-                    c.session.builtInCatalog().separatesSchemas()
+                    c.session.isPostgresMode()
                             ? Connection.TRANSACTION_READ_COMMITTED
                             : Connection.TRANSACTION_REPEATABLE_READ);
             map.put(DatabaseProperty.GET_NUMERIC_FUNCTIONS, "ABS,ACOS,ASIN,ATAN,ATAN2,CEILING,COS,COT,DEGREES,EXP,"

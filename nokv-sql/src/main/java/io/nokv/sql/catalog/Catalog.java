@@ -1,8 +1,5 @@
 package io.nokv.sql.catalog;
 
-import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlCatalog;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -111,8 +108,13 @@ public final class Catalog {
     public static boolean has(String schema, String table) {
         boolean ours = schema.equalsIgnoreCase(SCHEMA) || schema.equalsIgnoreCase(ALL_MOUNTS);
         return SystemTable.find(schema.equalsIgnoreCase(SCHEMA) ? null : schema, table) != null
-                || (ours && Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::tableName),
-                        TableFunction.views().stream().map(SystemView::name)).anyMatch(table::equalsIgnoreCase));
+                || (ours && names().anyMatch(table::equalsIgnoreCase));
+    }
+
+    /** Returns the names of the built-in tables and views. */
+    public static Stream<String> names() {
+        return Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::tableName),
+                TableFunction.views().stream().map(SystemView::name));
     }
 
     /** Returns whether no stored view can have this name, because a built-in table or view has it. */
@@ -135,31 +137,6 @@ public final class Catalog {
     /** Returns whether a built-in table has this name, and a user's relation can have it too in PostgreSQL mode. */
     public static boolean isShareable(String table) {
         return has(SCHEMA, table) && !isProtected(table);
-    }
-
-    /** For DatabaseMetaData. */
-    public static SqlCatalog forMetaData() {
-        List<SqlCatalog.Table> tables = new ArrayList<>();
-        for (NamespaceTable table : NamespaceTable.values()) {
-            List<Column> columns = new ArrayList<>();
-            for (TableColumn column : TableColumn.ordinary(table.columns())) {
-                columns.add(column.shown(table.tableName()));
-            }
-            List<String> key = columns.stream().limit(table.keyColumns()).map(Column::label).toList();
-            tables.add(new SqlCatalog.Table(table.tableName(), "TABLE", table.remarks(), List.copyOf(columns), key));
-        }
-        TableFunction.views().forEach(view -> tables.add(SystemView.shown(view)));
-        List<SqlCatalog.Function> functions = new ArrayList<>();
-        for (TableFunction function : TableFunction.values()) {
-            if (!function.isView()) {
-                functions.add(new SqlCatalog.Function(function.name(), true, function.signature(), function.remarks()));
-            }
-        }
-        functions.add(new SqlCatalog.Function("PATH_OF", false, "PATH_OF(mount, inode)",
-                "Returns one of the paths of an inode, or NULL if it has none"));
-        functions.add(new SqlCatalog.Function("INODE_OF", false, "INODE_OF(path)",
-                "Returns the inode number at a path, or NULL if the path does not exist"));
-        return new SqlCatalog(SCHEMA, List.of(ALL_MOUNTS), List.copyOf(tables), List.copyOf(functions));
     }
 
     /** A table as Calcite sees it; every table can be read AS OF. */

@@ -1,7 +1,5 @@
 package io.nokv.sql.catalog;
 
-import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlCatalog;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -33,13 +31,6 @@ final class SystemView extends AbstractTable implements TranslatableTable {
 
     static String name(TableFunction function) {
         return function.name().toLowerCase(Locale.ROOT);
-    }
-
-    /** For DatabaseMetaData. */
-    static SqlCatalog.Table shown(TableFunction function) {
-        List<Column> columns = TableColumn.ordinary(function.columns()).stream()
-                .map(column -> column.shown(name(function))).toList();
-        return new SqlCatalog.Table(name(function), "VIEW", function.remarks(), columns, List.of());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.Locale;
@@ -67,10 +66,5 @@ public record ViewDefinition(String name, List<Column> columns, String query, @N
 
     public ViewDefinition withQuery(String text) {
         return new ViewDefinition(name, columns, text, binding);
-    }
-
-    /** Returns the view as JDBC's metadata describe it. */
-    public SqlCatalog.Table shown() {
-        return new SqlCatalog.Table(label(), "VIEW", "", columns, List.of());
     }
 }

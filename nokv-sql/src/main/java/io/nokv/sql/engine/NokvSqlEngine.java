@@ -12,12 +12,10 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.api.Column;
-import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.api.Topology;
-import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
@@ -60,7 +58,6 @@ public final class NokvSqlEngine implements SqlEngine {
     private final Ports ports;
     private final Topology topology;
     private final boolean isOfCluster;
-    private final SqlCatalog catalog = Catalog.forMetaData();
     private final PlanCache plans;
     private final MemoryPool memory;
     private final int longScan;
@@ -319,10 +316,6 @@ public final class NokvSqlEngine implements SqlEngine {
 
     Topology topology() {
         return topology;
-    }
-
-    SqlCatalog catalog() {
-        return catalog;
     }
 
     private void requireOpen() {

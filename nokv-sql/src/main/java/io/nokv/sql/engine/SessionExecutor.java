@@ -21,8 +21,7 @@ import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.TableLock;
-import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.StoredViewDefinitions;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.change.ChangePart;
 import io.nokv.sql.change.IndexChanges;
 import io.nokv.sql.change.UserChanges;
@@ -41,6 +40,7 @@ import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.pgcatalog.AssignedSequences;
+import io.nokv.sql.pgcatalog.JdbcCatalog;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.temp.TempSchema;
 import java.util.ArrayList;
@@ -82,7 +82,6 @@ final class SessionExecutor implements SqlExecutor {
     private final ActiveStatements active;
     private final SessionTransaction transaction;
     private final SessionChanges changes;
-    private final StoredViewDefinitions views;
     private final SessionPlans plans;
     private final SharedPlans sharedPlans;
     private final TempCommands tempCommands;
@@ -111,7 +110,6 @@ final class SessionExecutor implements SqlExecutor {
         this.context = new SessionContext(engine, options, namespace, administers);
         this.active = context.active;
         this.transaction = context.transaction;
-        this.views = new StoredViewDefinitions(namespace, options.mount());
         this.plans = new SessionPlans(context);
         this.sharedPlans = new SharedPlans(context, plans);
         this.changes = new SessionChanges(context, plans);
@@ -609,19 +607,13 @@ final class SessionExecutor implements SqlExecutor {
 
     @Override
     public SqlCatalog catalog() {
-        return new SessionCatalog(new SessionViews(context).definitions(), context.temporary).extend(builtInCatalog(),
-                context::tables);
-    }
-
-    @Override
-    public SqlCatalog builtInCatalog() {
-        return isPostgresMode ? engine.catalog().withDefaultSchema(Catalog.PUBLIC) : engine.catalog();
-    }
-
-    @Override
-    public List<SqlCatalog.Index> indexes() {
-        requireOpen();
-        return new SessionCatalog(views, context.temporary).indexes();
+        try {
+            List<ViewDefinition> views = new SessionViews(context).definitions().all();
+            return context.read(view -> JdbcCatalog.read(view, mount(), context.rules().searchPath(), views,
+                    context.temporary.current().definitions()));
+        } catch (NamespaceException e) {
+            throw SqlErrors.of(e);
+        }
     }
 
     @Override

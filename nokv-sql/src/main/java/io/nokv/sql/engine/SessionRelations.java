@@ -10,8 +10,10 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.relation.TableUses;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The stored views and permanent tables as a session sees them while it plans one statement. Used by one thread. */
@@ -70,6 +72,12 @@ final class SessionRelations implements StoredRelations {
     @Override
     public boolean hasSequence(String name) {
         return context.read(view -> StoredTables.ofSequence(view, mount(), name) != null);
+    }
+
+    @Override
+    public List<String> names() {
+        return Stream.concat(context.tables().stream().map(TableDefinition::label),
+                new SessionViews(context).definitions().all().stream().map(ViewDefinition::label)).toList();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.error.Suggestions;
 import io.nokv.sql.pgcatalog.PredicateText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -194,8 +195,9 @@ final class ChangeTarget {
         for (SqlNode node : list) {
             String column = ((SqlIdentifier) node).names.getLast();
             TableColumn found = assignable().filter(each -> each.name().equalsIgnoreCase(column)).findFirst()
-                    .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.failure(
-                            "column \"" + column + "\" of relation \"" + tableName() + "\" does not exist", node));
+                    .orElseThrow(() -> Suggestions.add(SqlState.UNDEFINED_COLUMN.failure(
+                            "column \"" + column + "\" of relation \"" + tableName() + "\" does not exist", node),
+                            "column", column, assignable().map(TableColumn::name)));
             if (columns.contains(found)) {
                 throw SqlState.DUPLICATE_COLUMN
                         .failure("column " + column + " is assigned more than once", node);

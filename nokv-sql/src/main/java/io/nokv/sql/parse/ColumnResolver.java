@@ -170,7 +170,14 @@ public final class ColumnResolver {
         return aliases.get(from.getChildren().indexOf(table)).getFullyQualifiedNames().getLast();
     }
 
-    private static @Nullable SqlValidatorNamespace table(String alias, SqlValidatorScope scope) {
+    /** Returns the names of the ordinary and system columns of a table. */
+    static Stream<String> namesOf(SqlValidatorNamespace table) {
+        return Stream.concat(
+                table.getRowType().getFieldNames().stream().filter(field -> !TableColumn.isSystemField(field)),
+                SYSTEM_NAMES.stream().filter(column -> hasSystem(table, column)));
+    }
+
+    static @Nullable SqlValidatorNamespace table(String alias, SqlValidatorScope scope) {
         SqlValidatorScope.ResolvedImpl resolved = new SqlValidatorScope.ResolvedImpl();
         scope.resolve(List.of(alias), scope.getValidator().getCatalogReader().nameMatcher(), false, resolved);
         return resolved.count() == 1 ? resolved.only().namespace : null;

@@ -41,6 +41,7 @@ import org.apache.calcite.sql.validate.ListScope;
 import org.apache.calcite.sql.validate.SelectScope;
 import org.apache.calcite.sql.validate.SqlConformanceEnum;
 import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorNamespace;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 
 /** Calcite's validator and catalog as this engine wants them. */
@@ -110,6 +111,7 @@ public final class SqlGrammar {
 
     private static final class TimedValidator extends ParameterValidator {
         private final List<SqlIdentifier> impliedKeys = new ArrayList<>();
+        private final ColumnSuggestions suggestions = new ColumnSuggestions();
         private final ColumnResolver columns;
         private final Runnable deadline;
 
@@ -131,9 +133,15 @@ public final class SqlGrammar {
                 // The outer column often has another type, or is not grouped.
                 ColumnResolver.PassedOver name = columns.passedOver();
                 throw name == null || (e instanceof SqlFailure own && !own.sqlState().startsWith("42"))
-                        ? e
+                        ? suggestions.explain(e)
                         : name.failure();
             }
+        }
+
+        @Override
+        protected void validateNamespace(SqlValidatorNamespace namespace, RelDataType targetRowType) {
+            super.validateNamespace(namespace, targetRowType);
+            suggestions.markValidated(namespace);
         }
 
         @Override
@@ -193,7 +201,12 @@ public final class SqlGrammar {
         @Override
         protected void validateSelect(SqlSelect select, RelDataType targetRowType) {
             NestedLaterals.extendScopes(select, this);
-            super.validateSelect(select, targetRowType);
+            try {
+                super.validateSelect(select, targetRowType);
+            } catch (SqlFailure | CalciteContextException e) {
+                suggestions.markFailed(getWhereScope(select), e);
+                throw e;
+            }
             CommonColumns.rejoin(select.getFrom(), this);
         }
 

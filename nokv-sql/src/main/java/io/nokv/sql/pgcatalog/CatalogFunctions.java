@@ -88,6 +88,7 @@ public final class CatalogFunctions {
             FunctionTable table = Builtins.of(dialect);
             CatalogFunctions functions = new CatalogFunctions(table.declaring(Effect.PRIVILEGED_READ));
             DescriptionFunctions.register(functions);
+            ObjectIdentities.register(functions);
             PrivilegeFunctions.register(functions);
             SessionFunctions.register(functions);
             SequenceFunctions.register(functions);

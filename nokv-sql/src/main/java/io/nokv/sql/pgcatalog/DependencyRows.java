@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** The system tables from which pg_dump learns which objects to dump, and in which order. It skips the built-in ones as members of an extension. */
 final class DependencyRows {
     /** pg_dump takes an extension with an OID below 16384 for a part of the server. */
-    private static final long EXTENSION = 13_999;
+    static final long EXTENSION = 13_999;
 
     private DependencyRows() {}
 

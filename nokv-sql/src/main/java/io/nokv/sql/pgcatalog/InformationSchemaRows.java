@@ -1,7 +1,6 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
-import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.catalog.ForeignKey;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition.Identity;
@@ -96,7 +95,7 @@ final class InformationSchemaRows {
                     .set("table_type",
                             table.kind() != Kind.TABLE
                                     ? "VIEW"
-                                    : table.schema() == Schema.PG_TEMP ? SqlCatalog.TEMPORARY_TABLE : "BASE TABLE")
+                                    : table.schema() == Schema.PG_TEMP ? JdbcCatalog.TEMPORARY_TABLE : "BASE TABLE")
                     .set("is_insertable_into", yesOrNo(table.access().superuser().contains("a"))).set("is_typed", NO);
         }
     }

@@ -28,10 +28,32 @@ final class Oids {
 
     private final Set<Long> taken = new HashSet<>();
 
-    long next(String name) {
+    private final Set<Long> contested = new HashSet<>();
+
+    Oids() {}
+
+    /** @param avoided the numbers that no object gets */
+    Oids(Set<Long> avoided) {
+        taken.addAll(avoided);
+    }
+
+    /** Returns the OID that a name gets unless another name has the same hash. */
+    static long hash(String name) {
         CRC32 hash = new CRC32();
         hash.update(name.getBytes(StandardCharsets.UTF_8));
-        long oid = FIRST + hash.getValue() % COUNT;
+        return FIRST + hash.getValue() % COUNT;
+    }
+
+    /** Returns the hashes that were already taken when their names came. */
+    Set<Long> contested() {
+        return contested;
+    }
+
+    long next(String name) {
+        long oid = hash(name);
+        if (taken.contains(oid)) {
+            contested.add(oid);
+        }
         while (!taken.add(oid)) {
             oid++;
         }

@@ -1,6 +1,7 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.StoredTable;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.SequenceDefinition;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TableDefinition.Identity;
@@ -45,12 +46,13 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
      * @param modifier the value of {@code pg_attribute.atttypmod}
      * @param initial the expression of its default; null if an INSERT must give a value
      * @param sequence null unless it is a serial or identity column
+     * @param shown its type in the terms of results
      */
     record Attribute(String name, CatalogType type, int modifier, boolean nullable, @Nullable String remarks,
-            @Nullable String initial, Identity identity, @Nullable SequenceDefinition sequence) {
+            @Nullable String initial, Identity identity, @Nullable SequenceDefinition sequence, Column shown) {
         Attribute(String name, CatalogType type, int modifier, boolean nullable, @Nullable String remarks,
-                @Nullable String initial) {
-            this(name, type, modifier, nullable, remarks, initial, Identity.NONE, null);
+                @Nullable String initial, Column shown) {
+            this(name, type, modifier, nullable, remarks, initial, Identity.NONE, null, shown);
         }
     }
 
@@ -93,7 +95,8 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
 
     static Relation ofIndex(long oid, String name, Index index) {
         return new Relation(oid, index.table.schema, name, Kind.INDEX, null,
-                index.columns().stream().map(key -> new Attribute(key.name, key.type, key.modifier, true, null, null))
+                index.columns().stream()
+                        .map(key -> new Attribute(key.name, key.type, key.modifier, true, null, null, key.shown))
                         .toList(),
                 Access.NONE, index, index.table.definition);
     }

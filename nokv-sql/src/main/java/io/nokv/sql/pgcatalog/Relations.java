@@ -1,6 +1,7 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.NamespaceTable;
@@ -71,13 +72,35 @@ final class Relations {
                 && temporary.equals(TempDefinitions.NONE)) {
             return BUILT_IN;
         }
+        // A contested hash becomes nobody's OID, so that expectedOid never names another relation.
+        Set<Long> avoided = new HashSet<>();
+        while (true) {
+            Oids oids = new Oids(avoided);
+            Relations relations = numbered(oids, path, indexes, views, tables, temporary);
+            if (!avoided.addAll(oids.contested())) {
+                return relations;
+            }
+        }
+    }
+
+    /** Returns the OID of a user's relation. After a collision of hashes, it is the OID of no relation. */
+    static long expectedOid(Schema schema, String name) {
+        return Oids.hash(key(schema, name));
+    }
+
+    /** Finds a built-in relation. The planner also has the tables of pg_catalog in the schema nokv. */
+    static Optional<Relation> findBuiltIn(Schema schema, String name) {
+        return BUILT_IN.find(schema == Schema.NOKV ? null : schema, name);
+    }
+
+    private static Relations numbered(Oids oids, SearchPath path, List<IndexDefinition> indexes,
+            List<ViewDefinition> views, List<TableDefinition> tables, TempDefinitions temporary) {
         List<Relation> all = new ArrayList<>(BUILT_IN.all);
         List<Constraint> constraints = new ArrayList<>(BUILT_IN.constraints());
         if (path == SearchPath.SHARED) {
             Stream.concat(tables.stream().map(TableDefinition::name), views.stream().map(ViewDefinition::name))
                     .filter(Catalog::yields).forEach(name -> hide(name, all, constraints));
         }
-        Oids oids = new Oids();
         for (IndexDefinition index : indexes) {
             Relation table = BUILT_IN.find(Schema.NOKV, index.table()).orElseThrow();
             List<String> columns = table.columns().stream().map(Attribute::name).toList();
@@ -87,7 +110,7 @@ final class Relations {
                             index.attribute() == null ? null : "name = " + Identifiers.literal(index.attribute()),
                             index.keys().stream().map(IndexDefinition.Key::descending).toList())));
         }
-        Schema stored = path == SearchPath.SHARED ? Schema.NOKV : Schema.PUBLIC;
+        Schema stored = Schema.ofStoredRelations(path);
         views.forEach(view -> all.add(view(stored, view, oids)));
         temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
         UserTypes types = new UserTypes(tables);
@@ -160,14 +183,14 @@ final class Relations {
                 column.modifier(), column.nullable(),
                 column.remarks().isEmpty() ? null : column.remarks(),
                 field.identity() == TableDefinition.Identity.NONE ? field.initial() : null, field.identity(),
-                field.sequence());
+                field.sequence(), column.shown(""));
     }
 
     private static Relation view(Schema schema, ViewDefinition view, Oids oids) {
         return new Relation(
                 oids.next(key(schema, view.name())), schema, view.label(), Kind.VIEW, null, view.columns().stream()
                         .map(column -> new Attribute(column.label(), CatalogType.of(column.type()), -1, true, null,
-                                null))
+                                null, column))
                         .toList(),
                 Access.READ_ONLY);
     }
@@ -270,7 +293,8 @@ final class Relations {
             all.add(new Relation(table.oid(), Schema.named(table.schema()).orElseThrow(), table.name(),
                     table.isView() ? Kind.VIEW : Kind.TABLE, null, table.columns().stream()
                             .map(column -> new Attribute(column.name(), CatalogType.of(column.type()), -1, true, null,
-                                    null))
+                                    null,
+                                    new Column(column.name(), "", column.type(), 0, 0, true, "")))
                             .toList(),
                     Access.READ_ONLY));
         }
@@ -281,7 +305,8 @@ final class Relations {
             Function<TableColumn, @Nullable String> initial) {
         return columns.stream().map(column -> new Attribute(column.name(), CatalogType.of(column.id()),
                 column.modifier(), column.nullable(),
-                column.remarks().isEmpty() ? null : column.remarks(), initial.apply(column))).toList();
+                column.remarks().isEmpty() ? null : column.remarks(), initial.apply(column), column.shown("")))
+                .toList();
     }
 
     /** Returns a column's default. It is NULL where the server computes the value; mappers then omit the column from an INSERT. */

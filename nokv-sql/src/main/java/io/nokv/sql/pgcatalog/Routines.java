@@ -34,9 +34,11 @@ final class Routines {
     private final Map<Long, Routine> byOid = new LinkedHashMap<>();
     /** The first overload of each name. */
     private final Map<String, Routine> byName = new LinkedHashMap<>();
+    private final List<Routine> own;
 
     private Routines() {
         addOwn();
+        own = List.copyOf(byOid.values());
         FunctionTable functions = CatalogFunctions.withBuiltins(Dialect.POSTGRESQL);
         Resolver resolver = new Resolver(new TypeFactory(TypeSystem.INSTANCE, Dialect.POSTGRESQL), false);
         for (String name : functions.names()) {
@@ -65,9 +67,9 @@ final class Routines {
         CatalogType text = CatalogType.of(Column.Type.VARCHAR);
         CatalogType number = CatalogType.of(Column.Type.BIGINT);
         add(Schema.NOKV, "inode_of", "s", List.of(new Parameter("path", text)), number, List.of(),
-                "inode that the path leads to; NULL when there is none");
+                "Returns the inode number at a path, or NULL if the path does not exist");
         add(Schema.NOKV, "path_of", "s", List.of(new Parameter("mount", text), new Parameter("inode", number)), text,
-                List.of(), "path of one name of the inode; NULL when there is none");
+                List.of(), "Returns one of the paths of an inode, or NULL if it has none");
         for (TableFunction function : TableFunction.values()) {
             if (!function.isView()) {
                 add(function == TableFunction.GENERATE_SERIES ? Schema.PG_CATALOG : Schema.NOKV, function.name(),
@@ -117,6 +119,11 @@ final class Routines {
     /** Returns the OID of a type's function for {@code in}, {@code out}, {@code recv} or {@code send}. */
     static long conversion(CatalogType type, String direction) {
         return find(null, conversionName(type, direction)).orElseThrow().oid();
+    }
+
+    /** Returns NoKV's own functions. */
+    static List<Routine> own() {
+        return INSTANCE.own;
     }
 
     static List<Routine> all() {

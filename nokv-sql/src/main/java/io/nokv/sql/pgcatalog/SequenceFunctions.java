@@ -39,7 +39,7 @@ public final class SequenceFunctions {
 
     /** Returns the lower-case name in the argument of nextval, or null if its schema has no permanent sequences. */
     public static @Nullable String storedName(String written) {
-        Name name = name(written);
+        Name name = name(written, null);
         return name.mayBeStored() ? name.name : null;
     }
 
@@ -95,7 +95,7 @@ public final class SequenceFunctions {
 
     private static Sequence resolve(Execution execution, String written) {
         TempSchema schema = execution.terms().workspace().temporary();
-        Name name = name(written);
+        Name name = name(written, execution.mount());
         Sequence sequence = name.mayBeTemporary() ? schema.sequences().get(name.name()) : null;
         boolean isOther = name.mayBeTemporary() && schema.definitions().has(name.name());
         if (sequence == null && !isOther && name.mayBeStored()) {
@@ -111,8 +111,12 @@ public final class SequenceFunctions {
         return sequence;
     }
 
-    private static Name name(String written) {
+    /** @param mount the database with which the name may start, or null */
+    private static Name name(String written, @Nullable String mount) {
         List<String> parts = Identifiers.split(written.toLowerCase(Locale.ROOT));
+        if (parts.size() == 3 && Identifiers.split(written).getFirst().equals(mount)) {
+            parts = parts.subList(1, 3);
+        }
         return new Name(parts.size() == 1 ? null : String.join(".", parts.subList(0, parts.size() - 1)),
                 parts.getLast());
     }

@@ -6,6 +6,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.pgcatalog.ColumnOrigins;
 import io.nokv.sql.type.EnumType;
 import io.nokv.sql.type.EnumValue;
 import io.nokv.sql.type.Interval;
@@ -21,7 +22,7 @@ import org.apache.calcite.rel.type.RelDataTypeField;
 final class ResultColumns {
     private ResultColumns() {}
 
-    static List<Column> of(RelDataType row, List<List<String>> origins) {
+    static List<Column> of(RelDataType row, List<List<String>> origins, ColumnOrigins catalog) {
         List<Column> columns = new ArrayList<>();
         for (RelDataTypeField field : row.getFieldList()) {
             List<String> origin = origins.size() > field.getIndex() ? origins.get(field.getIndex()) : null;
@@ -41,7 +42,7 @@ final class ResultColumns {
             int scale = shown == Column.Type.DECIMAL && precision > 0 ? type.getScale() : 0;
             EnumType labels = EnumType.of(type);
             columns.add(new Column(field.getName(), table, shown, precision, scale, type.isNullable(), "",
-                    labels == null ? "" : labels.name()));
+                    labels == null ? "" : labels.name(), origin == null ? null : catalog.find(origin)));
         }
         return List.copyOf(columns);
     }

@@ -37,6 +37,7 @@ import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.pgcatalog.ColumnOrigins;
 import io.nokv.sql.plan.convert.ColumnLabels;
 import io.nokv.sql.plan.convert.ConversionBuilder;
 import io.nokv.sql.plan.convert.TimedConverter;
@@ -138,7 +139,7 @@ public final class SqlPlanner {
             warm = true;
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
-            throw SqlErrors.ofPlanning(e);
+            throw relations.explain(SqlErrors.ofPlanning(e));
         }
     }
 
@@ -396,8 +397,9 @@ public final class SqlPlanner {
             }
         }
 
-        private static List<Column> columns(Converted converted, SqlNode tree) {
-            return ColumnLabels.readable(ResultColumns.of(converted.type, converted.origins), tree);
+        private List<Column> columns(Converted converted, SqlNode tree) {
+            return ColumnLabels.readable(ResultColumns.of(converted.type, converted.origins,
+                    new ColumnOrigins(relations.searchPath(), relations.tables())), tree);
         }
 
         private PlannedStatement explain(ParsedStatement.Planned explained, ExplainOptions options) {

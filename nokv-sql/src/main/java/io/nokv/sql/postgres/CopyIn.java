@@ -55,12 +55,9 @@ final class CopyIn implements CopyReceiver {
         String name = written.substring(written.lastIndexOf('.') + 1).replace("\"", "").strip()
                 .toLowerCase(Locale.ROOT);
         boolean builtInFirst = written.replace("\"", "").matches("(?is)(.*\\.)?\\s*(nokv|all_mounts)\\s*\\.[^.]*");
-        List<List<SqlCatalog.Table>> schemas = List.of(catalog.defined(), catalog.tables());
-        for (SqlCatalog.Table table : (builtInFirst ? schemas.reversed() : schemas).stream().flatMap(List::stream)
-                .toList()) {
-            if (table.name().equalsIgnoreCase(name)) {
-                return table.columns().stream().map(Column::label).toList();
-            }
+        List<String> columns = catalog.columnNames(name, builtInFirst);
+        if (columns != null) {
+            return columns;
         }
         throw new SqlFailure("42P01", "UNDEFINED_TABLE", "relation \"" + name + "\" does not exist", null);
     }

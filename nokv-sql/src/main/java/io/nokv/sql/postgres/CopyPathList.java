@@ -19,6 +19,7 @@ import io.nokv.load.tree.TreePaths;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
@@ -101,11 +102,9 @@ final class CopyPathList implements CopyReceiver {
     /** Returns whether a statement copies a list of paths. A temporary table may hide {@code files}, and binary rows are inserted as they are. */
     static boolean matches(CopyStatement statement, SqlCatalog catalog) {
         String table = statement.source().replaceAll("[\"\\s]", "").toLowerCase(Locale.ROOT);
-        boolean hidden = Stream.concat(catalog.defined().stream(), catalog.tables().stream())
-                .anyMatch(other -> other.name().equalsIgnoreCase("files") && other.type().contains("TEMPORARY"));
-        boolean qualified = table.equalsIgnoreCase(catalog.searchPath().getLast() + ".files")
-                || catalog.twins().stream().anyMatch(schema -> table.equalsIgnoreCase(schema + ".files"));
-        return (qualified || (table.equals("files") && !hidden))
+        boolean qualified = Stream.of(Catalog.SCHEMA, Catalog.ALL_MOUNTS)
+                .anyMatch(schema -> table.equalsIgnoreCase(schema + ".files"));
+        return (qualified || (table.equals("files") && !catalog.isTemporaryTable("files")))
                 && !statement.options().getOrDefault("format", "").equalsIgnoreCase("binary");
     }
 

@@ -38,6 +38,7 @@ final class PortalRunner {
     private final Executions executions;
     private final Output out;
     /** Whether a simple query has yet to send its RowDescription. */
+    private final DescribedOrigins origins = new DescribedOrigins();
     private boolean undescribed;
 
     PortalRunner(Session session, Output out) {
@@ -106,8 +107,13 @@ final class PortalRunner {
     private void describe(Portal portal) {
         if (undescribed) {
             undescribed = false;
-            Reply.columns(out.buffer(), portal.columns, portal.formats);
+            describe(portal.columns, portal.formats);
         }
+    }
+
+    /** Sends the description of a result. */
+    void describe(List<Column> columns, boolean[] formats) {
+        Reply.columns(out.buffer(), columns, formats, origins);
     }
 
     private void send(Object[] row, Portal portal) {
@@ -141,9 +147,10 @@ final class PortalRunner {
     // ---- COPY -------------------------------------------------------------------------------------------------
 
     private Outcome copyIn(CopyStatement statement) {
-        CopyReceiver rows = CopyPathList.matches(statement, session.catalog())
+        SqlCatalog catalog = session.catalog();
+        CopyReceiver rows = CopyPathList.matches(statement, catalog)
                 ? pathList(statement)
-                : tableRows(statement);
+                : tableRows(statement, catalog);
         Reply.copyBegins(out.buffer(), 'G', rows.columns(), rows.isBinary());
         return new Copying(rows);
     }
@@ -171,8 +178,7 @@ final class PortalRunner {
                         .map(type -> type == Column.Type.INTERVAL ? Column.Type.VARCHAR : Column.Type.NULL).toList());
     }
 
-    private CopyReceiver tableRows(CopyStatement statement) {
-        SqlCatalog catalog = session.catalog();
+    private CopyReceiver tableRows(CopyStatement statement, SqlCatalog catalog) {
         PreparedSql prepared = prepareInsert(statement, catalog);
         transaction.requireWritable("COPY FROM");
         AtomicBoolean hasBegun = new AtomicBoolean();

@@ -264,7 +264,7 @@ final class PostgresSession implements AutoCloseable {
             }
             portals.close("");
             try (Portal portal = new Portal(statement, List.of(), statement.columns(), Portal.TEXT)) {
-                Reply.columns(out.buffer(), portal.columns, portal.formats);
+                runner.describe(portal.columns, portal.formats);
                 completeSimple(statement.tag(runner.runWithoutSending(portal)));
             }
         } catch (WaitFree.WouldWait _) {
@@ -611,7 +611,7 @@ final class PostgresSession implements AutoCloseable {
         if (columns.isEmpty()) {
             Reply.plain(out.buffer(), 'n');
         } else {
-            Reply.columns(out.buffer(), columns, portal == null ? Portal.TEXT : portal.formats);
+            runner.describe(columns, portal == null ? Portal.TEXT : portal.formats);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.nokv.sql.postgres;
 
-import io.nokv.sql.catalog.PostgresType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.DataType;
 import java.nio.charset.StandardCharsets;
@@ -111,14 +111,16 @@ final class Reply {
     }
 
     /** @param binary as {@link Request.Bind} has it */
-    static void columns(ByteBuf out, List<Column> columns, boolean[] binary) {
+    static void columns(ByteBuf out, List<Column> columns, boolean[] binary, DescribedOrigins origins) {
         int at = begin(out, 'T');
         out.writeShort(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             Column column = columns.get(i);
             DataType type = DataTypes.of(column.type());
             text(out, column.label());
-            out.writeInt(0).writeShort(0).writeInt(type.oid()).writeShort(type.size())
+            Column.Origin origin = origins.admit(column.origin());
+            out.writeInt(origin == null ? 0 : (int) origin.oid()).writeShort(origin == null ? 0 : origin.number())
+                    .writeInt(type.oid()).writeShort(type.size())
                     .writeInt(PostgresType.modifier(column.type(), column.precision(), column.scale()))
                     .writeShort(Request.isBinary(binary, i) ? 1 : 0);
         }

@@ -2,16 +2,19 @@ package io.nokv.sql.relation;
 
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.RelationShape;
 import io.nokv.sql.catalog.SearchPath;
+import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.catalog.ViewSource;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.error.Suggestions;
 import io.nokv.sql.parameter.ParameterUses;
 import io.nokv.sql.parse.ChangeInWith;
 import io.nokv.sql.parse.ColumnResolver;
@@ -41,6 +44,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -82,6 +86,8 @@ public final class StatementRelations implements RelationResolver {
     private final IdentityHashMap<SqlCharStringLiteral, RelDataType> constants = new IdentityHashMap<>();
     private BiConsumer<SqlValidator, SqlNode> queryListener = (_, _) -> {};
     private BiFunction<TableDefinition, Integer, @Nullable SqlNode> defaults = (_, _) -> null;
+    /** The names in the text of the statement that mean no user's relation. */
+    private final List<SqlIdentifier> unresolved = new ArrayList<>();
     private int expanded;
     private int samples;
     private boolean usesTemporary;
@@ -159,6 +165,48 @@ public final class StatementRelations implements RelationResolver {
                 throw SqlState.UNDEFINED_PARAMETER.failure("cannot use a parameter in " + place);
             }
         });
+    }
+
+    public SearchPath searchPath() {
+        return stored.searchPath();
+    }
+
+    /** Adds the whole name and a suggestion to the failure for an unknown table. Returns any other failure unchanged. */
+    public SqlFailure explain(SqlFailure failure) {
+        if (!failure.reason().equals(SqlState.UNDEFINED_TABLE.name()) || failure.hint() != null) {
+            return failure;
+        }
+        for (SqlIdentifier written : unresolved) {
+            SqlParserPos position = written.getParserPosition();
+            if (position.getLineNum() == failure.line() && position.getColumnNum() == failure.column()) {
+                // The planner has no schema public, and takes that word for the table.
+                SqlFailure named = failure.withProblem("relation \"" + lowerSchema(written) + "\" does not exist");
+                return Suggestions.add(named, "table", written.names.getLast(),
+                        namesIn(RelationStatement.Name.of(written)));
+            }
+        }
+        return failure;
+    }
+
+    private static String lowerSchema(SqlIdentifier written) {
+        RelationStatement.Name name = RelationStatement.Name.of(written);
+        return (name.schema() == null ? "" : name.schema() + ".") + written.names.getLast();
+    }
+
+    /** Returns the tables and views that can have the schema of a name. */
+    private Stream<String> namesIn(RelationStatement.Name name) {
+        String schema = Objects.requireNonNullElse(name.schema(), Catalog.SCHEMA);
+        List<String> names = new ArrayList<>();
+        Stream.concat(Catalog.names(), SystemTable.all().stream().map(SystemTable::name))
+                .filter(each -> Catalog.has(schema, each)).forEach(names::add);
+        if (name.mayBeStored()) {
+            names.addAll(stored.names());
+        }
+        if (name.mayBeTemporary()) {
+            names.addAll(temporary.tables().keySet());
+            names.addAll(temporary.views().keySet());
+        }
+        return names.stream();
     }
 
     public boolean areBuiltIn() {
@@ -243,6 +291,9 @@ public final class StatementRelations implements RelationResolver {
         }
         if (table == null && written.isSimple() && Catalog.isShareable(name.name())) {
             checkUnqualifiedTarget(written, name.name());
+        }
+        if (table == null) {
+            unresolved.add(written);
         }
         return table == null ? null : table.requireTable();
     }
@@ -496,6 +547,9 @@ public final class StatementRelations implements RelationResolver {
         }
         if (view != null) {
             return expand(view, scope.depth + 1, written.getParserPosition());
+        }
+        if (scope.depth == 0) {
+            unresolved.add(written);
         }
         // A WITH around a view must not capture the tables inside it.
         return scope.depth > 0 && written.isSimple()

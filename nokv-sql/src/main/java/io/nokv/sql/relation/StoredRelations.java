@@ -3,6 +3,7 @@ package io.nokv.sql.relation;
 import io.nokv.sql.catalog.SearchPath;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.catalog.ViewDefinition;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The stored views and permanent tables that a statement of one user can name. */
@@ -41,6 +42,11 @@ public interface StoredRelations {
 
     /** Returns the table, or null. */
     TableDefinition.@Nullable Stored table(TableUses.Reference reference);
+
+    /** Returns the names of the tables and views that the user can see. */
+    default List<String> names() {
+        return List.of();
+    }
 
     /** Returns whether the reader has accepted that a user's relation takes the name of a built-in table. */
     default boolean accepts(String name) {

@@ -1,5 +1,6 @@
 package io.nokv.sql.session;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.error.SqlState;
@@ -162,7 +163,7 @@ public final class Commands {
 
     private @Nullable String fetch(CursorStatement.Fetch fetch, Portal portal, boolean inPortions) {
         Portal cursor = portals.get(fetch.cursor(), "cursor");
-        if (!portal.columns.isEmpty() && !portal.columns.equals(cursor.columns)) {
+        if (!portal.columns.isEmpty() && !Column.areAlike(portal.columns, cursor.columns)) {
             throw SqlState.INVALID_CURSOR_STATE.failure("cursor \"" + fetch.cursor()
                     + "\" was declared again with different columns after this FETCH was bound; prepare the FETCH again");
         }

@@ -34,7 +34,8 @@ record PrepareCommands(Preparer preparer, Transaction transaction, PreparedState
         if (prepared == null || Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE").contains(statement.verb())) {
             throw SqlState.NOT_SUPPORTED.failure("EXECUTE supports only queries, INSERT, UPDATE and DELETE");
         }
-        if (!statement.columns().equals(portal.columns) || !statement.verb().equals(portal.statement.verb())) {
+        if (!Column.areAlike(statement.columns(), portal.columns)
+                || !statement.verb().equals(portal.statement.verb())) {
             throw SqlState.NOT_SUPPORTED.failure(
                     "prepared statement \"" + command.name()
                             + "\" has been replaced since EXECUTE was parsed; prepare the EXECUTE statement again");

@@ -18,6 +18,7 @@ import io.nokv.sql.type.DataType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
 public record Preparer(SqlExecutor executor, String mount, Transaction transaction, Portals portals,
         PreparedStatements statements) {
     public static final int[] NO_TYPES = {};
+    private static final int VOID = 2278;
+    private static final Pattern RESULT_ARGUMENT = Pattern.compile("^([^(]*+\\()\\s*+\\$1\\s*+(?:,|(?=\\)))");
     private static final Set<String> DEFERRED = Stream
             .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,
                     SqlState.UNDEFINED_PARAMETER,
@@ -40,7 +43,12 @@ public record Preparer(SqlExecutor executor, String mount, Transaction transacti
         }
         return parts.isEmpty()
                 ? new Statement(text, "", null, null, List.of(), declared, null)
-                : prepare(parts.getFirst(), declared);
+                : prepare(withoutResultParameter(parts.getFirst(), declared), declared);
+    }
+
+    /** pgJDBC passes the result of {@code {? = call f(?)}} as a first argument of type void, which PostgreSQL ignores. */
+    private static String withoutResultParameter(String text, int[] declared) {
+        return declared.length > 0 && declared[0] == VOID ? RESULT_ARGUMENT.matcher(text).replaceFirst("$1") : text;
     }
 
     /**
@@ -150,6 +158,9 @@ public record Preparer(SqlExecutor executor, String mount, Transaction transacti
     }
 
     private static Column.Type declaredType(int oid) {
+        if (oid == VOID) {
+            return Column.Type.TEXT;
+        }
         DataType type = oid == PostgresType.UNKNOWN.oid() ? null : DataTypes.ofOid(oid);
         return type == null ? Column.Type.NULL : type.id();
     }

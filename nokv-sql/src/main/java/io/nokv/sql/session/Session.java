@@ -371,13 +371,8 @@ public final class Session implements SqlSession {
     }
 
     @Override
-    public SqlCatalog builtInCatalog() {
-        return executor.builtInCatalog();
-    }
-
-    @Override
-    public List<SqlCatalog.Index> indexes() {
-        return executor.indexes();
+    public boolean isPostgresMode() {
+        return executor.isPostgresMode();
     }
 
     private void requireOpen() {

@@ -160,19 +160,4 @@ class NokvMetaTest {
         assertEquals("3F000", state(() -> meta.connectionSync(c,
                 new org.apache.calcite.avatica.ConnectionPropertiesImpl().setSchema("other"))));
     }
-
-    @Test
-    void namePatternsAreThoseOfJdbc() {
-        assertTrue(Like.matches(null, "x"));
-        assertTrue(Like.matches(Meta.Pat.of(null), "x"));
-        assertTrue(Like.matches(Meta.Pat.of("%"), ""));
-        assertTrue(Like.matches(Meta.Pat.of("DENT%"), "dentries"));
-        assertTrue(Like.matches(Meta.Pat.of("%t_i%s"), "dentries"));
-        assertTrue(Like.matches(Meta.Pat.of("every\\_type"), "every_type"));
-        assertFalse(Like.matches(Meta.Pat.of("every\\_type"), "everyXtype"));
-        assertFalse(Like.matches(Meta.Pat.of(""), "x"));
-        assertFalse(Like.matches(Meta.Pat.of("%a%b"), "ab-a"));
-        assertTrue(Like.matches(Meta.Pat.of("%a".repeat(50) + "%"), "a".repeat(2_000)));
-        assertFalse(Like.matches(Meta.Pat.of("%a".repeat(50) + "b"), "a".repeat(2_000)));
-    }
 }

@@ -57,7 +57,7 @@ final class SqlScriptTest {
             "clauses.iq", "recursive.iq", "xattrs.iq",
             "indexes.iq", "quotas.iq", "origins.iq", "grammar.iq", "calcite.iq", "files.iq", "temporary.iq",
             "table-rows.iq", "definitions.iq", "foreign-keys.iq", "upserts.iq", "samples.iq", "views.iq", "locks.iq",
-            "partial-indexes.iq", "legacy.iq"})
+            "partial-indexes.iq", "dbt.iq", "legacy.iq"})
     void answersAsWritten(String script) throws IOException {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();

@@ -14,10 +14,12 @@ import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.JdbcType;
 import io.nokv.testing.Tier;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -325,32 +327,45 @@ final class TrapsTest {
         }
     }
 
+    private static List<String> values(List<List<Object>> rows, int column) {
+        return rows.stream().map(row -> (String) row.get(column)).toList();
+    }
+
+    @Test
+    void namePatternsAreThoseOfJdbc() {
+        SqlCatalog catalog = sql.session.catalog();
+        Map.of("DENT%", List.of("dentries"), "%t_i%es", List.of("dentries", "entries", "kept_attributes"),
+                "open\\_files", List.of("open_files"), "fil\\_s", List.of(), "", List.of(), "files\\", List.of(),
+                "%e".repeat(50), List.of())
+                .forEach((pattern, names) -> assertEquals(names, values(catalog.tables(null, pattern, null), 2),
+                        pattern));
+    }
+
     @Test
     void theCatalogNamesTablesKeysAndFunctions() {
         try (SqlUnderTest earlier = SqlUnderTest.openEarlier(TestStore.KV)) {
             SqlCatalog catalog = earlier.session.catalog();
-            assertEquals("NOKV", catalog.schema());
-            assertEquals(List.of("ALL_MOUNTS"), catalog.twins());
+            assertEquals(List.of("ALL_MOUNTS", "NOKV"), values(catalog.schemas(null), 0));
+            List<String> tables = values(catalog.tables(null, null, null), 2);
             assertEquals(
-                    List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents",
+                    Set.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents",
                             "indexes",
                             "quotas",
                             "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "changes",
                             "journals", "consumers", "sources", "set_aside_changes", "imports", "unread_directories",
                             "kept_attributes", "nodes", "regions",
                             "stores", "root_events", "transaction_locks"),
-                    catalog.tables().stream().map(SqlCatalog.Table::name).toList());
-            for (SqlCatalog.Table table : catalog.tables()) {
-                List<String> columns = table.columns().stream().map(Column::label).toList();
-                assertEquals(table.primaryKey(), columns.subList(0, table.primaryKey().size()));
-                assertEquals(columns, earlier.columns("SELECT * FROM " + table.name()));
-                assertEquals(table.columns().stream().map(Column::type).toList(),
-                        earlier.session.prepare("SELECT * FROM " + table.name()).columns().stream().map(Column::type)
-                                .toList());
+                    Set.copyOf(tables));
+            for (String table : tables) {
+                List<List<Object>> columns = catalog.columns(null, table, null);
+                assertEquals(values(columns, 3), earlier.columns("SELECT * FROM " + table));
+                assertEquals(values(columns, 5), earlier.session.prepare("SELECT * FROM " + table).columns().stream()
+                        .map(column -> JdbcType.of(column.type()).name()).toList());
+                catalog.primaryKeys(null, table)
+                        .forEach(key -> assertEquals(key.get(3), columns.get((Short) key.get(4) - 1).get(3)));
             }
-            assertEquals(List.of("mount", "parent", "name"), catalog.tables().get(3).primaryKey());
-            List<String> functions = new ArrayList<>(
-                    catalog.functions().stream().map(SqlCatalog.Function::name).toList());
+            assertEquals(List.of("mount", "parent", "name"), values(catalog.indexes(null, "entries", true), 8));
+            List<String> functions = values(catalog.functions(null, null), 2);
             assertTrue(functions.containsAll(List.of("READDIRPLUS", "SUBTREE", "DU", "PATH_OF", "INODE_OF")));
         }
     }

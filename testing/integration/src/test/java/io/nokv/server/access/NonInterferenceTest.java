@@ -11,9 +11,9 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.server.access.TwinRound.Profile;
 import io.nokv.server.access.UserCalls.Call;
 import io.nokv.server.access.UserCalls.Kind;
-import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
@@ -59,9 +59,8 @@ class NonInterferenceTest {
     private static final Pattern USAGE = Pattern.compile("used_(bytes|inodes)\"?: ?\\d+ ?");
     /** A version or cursor of the test's clock. Its counter reveals how much else was committed in the same millisecond. */
     private static final Pattern VERSION = Pattern.compile("\\b4632\\d{14}\\b");
-    private static final SqlCatalog CATALOG = Catalog.forMetaData();
 
-    private final List<Kind> kinds = UserCalls.all(CATALOG.tables().stream().map(SqlCatalog.Table::name).toList());
+    private final List<Kind> kinds = UserCalls.all(Catalog.names().toList());
     private final Deque<Kind> deck = new ArrayDeque<>();
     private final Deque<Crossing.Plan> plans = new ArrayDeque<>();
     private final Set<Crossing.Way> crossed = EnumSet.noneOf(Crossing.Way.class);
@@ -247,8 +246,7 @@ class NonInterferenceTest {
     @Test
     void theGeneratorCoversEveryTableAndFunction() {
         Set<String> names = Stream.of(
-                CATALOG.tables().stream().filter(table -> table.type().equals("TABLE")).map(SqlCatalog.Table::name),
-                CATALOG.functions().stream().map(SqlCatalog.Function::name),
+                Stream.of(NamespaceTable.values()).map(NamespaceTable::tableName), Stream.of("PATH_OF", "INODE_OF"),
                 Stream.of(TableFunction.values()).map(TableFunction::name), Stream.of("pg_catalog"))
                 .flatMap(stream -> stream)
                 .map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toCollection(TreeSet::new));

@@ -11,6 +11,7 @@ import io.nokv.sql.api.SqlSession;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,7 +27,9 @@ class SqlReferenceTest {
     @Test
     void everyScalarFunctionOfTheCatalogIsDescribed() {
         assertEquals(
-                catalog().functions().stream().filter(function -> !function.table()).map(SqlCatalog.Function::signature)
+                catalog().functions(null, null).stream()
+                        .filter(row -> row.get(4).equals((short) DatabaseMetaData.functionNoTable))
+                        .map(row -> row.get(3).toString().replaceFirst(": .*", ""))
                         .sorted().toList(),
                 List.copyOf(Page.of("docs/reference/sql/functions.md").map(0, 1, "scalar function", "description")
                         .keySet()));
