@@ -49,6 +49,7 @@
         <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.jdbi</groupId><artifactId>jdbi3-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.liquibase</groupId><artifactId>liquibase-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.mybatis</groupId><artifactId>mybatis</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.quartz-scheduler</groupId><artifactId>quartz</artifactId><scope>test</scope></dependency>

@@ -27,7 +27,7 @@ final class ArrayRows {
                 List.of(), Map.of(), Meta.CursorFactory.LIST, Meta.StatementType.SELECT);
     }
 
-    private static ColumnMetaData textColumn(int ordinal, String label, String typeName) {
+    static ColumnMetaData textColumn(int ordinal, String label, String typeName) {
         return column(ordinal, label, ColumnMetaData.scalar(Types.VARCHAR, typeName, Rep.STRING), TextType.TEXT_FORM);
     }
 

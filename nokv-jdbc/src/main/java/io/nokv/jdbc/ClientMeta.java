@@ -1,7 +1,9 @@
 package io.nokv.jdbc;
 
 import java.net.SocketTimeoutException;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -244,6 +246,19 @@ final class ClientMeta extends MetaImpl {
         // The prefix distinguishes an empty name from none.
         List<?> row = sessionCall("nokv:application-name", replacement == null ? null : "=" + replacement);
         return row == null ? null : (String) row.get(0);
+    }
+
+    /** Returns the session's mount. Only a server of release 0.8.0 needs a query for it, which can begin a transaction. */
+    String mount() throws SQLException {
+        List<?> row = sessionCall("nokv:mount", null);
+        if (row != null) {
+            return (String) row.get(0);
+        }
+        try (Statement query = connection.createStatement();
+                ResultSet result = query.executeQuery("SELECT current_database()")) {
+            result.next();
+            return result.getString(1);
+        }
     }
 
     /** Opens the transaction of a text with several statements, unless one is open. Returns whether the text has its own, which the driver must end. */

@@ -26,6 +26,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
     /** Known names, as documented in {@link NokvDriver}. */
     static final Set<String> NAMES = Set.of("user", "password", "passwordFile", "tokenFile", "mount", "timeZone",
             "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot", "snapshotViews", "compatibility",
+            "metadata",
             "connectTimeoutMillis", "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert",
             "sslkey");
 
@@ -138,7 +139,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
             properties.remove("password");
         }
         zone(properties);
-        isLikePostgres(properties);
+        hasPostgresMetadata(properties);
         for (String name : new String[]{"statementTimeoutMillis", "maxStalenessMillis", "connectTimeoutMillis",
                 "networkTimeoutMillis",
                 "fetchSize"}) {
@@ -177,6 +178,16 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
                     "08001");
         }
         return value.equals("postgresql");
+    }
+
+    /** Returns whether the driver describes tables and results as pgJDBC does. {@code metadata=nokv} turns that off. */
+    static boolean hasPostgresMetadata(Map<String, String> properties) throws SQLException {
+        String value = properties.getOrDefault("metadata", "");
+        if (!Set.of("", "nokv").contains(value)) {
+            throw new SQLException("connection property 'metadata' must be nokv or empty, not '" + value + "'",
+                    "08001");
+        }
+        return isLikePostgres(properties) && value.isEmpty();
     }
 
     /** A whole number of at least 0. */

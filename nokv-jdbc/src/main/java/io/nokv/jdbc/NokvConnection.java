@@ -2,6 +2,7 @@ package io.nokv.jdbc;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import java.sql.Array;
+import java.sql.CallableStatement;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLClientInfoException;
@@ -32,7 +33,10 @@ final class NokvConnection extends RefusingConnection {
     private final DatabaseLink link;
     private final SessionTimes times;
     private final boolean isLikePostgres;
+    private final boolean hasPostgresMetadata;
     private final boolean hasDefaultFetchSize;
+    /** Null until it is needed. */
+    private volatile String database;
     /** Null until it is needed. */
     private Boolean isPostgresMode;
     private final AtomicInteger lastSavepoint = new AtomicInteger();
@@ -44,6 +48,7 @@ final class NokvConnection extends RefusingConnection {
         this.link = link;
         times = new SessionTimes(ConnectionUrl.zone(parsed.properties()).toZoneId());
         isLikePostgres = ConnectionUrl.isLikePostgres(parsed.properties());
+        hasPostgresMetadata = ConnectionUrl.hasPostgresMetadata(parsed.properties());
         hasDefaultFetchSize = !parsed.properties().containsKey("fetchSize");
         client = (ClientMeta) meta;
         client.attach(link);
@@ -67,6 +72,11 @@ final class NokvConnection extends RefusingConnection {
     /** Returns whether the connection has {@code compatibility=postgresql}. */
     boolean isLikePostgres() {
         return isLikePostgres;
+    }
+
+    /** Returns whether tables and results are described as by pgJDBC. */
+    boolean hasPostgresMetadata() {
+        return hasPostgresMetadata;
     }
 
     boolean hasDefaultFetchSize() {
@@ -163,7 +173,10 @@ final class NokvConnection extends RefusingConnection {
     @Override
     public String getCatalog() throws SQLException {
         checkOpen();
-        return null;
+        if (hasPostgresMetadata && database == null) {
+            database = Errors.call(client::mount);
+        }
+        return database;
     }
 
     ClientInfo clientInfo() {
@@ -302,6 +315,22 @@ final class NokvConnection extends RefusingConnection {
                 ofBatches ? SqlLexer.BATCH_KEYS + text : text);
         prepared.setKeys(keys);
         return prepared;
+    }
+
+    @Override
+    public CallableStatement prepareCall(String sql) throws SQLException {
+        return prepareCall(sql, ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_READ_ONLY);
+    }
+
+    @Override
+    public CallableStatement prepareCall(String sql, int type, int concurrency) throws SQLException {
+        return prepareCall(sql, type, concurrency, getHoldability());
+    }
+
+    @Override
+    public CallableStatement prepareCall(String sql, int type, int concurrency, int holdability) throws SQLException {
+        return FunctionCall.prepare(Errors.given(sql, "the statement"),
+                query -> prepareStatement(query, type, concurrency, holdability));
     }
 
     static SQLException keysByNumber() {

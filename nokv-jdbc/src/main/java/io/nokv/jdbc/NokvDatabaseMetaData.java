@@ -12,24 +12,27 @@ import org.apache.calcite.avatica.AvaticaSpecificDatabaseMetaData;
 import org.apache.calcite.avatica.Meta.DatabaseProperty;
 
 /** What the database can do, where Avatica's defaults say otherwise. */
-final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
+class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     private final AvaticaConnection connection;
 
-    private NokvDatabaseMetaData(AvaticaConnection connection) {
+    NokvDatabaseMetaData(AvaticaConnection connection) {
         super(connection);
         this.connection = connection;
     }
 
     /** Avatica lets failures of a request through as they are, in any of the methods: here they become SQLExceptions. */
     static AvaticaSpecificDatabaseMetaData of(AvaticaConnection connection) {
-        NokvDatabaseMetaData answers = new NokvDatabaseMetaData(connection);
+        // The connection is still being constructed, and has not read its properties.
+        NokvDatabaseMetaData own = new NokvDatabaseMetaData(connection);
+        NokvDatabaseMetaData likePostgres = new PostgresDatabaseMetaData((NokvConnection) connection);
         return (AvaticaSpecificDatabaseMetaData) Proxy.newProxyInstance(NokvDatabaseMetaData.class.getClassLoader(),
                 new Class<?>[]{AvaticaSpecificDatabaseMetaData.class}, (proxy, method, arguments) -> {
                     if (method.getReturnType() == ResultSet.class && connection.isClosed()) {
                         throw Errors.of("08003", 0, "this connection is closed", null);
                     }
                     try {
-                        return method.invoke(answers, arguments);
+                        return method.invoke(((NokvConnection) connection).hasPostgresMetadata() ? likePostgres : own,
+                                arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause() instanceof Exception failure ? Errors.translate(failure) : e.getCause();
                     }

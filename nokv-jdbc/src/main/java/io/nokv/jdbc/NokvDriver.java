@@ -42,6 +42,7 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * <li>{@code statementTimeoutMillis}: limit of statements that set none with setQueryTimeout; 0 for none; the server has a default
  * <li>{@code maxStalenessMillis}: a query outside a transaction may miss what a cluster acknowledged within so long before it; 0 unless given
  * <li>{@code compatibility}: postgresql gives statements the effects and values that they have with pgJDBC; nokv unless given
+ * <li>{@code metadata}: nokv keeps the descriptions of tables and results that {@code compatibility} would replace
  * <li>{@code dialect}: nokv or postgresql, for the results that differ between the two; the server has a default
  * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; unless it is given, the first trip has 1,000 and later ones grow
  * <li>{@code connectTimeoutMillis}: 10,000 unless given

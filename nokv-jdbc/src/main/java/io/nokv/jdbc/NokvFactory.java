@@ -58,6 +58,6 @@ final class NokvFactory implements AvaticaFactory {
 
     @Override
     public ResultSetMetaData newResultSetMetaData(AvaticaStatement statement, Meta.Signature signature) {
-        return new NokvResultSetMetaData(statement, signature);
+        return NokvResultSetMetaData.of(statement, signature);
     }
 }

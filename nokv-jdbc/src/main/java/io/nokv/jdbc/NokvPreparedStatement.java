@@ -2,15 +2,21 @@ package io.nokv.jdbc;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.sql.Array;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.Date;
 import java.sql.NClob;
 import java.sql.ParameterMetaData;
+import java.sql.Ref;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.RowId;
@@ -68,6 +74,10 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         super(connection, h, signature, type, concurrency, holdability);
         owner = connection;
         inferred = signature.parameters;
+        if (connection.isLikePostgres()) {
+            updateCount = -1;
+            setFetchDirection(ResultSet.FETCH_FORWARD);
+        }
     }
 
     Meta.Signature signature() {
@@ -143,13 +153,18 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     @Override
     public ResultSetMetaData getMetaData() throws SQLException {
         prepareAtServer();
-        return new NokvResultSetMetaData(this, handle.signature);
+        return owner.hasPostgresMetadata() && handle.signature.columns.isEmpty()
+                ? null
+                : NokvResultSetMetaData.of(this, handle.signature);
     }
 
     @Override
     public ParameterMetaData getParameterMetaData() throws SQLException {
         prepareAtServer();
-        return super.getParameterMetaData();
+        List<AvaticaParameter> parameters = getSignature().parameters;
+        return owner.hasPostgresMetadata() && PostgresParameterMetaData.canDescribe(parameters)
+                ? new PostgresParameterMetaData(parameters)
+                : super.getParameterMetaData();
     }
 
     @Override
@@ -546,12 +561,43 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     }
 
     @Override
+    public void setRef(int index, Ref x) throws SQLException {
+        throw Errors.unsupported("a REF parameter");
+    }
+
+    @Override
+    public void setURL(int index, URL x) throws SQLException {
+        throw Errors.unsupported("a URL parameter");
+    }
+
+    @Override
+    public void setBlob(int index, Blob x) throws SQLException {
+        setBytesOf(index, x == null ? null : x.getBinaryStream(), -1);
+    }
+
+    @Override
+    public void setClob(int index, Clob x) throws SQLException {
+        setTextOf(index, x == null ? null : x.getCharacterStream(), -1);
+    }
+
+    @Override
+    @Deprecated
+    public void setUnicodeStream(int index, InputStream x, int length) throws SQLException {
+        throw Errors.unsupported("a Unicode stream parameter (use setCharacterStream)");
+    }
+
+    @Override
     public void setAsciiStream(int index, InputStream x) throws SQLException {
-        throw Errors.unsupported("an ASCII stream parameter");
+        setAsciiStream(index, x, -1L);
+    }
+
+    @Override
+    public void setAsciiStream(int index, InputStream x, int length) throws SQLException {
+        setAsciiStream(index, x, (long) length);
     }
 
     @Override
     public void setAsciiStream(int index, InputStream x, long length) throws SQLException {
-        throw Errors.unsupported("an ASCII stream parameter");
+        setTextOf(index, x == null ? null : new InputStreamReader(x, StandardCharsets.US_ASCII), length);
     }
 }

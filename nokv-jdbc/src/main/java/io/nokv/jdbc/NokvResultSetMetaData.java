@@ -1,6 +1,7 @@
 package io.nokv.jdbc;
 
 import java.sql.Array;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.UUID;
@@ -9,7 +10,7 @@ import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
 
 /** The columns of a result. */
-final class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultColumns {
+class NokvResultSetMetaData extends AvaticaResultSetMetaData implements ResultColumns {
     private final int count;
     private final boolean hasText;
 
@@ -17,6 +18,13 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData implements Re
         super(statement, null, signature);
         count = signature.columns.size();
         hasText = TextType.isUsedBy(signature);
+    }
+
+    /** Describes the columns as the statement's connection requires. */
+    static ResultSetMetaData of(AvaticaStatement statement, Meta.Signature signature) {
+        return ((NokvConnection) statement.connection).hasPostgresMetadata() && TextType.isUsedBy(signature)
+                ? new PostgresResultSetMetaData(statement, signature)
+                : new NokvResultSetMetaData(statement, signature);
     }
 
     @Override
@@ -124,7 +132,7 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData implements Re
     @Override
     public int getColumnType(int column) throws SQLException {
         if (hasText) {
-            return TextType.named(getColumnTypeName(column)).jdbcType;
+            return TextType.named(super.getColumnTypeName(known(column))).jdbcType;
         }
         int type = super.getColumnType(known(column));
         return type == Types.OTHER && getColumnTypeName(column).endsWith(NokvArray.TYPE_SUFFIX) ? Types.ARRAY : type;
@@ -153,7 +161,7 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData implements Re
     @Override
     public String getColumnClassName(int column) throws SQLException {
         if (hasText) {
-            return TextType.named(getColumnTypeName(column)).javaClass.getName();
+            return TextType.named(super.getColumnTypeName(known(column))).javaClass.getName();
         }
         if (isUuid(getColumnTypeName(column))) {
             return UUID.class.getName();

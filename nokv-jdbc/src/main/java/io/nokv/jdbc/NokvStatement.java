@@ -21,9 +21,14 @@ final class NokvStatement extends AvaticaStatement
     private final StatementWarnings warnings = new StatementWarnings();
     private boolean hasFetchSize;
 
-    NokvStatement(NokvConnection connection, Meta.StatementHandle h, int type, int concurrency, int holdability) {
+    NokvStatement(NokvConnection connection, Meta.StatementHandle h, int type, int concurrency, int holdability)
+            throws SQLException {
         super(connection, h, type, concurrency, holdability);
         client = connection.client();
+        if (connection.isLikePostgres()) {
+            updateCount = -1;
+            setFetchDirection(ResultSet.FETCH_FORWARD);
+        }
     }
 
     @Override

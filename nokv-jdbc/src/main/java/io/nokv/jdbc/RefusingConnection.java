@@ -1,7 +1,6 @@
 package io.nokv.jdbc;
 
 import java.sql.Blob;
-import java.sql.CallableStatement;
 import java.sql.Clob;
 import java.sql.NClob;
 import java.sql.ResultSet;
@@ -15,7 +14,7 @@ import java.util.Properties;
 import org.apache.calcite.avatica.AvaticaConnection;
 import org.apache.calcite.avatica.UnregisteredDriver;
 
-/** The features that a connection of this driver rejects: calls, large objects and sharding. */
+/** The features that a connection of this driver rejects: large objects and sharding. */
 abstract class RefusingConnection extends AvaticaConnection {
     RefusingConnection(UnregisteredDriver driver, NokvFactory factory, String url, Properties info)
             throws SQLException {
@@ -65,23 +64,11 @@ abstract class RefusingConnection extends AvaticaConnection {
     }
 
     @Override
-    public CallableStatement prepareCall(String sql) throws SQLException {
-        throw Errors.unsupported("calling a procedure");
-    }
-
-    @Override
-    public CallableStatement prepareCall(String sql, int type, int concurrency) throws SQLException {
-        throw Errors.unsupported("calling a procedure");
-    }
-
-    @Override
-    public CallableStatement prepareCall(String sql, int type, int concurrency, int holdability) throws SQLException {
-        throw Errors.unsupported("calling a procedure");
-    }
-
-    @Override
     public void setTypeMap(Map<String, Class<?>> map) throws SQLException {
-        throw Errors.unsupported("a type map");
+        checkOpen();
+        if (map == null || !map.isEmpty()) {
+            throw Errors.unsupported("a type map");
+        }
     }
 
     @Override

@@ -18,13 +18,16 @@ abstract class RefusingPreparedStatement extends AvaticaPreparedStatement implem
                 "cannot pass SQL text to a prepared statement; call the method without the SQL argument", "HY010");
     }
 
-    @Override
-    protected AvaticaParameter getParameter(int index) throws SQLException {
-        int count = getSignature().parameters.size();
+    static void requireParameter(int index, int count) throws SQLException {
         if (index < 1 || index > count) {
             throw new SQLException("there is no parameter " + index + "; the statement has " + count
                     + " parameter(s), numbered from 1", "22023");
         }
+    }
+
+    @Override
+    protected AvaticaParameter getParameter(int index) throws SQLException {
+        requireParameter(index, getSignature().parameters.size());
         return super.getParameter(index);
     }
 

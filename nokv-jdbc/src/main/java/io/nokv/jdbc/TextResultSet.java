@@ -1,6 +1,9 @@
 package io.nokv.jdbc;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Date;
@@ -19,6 +22,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TimeZone;
 import java.util.function.Function;
@@ -88,6 +92,27 @@ final class TextResultSet extends NokvResultSet {
     @Override
     public @Nullable BigDecimal getBigDecimal(int column) throws SQLException {
         return read(column, BigDecimal.class, TextValues::toDecimal);
+    }
+
+    @Override
+    @Deprecated
+    public @Nullable BigDecimal getBigDecimal(int column, int scale) throws SQLException {
+        return read(column, BigDecimal.class,
+                text -> TextValues.toDecimal(text).setScale(scale, RoundingMode.HALF_EVEN));
+    }
+
+    @Override
+    public @Nullable InputStream getAsciiStream(int column) throws SQLException {
+        return read(column, InputStream.class,
+                text -> new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    @Override
+    public @Nullable Object getObject(int column, @Nullable Map<String, Class<?>> types) throws SQLException {
+        if (types != null && !types.isEmpty()) {
+            throw Errors.unsupported("a type map");
+        }
+        return getObject(column);
     }
 
     @Override

@@ -20,6 +20,7 @@ enum TextType {
     INT8(Types.BIGINT, Long.class), OID(Types.BIGINT, Long.class), FLOAT4(Types.REAL, Float.class),
     FLOAT8(Types.DOUBLE, Double.class), NUMERIC(Types.NUMERIC, BigDecimal.class), TEXT(Types.VARCHAR, String.class),
     VARCHAR(Types.VARCHAR, String.class), NAME(Types.VARCHAR, String.class), CHAR(Types.CHAR, String.class),
+    BPCHAR(Types.CHAR, String.class),
     BYTEA(Types.BINARY, byte[].class), DATE(Types.DATE, Date.class), TIME(Types.TIME, Time.class),
     TIMESTAMP(Types.TIMESTAMP, Timestamp.class), TIMESTAMPTZ(Types.TIMESTAMP, Timestamp.class),
     UUID(Types.OTHER, java.util.UUID.class), ARRAY(Types.ARRAY, Array.class), OTHER(Types.OTHER, String.class);
@@ -61,7 +62,7 @@ enum TextType {
             case TIME -> TimeFields.parse(text).toTime(ZoneId.systemDefault());
             case TIMESTAMP, TIMESTAMPTZ -> TimeFields.parse(text).toTimestamp(zone);
             case UUID -> java.util.UUID.fromString(text);
-            case TEXT, VARCHAR, NAME, CHAR, ARRAY, OTHER -> text;
+            case TEXT, VARCHAR, NAME, CHAR, BPCHAR, ARRAY, OTHER -> text;
         };
     }
 

@@ -152,7 +152,7 @@ public final class Shell {
     /** Returns the URL of the interactive shell. In PostgreSQL mode it requests psql's values, if the server can send them. */
     private static String forTerminal(String url, Connection probe) throws SQLException {
         return isPostgresMode(probe) && SessionStatus.of(probe) != null && !url.matches(".*[?&;]compatibility=.*")
-                ? url + ";compatibility=postgresql"
+                ? url + ";compatibility=postgresql;metadata=nokv"
                 : url;
     }
 

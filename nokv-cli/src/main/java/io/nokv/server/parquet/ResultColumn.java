@@ -49,8 +49,8 @@ final class ResultColumn {
         this.array = typeName.endsWith(" ARRAY") || typeName.startsWith("_");
         this.kind = switch (typeName.replaceAll("^_| ARRAY", "")) {
             case "BOOLEAN", "bool" -> Kind.BOOLEAN;
-            case "SMALLINT", "INTEGER", "int2", "int4" -> Kind.INTEGER;
-            case "BIGINT", "OID", "int8", "oid" -> Kind.BIGINT;
+            case "SMALLINT", "INTEGER", "int2", "int4", "smallserial", "serial" -> Kind.INTEGER;
+            case "BIGINT", "OID", "int8", "bigserial", "oid" -> Kind.BIGINT;
             case "REAL", "DOUBLE", "float4", "float8" -> Kind.DOUBLE;
             case "DECIMAL", "numeric" -> Kind.DECIMAL;
             case "VARBINARY", "bytea" -> Kind.BINARY;
