@@ -19,13 +19,16 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import org.jspecify.annotations.Nullable;
 
-/** The completion of tables, columns and system columns. It reads the names at each Tab, so they follow the session's definitions and privileges. */
+/** The completion of tables, columns, system columns, NoKV's functions and paths. It reads the names at each Tab, so they follow the session's definitions and privileges. */
 final class NameCompleter implements Completer {
     private static final Pattern TABLE_COMMAND = Pattern
             .compile("\\s*!(describe|columns|systemcolumns|primarykeys|indexes|importedkeys|exportedkeys)\\s.*");
     private static final Pattern PLAIN_NAME = Pattern.compile("[a-z_][a-z0-9_]*");
     private static final Set<String> BEFORE_TABLE = Set.of("from", "join", "into", "update", "table", "truncate",
             "describe", "view", "references");
+    private static final Set<String> BEFORE_FUNCTION = Set.of("from", "join");
+    /** The tokens after which a table function can follow within FROM. */
+    private static final Set<String> BEFORE_FURTHER_FUNCTION = Set.of(",", "(", "lateral");
 
     private final Completer ofSqlLine;
     private final Supplier<@Nullable Connection> connection;
@@ -49,7 +52,7 @@ final class NameCompleter implements Completer {
         // A tab at the start of a line is the indentation of pasted text.
         boolean isIndentation = name.line()
                 .substring(name.line().lastIndexOf('\n', name.cursor() - 1) + 1, name.cursor()).isBlank();
-        Connection current = name.isInLiteral() || isIndentation ? null : connection.get();
+        Connection current = (name.isInLiteral() && name.word().isEmpty()) || isIndentation ? null : connection.get();
         if (current == null) {
             return;
         }
@@ -58,14 +61,23 @@ final class NameCompleter implements Completer {
         Set<String> names = new TreeSet<>();
         try {
             DatabaseMetaData catalog = current.getMetaData();
-            if (previous.equals(".") && before.size() > 1) {
+            if (name.isInLiteral()) {
+                PathCompleter.complete(current, name.word(), candidates);
+            } else if (previous.equals(".") && before.size() > 1) {
                 addQualified(catalog, before.get(before.size() - 2), tokens(name.line()), names);
             } else if (BEFORE_TABLE.contains(previous) || TABLE_COMMAND.matcher(name.line()).matches()) {
                 names.addAll(tables(catalog, null));
+                if (BEFORE_FUNCTION.contains(previous)) {
+                    addFunctions(catalog, DatabaseMetaData.functionReturnsTable, name.word(), candidates);
+                }
             } else {
                 ofSqlLine.complete(reader, line, candidates);
                 if (!previous.equals(";")) {
                     addUnqualified(catalog, tokens(name.line()), names);
+                    addFunctions(catalog, DatabaseMetaData.functionNoTable, name.word(), candidates);
+                    if (BEFORE_FURTHER_FUNCTION.contains(previous) && before.contains("from")) {
+                        addFunctions(catalog, DatabaseMetaData.functionReturnsTable, name.word(), candidates);
+                    }
                 }
             }
         } catch (SQLException e) {
@@ -111,6 +123,21 @@ final class NameCompleter implements Completer {
             addColumns(catalog, pattern, names);
         }
         names.addAll(tables);
+    }
+
+    /** Adds the functions of one kind with their opening parenthesis, in the case in which the user has begun the name. */
+    private static void addFunctions(DatabaseMetaData catalog, int kind, String word, List<Candidate> candidates)
+            throws SQLException {
+        boolean isLowerCase = word.equals(word.toLowerCase(Locale.ROOT));
+        try (ResultSet functions = catalog.getFunctions(null, null, exactly(word) + "%")) {
+            while (functions.next()) {
+                String name = functions.getString("FUNCTION_NAME");
+                String call = (isLowerCase ? name.toLowerCase(Locale.ROOT) : name.toUpperCase(Locale.ROOT)) + "(";
+                if (functions.getInt("FUNCTION_TYPE") == kind) {
+                    candidates.add(new Candidate(call, call, null, null, null, null, false));
+                }
+            }
+        }
     }
 
     private static Set<String> tables(DatabaseMetaData catalog, @Nullable String schema) throws SQLException {

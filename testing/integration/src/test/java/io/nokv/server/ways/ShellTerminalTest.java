@@ -228,6 +228,22 @@ final class ShellTerminalTest {
     }
 
     @Test
+    void tabCompletesFunctionsAndPaths() throws IOException {
+        try (ShellTerminal shell = new ShellTerminal(directory, url)) {
+            shell.type(
+                    "INSERT INTO files (path, type) VALUES ('/training', 'DIRECTORY'), ('/training/it''s.txt', 'FILE');");
+            assertShows("| it's.txt |", shell.type("SELECT name FROM readdirp\t'/trai\t');"));
+            assertShows("| /training/it's.txt |", shell.type("SELECT PATH_O\t'default', INODE_O\t'/trai\ti\t'));"));
+
+            // A failure of the completion leaves the transaction intact.
+            shell.type("BEGIN; INSERT INTO files (path) VALUES ('/uncommitted');");
+            assertShows("| /uncommitted |", shell.type("SELECT '/unc\t', '/" + "n".repeat(300) + "/\t';"));
+            shell.type("COMMIT;");
+            assertShows("| 1 |", shell.type("SELECT count(*) FROM files WHERE name = 'uncommitted';"));
+        }
+    }
+
+    @Test
     void itReconnectsOnlyIfNoStateIsLost() throws IOException {
         try (ShellTerminal shell = new ShellTerminal(directory, url)) {
             stayIdle();
