@@ -14,7 +14,7 @@ public interface SqlCatalog {
 
     List<List<@Nullable Object>> tableTypes();
 
-    /** @param types null or empty for all */
+    /** Lists the tables and views of these types, or of all types if the list is null or empty. */
     List<List<@Nullable Object>> tables(@Nullable String schemaPattern, @Nullable String tablePattern,
             @Nullable List<String> types);
 

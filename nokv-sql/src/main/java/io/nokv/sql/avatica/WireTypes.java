@@ -3,7 +3,7 @@ package io.nokv.sql.avatica;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.catalog.PostgresType;
-import io.nokv.sql.type.JdbcType;
+import io.nokv.sql.expr.JdbcType;
 import java.sql.DatabaseMetaData;
 import java.sql.Types;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.type.JdbcType;
+import io.nokv.sql.expr.JdbcType;
 import io.nokv.testing.Tier;
 import java.math.BigDecimal;
 import java.util.List;

@@ -288,8 +288,8 @@ final class JdbcInterfacesTest {
             int option = position - (name.equals("createStatement") ? 0 : 1);
             boolean hasOptions = name.matches("createStatement|prepare.*")
                     && method.getParameterCount() - position + option > 1;
-            boolean isType = position == 1 && name.matches("setNull|setObject|registerOutParameter")
-                    || position == 2 && name.equals("setObject");
+            boolean isType = (position == 1 && name.matches("setNull|setObject|registerOutParameter"))
+                    || (position == 2 && name.equals("setObject"));
             return (hasOptions
                     ? List.of(List.of(1003), List.of(1007), List.of(1)).get(option)
                     : isType ? List.of(Types.INTEGER) : subject.numbers).stream()

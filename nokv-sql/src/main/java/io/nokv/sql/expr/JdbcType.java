@@ -1,7 +1,7 @@
-package io.nokv.sql.type;
+package io.nokv.sql.expr;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.DataType;
 import java.sql.Types;
 import org.apache.calcite.avatica.ColumnMetaData.Rep;
 
