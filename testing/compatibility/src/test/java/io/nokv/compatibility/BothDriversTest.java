@@ -13,10 +13,13 @@ import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.CallableStatement;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
+import java.sql.Types;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -130,6 +133,28 @@ final class BothDriversTest {
                 results.accept(assertThrows(SQLException.class, () -> statement.execute(script)).getSQLState());
             }
             results.accept(sql.queryForObject("SELECT count(*) FROM t", Long.class));
+        });
+    }
+
+    @Test
+    void callsOfFunctions() throws Exception {
+        check("public\nAB\n2\n", (source, results) -> {
+            try (Connection connection = source.getConnection();
+                    CallableStatement plain = connection.prepareCall("select current_schema()");
+                    CallableStatement scalar = connection.prepareCall("{? = call upper(?)}");
+                    CallableStatement table = connection.prepareCall("{call generate_series(?, 2)}")) {
+                ResultSet schema = plain.executeQuery();
+                schema.next();
+                results.accept(schema.getString(1));
+                scalar.registerOutParameter(1, Types.VARCHAR);
+                scalar.setString(2, "ab");
+                scalar.execute();
+                results.accept(scalar.getString(1));
+                table.setInt(1, 2);
+                ResultSet rows = table.executeQuery();
+                rows.next();
+                results.accept(rows.getInt(1));
+            }
         });
     }
 

@@ -118,7 +118,7 @@ final class AirflowGuideTest {
         assertEquals("success", row[0]);
         assertEquals(row[2], owner.sql("SELECT value FROM xcom WHERE task_id = 'take_snapshot'"));
         assertEquals("/deliveries/_SUCCESS",
-                owner.sql("SELECT path FROM files FOR SYSTEM_TIME AS OF " + row[2] + " WHERE type = 'FILE'"));
+                owner.sql("SELECT path FROM files FOR VERSION AS OF " + row[2] + " WHERE type = 'FILE'"));
     }
 
     @Test
