@@ -61,7 +61,12 @@ final class AirflowGuideTest {
 
     @AfterEach
     void stop() {
+        // The workers of a scheduler would outlive it.
+        List<ProcessHandle> workers = running.stream().filter(ChildProcess::isAlive)
+                .flatMap(process -> ProcessHandle.of(process.pid()).stream()).flatMap(ProcessHandle::descendants)
+                .toList();
         running.forEach(ChildProcess::close);
+        workers.forEach(ProcessHandle::destroyForcibly);
         if (server != null) {
             server.close();
         }
