@@ -172,7 +172,7 @@ class ChildVersionsTest {
     }
 
     /** Applies a random edit to a tree, and returns it. */
-    private PatchEdit edit(TreeMap<String, String> tree, SplittableRandom random) {
+    private PatchEdit edit(Map<String, String> tree, SplittableRandom random) {
         List<String> directories = Stream.concat(Stream.of(""),
                 tree.keySet().stream().filter(path -> tree.get(path).startsWith("/")).map(path -> path + "/")).toList();
         Supplier<String> anyPath = () -> directories.get(random.nextInt(directories.size()))

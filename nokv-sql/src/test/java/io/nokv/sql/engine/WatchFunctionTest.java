@@ -57,6 +57,14 @@ final class WatchFunctionTest {
     }
 
     @Test
+    void onlyACallThatAsksForLabelsReceivesThem() {
+        sql.fs.namespace().createFixedSnapshot(NamespaceUnderTest.MOUNT, sql.fs.mkdir(ROOT, "d"), "v1", "", "", false);
+        assertEquals(List.of("v1"), sql.lines(
+                "SELECT name FROM WATCH_SUBTREE('/', cursor => ?, labels => TRUE) WHERE event = 'LABELED'", cursor));
+        assertEquals(List.of("CREATED d"), since());
+    }
+
+    @Test
     void eachEventIsToldOnce() {
         long directory = sql.fs.mkdir(ROOT, "d");
         sql.fs.file(directory, "a");

@@ -13,7 +13,11 @@ import java.util.function.Predicate;
 
 /** The removal of whole trees in a transaction that may be large. */
 interface EntryRemover {
-    /** @param isReplaced whether another entry takes the name */
+    /**
+     * Removes an entry with everything below it.
+     *
+     * @param isReplaced whether another entry takes the name
+     */
     void remove(EntryKey at, boolean isReplaced);
 
     /** Returns the remover that moves each tree to the trash. */

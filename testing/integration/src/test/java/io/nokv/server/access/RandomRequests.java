@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.proto.fsmeta.v1.Content;
 import io.nokv.proto.fsmeta.v1.ContentKind;
+import io.nokv.proto.fsmeta.v1.VersionLineage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -121,6 +122,7 @@ final class RandomRequests {
             entry("selected_paths", Arguments::name), entry("attempt", Arguments::small),
             entry("writer", Arguments::small),
             entry("batch", a -> a.oneIn(4) ? 1 : 0), entry("base_version", Arguments::pastVersion),
+            entry("parents", Arguments::snapshotVersion), entry("parent_directory", Arguments::snapshotRoot),
             entry("PatchStep.path", Arguments::newName), entry("PatchStep.target", Arguments::newName),
             entry("Store.url", _ -> "/blobs"), entry("Store.endpoint", _ -> ""), entry("Store.region", _ -> ""),
             entry("MoveBlobsRequest.sequence", Arguments::small), entry("ListBlobsRequest.token", _ -> ""),
@@ -182,6 +184,22 @@ final class RandomRequests {
                 yield request.build();
             }
             case "ListPathRequest" -> RandomPaths.listing(arguments);
+            // A patch has either a base version or a lineage.
+            case "PatchAttempt" -> {
+                DynamicMessage.Builder patch = fieldByField(type, arguments).toBuilder();
+                if (!arguments.oneIn(20)) {
+                    patch.clearField(type.findFieldByName(arguments.any(List.of("base_version", "lineage"))));
+                }
+                yield patch.build();
+            }
+            // The first parent is a snapshot of the parent directory.
+            case "VersionLineage" -> arguments.oneIn(4)
+                    ? fieldByField(type, arguments)
+                    : DynamicMessage.newBuilder(arguments.oneIn(2)
+                            ? VersionLineage.newBuilder().setForce(arguments.oneIn(2)).build()
+                            : VersionLineage.newBuilder().setParentDirectory(arguments.snapshotRoot())
+                                    .addParents(arguments.snapshotVersion()).build())
+                            .build();
             default -> fieldByField(type, arguments);
         };
     }

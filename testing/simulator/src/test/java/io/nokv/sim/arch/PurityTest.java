@@ -45,6 +45,8 @@ class PurityTest {
 
     private static final List<Permit> PERMITS = List.of(
             new Permit("io.nokv.fsmeta.api.MountStorage", "java.net.URI", "only parses text"),
+            new Permit("io.nokv.fsmeta.merge.VersionHistory", "java.net.URLDecoder", "only parses text"),
+            new Permit("io.nokv.fsmeta.merge.VersionHistory", "java.net.URLEncoder", "only formats text"),
             new Permit("io.nokv.base.login.FailedLogins", "java.net", "only formats a client's address"),
             new Permit("io.nokv.base.token.TokenFile", "java.nio.file",
                     "reads a client's credential, in its own program"));
