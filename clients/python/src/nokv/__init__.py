@@ -16,16 +16,18 @@ from nokv.errors import (
     PermissionDenied,
     UnknownOutcome,
 )
+from nokv.invitations import login
 from nokv.journal import Change, Consumer, Import, Journal, KeptAttributes, Source, SourceProblem
 from nokv.model import Content, Cursor, Entry, Event, Extent, Identity, Path, ResolvedVersion, Result, Snapshot, Usage
 from nokv.patches import HistoryMark, Patch, PatchEdit
 from nokv.sessions import Lock, Session, SessionInfo
 from nokv.steps import Condition, Step, absent, exists, unchanged
 from nokv.trees import Difference, Removed, Restored, RolledBack, Schedule
+from nokv.versions import Version
 from nokv.watch import Watch
 
 __all__ = [
-    "Draft", "MergeConflict", "Merged", "PathConflict", "RolledBack", "HistoryMark", "Patch", "PatchEdit",
+    "Draft", "MergeConflict", "Merged", "PathConflict", "RolledBack", "HistoryMark", "Patch", "PatchEdit", "Version", "login",
     "AlreadyExists", "Authority", "BlobOwnership", "BlobStore", "Change", "Client", "Condition", "ConditionFailed", "Consumer",
     "Content", "ContentReader", "Cursor", "Difference", "Entry", "Event", "Extent", "Finding", "FsspecBlobStore", "Hold",
     "Identity",

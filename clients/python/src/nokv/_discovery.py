@@ -79,19 +79,37 @@ def find() -> Target | None:
     if project is None:
         latest = _logins.default_url()
         return None if latest is None else parse_url(latest, "the stored login", Path())
-    marker = project / _PROJECT
-    lines = [line for line in map(str.strip, marker.read_text("utf-8-sig").splitlines()) if line and not line.startswith("#")]
-    if not lines:
+    url = _project_url(project)
+    if url is None:
         return _local_server(project)
-    name, _, url = map(str.strip, lines[0].partition("="))
-    if len(lines) > 1 or name != "url":
-        raise ValueError(f'{marker} is invalid: besides comments, it can have only one line "url = nokv://..."')
-    target = parse_url(url, str(marker), project)
+    target = parse_url(url, str(project / _PROJECT), project)
     _require_accepted(project, url, target)
     tls = _config(project).get("tls") or {}
     if tls.get("certificate") and "sslmode=" not in url and target.ca_file is None:
         target = dataclasses.replace(target, tls=True, ca_file=str(project / (tls.get("authority") or tls["certificate"])))
     return dataclasses.replace(target, mount=target.mount or _setting(project, "mount"))
+
+
+def _project_url(project: Path) -> str | None:
+    marker = project / _PROJECT
+    lines = [line for line in map(str.strip, marker.read_text("utf-8-sig").splitlines()) if line and not line.startswith("#")]
+    if not lines:
+        return None
+    name, _, url = map(str.strip, lines[0].partition("="))
+    if len(lines) > 1 or name != "url":
+        raise ValueError(f'{marker} is invalid: besides comments, it can have only one line "url = nokv://..."')
+    return url
+
+
+def accept_project(servers: Sequence[str]) -> None:
+    """Accepts the URL of the surrounding project, if it names only these servers and keeps the TLS settings of their login."""
+    project = _find_project()
+    url = None if project is None else _project_url(project)
+    if project is not None and url is not None:
+        target = parse_url(url, str(project / _PROJECT), project)
+        if target.ca_file is None and not target.disables_tls and set(_parse_servers(target.servers)) <= set(servers):
+            with open(_logins.user_settings() / "accepted-hosts", "a", encoding="utf-8") as accepted:
+                accepted.write(url + "\n")
 
 
 class CacheKey:
@@ -137,7 +155,7 @@ def _require_accepted(project: Path, url: str, target: Target) -> None:
     accepted = _logins.user_settings() / "accepted-hosts"
     if not accepted.is_absolute() or not accepted.exists() or fingerprint not in accepted.read_text("utf-8").split("\n"):
         raise ValueError(f"the project in {project} names {url!r}, which you have not accepted; if you trust it with your credentials "
-                         f"and data, run nokv init --accept {project}, or set NOKV_URL")
+                         f"and data, run nokv init --accept {project} or python -m nokv login in it, or set NOKV_URL")
 
 
 def _setting(project: Path, field: str) -> str | None:

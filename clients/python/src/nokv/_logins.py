@@ -1,8 +1,9 @@
-"""Reads the logins that `nokv login` has stored."""
+"""The stored logins, which the nokv command shares."""
 
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import json
 import os
 from pathlib import Path
@@ -46,6 +47,32 @@ def find_local(port: str, trusted: Path) -> Login | None:
     if trusted.parent.name == "nokv-secrets" and trusted.parent.with_name("nokv.project").exists() and password.exists():
         return Login("admin", password.read_text("utf-8").partition("\n")[0].rstrip(), ca_file=str(trusted))
     return None
+
+
+def add_authority(pem: str) -> Path:
+    """Stores a certificate for a login, and returns its file. That alone trusts it for no server."""
+    return _write(hashlib.sha256(pem.encode()).hexdigest() + ".crt", pem)
+
+
+def add(url: str, servers: Sequence[str], user: str, password: str, authority: Path | None) -> None:
+    """Stores a login for each of these HOST:PORT addresses, and makes the URL the default."""
+    fields = {"user": user, "password": password, **({} if authority is None else {"authority": authority.name})}
+    for server in servers:
+        _write(server.lower().replace(":", "_") + ".json", json.dumps(fields) + "\n")
+    _write("default", url + "\n")
+
+
+def _write(name: str, text: str) -> Path:
+    directory = user_settings() / "logins"
+    if not directory.is_absolute():
+        raise ValueError("cannot store a login; set HOME or XDG_CONFIG_HOME to an absolute path")
+    directory.mkdir(0o700, parents=True, exist_ok=True)
+    partial = directory / f"{os.urandom(8).hex()}.tmp"
+    with open(partial, "x", encoding="utf-8", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    return partial.replace(directory / name)
 
 
 def _login(file: Path) -> Login | None:

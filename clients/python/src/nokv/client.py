@@ -285,8 +285,11 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls, Lea
 
     # Watches
 
-    def watch(self, path: PathLike, *, cursor: int = 0, recursive: bool = False) -> Watch:
-        """Starts a watch of a directory after `cursor`, which may be any version; 0 is now. The watch follows a renamed directory."""
+    def watch(self, path: PathLike, *, cursor: int = 0, recursive: bool = False, labels: bool = False) -> Watch:
+        """Starts a watch of a directory after `cursor`, which may be any version; 0 is now. The watch follows a renamed directory.
+
+        With `labels`, the watch is recursive, and also reports new fixed snapshots.
+        """
         return Watch(self._connection, pb.WatchSubtreeRequest(
-            mount=self.mount, directory=self._inode(path), cursor=cursor, recursive=recursive,
+            mount=self.mount, directory=self._inode(path), cursor=cursor, recursive=recursive or labels, labels=labels,
             progress_notify=True, database_id=cursor.database_id if isinstance(cursor, Cursor) else 0))

@@ -15,7 +15,7 @@ MAX_INLINE_BYTES = 4096
 
 _TYPES = ("unknown", "file", "directory", "symlink", "fifo", "socket", "char_device", "block_device")
 _CONTENT_KINDS = ("unknown", "none", "extents", "location", "inline")
-_EVENT_KINDS = ("unknown", "created", "removed", "linked", "changed", "renamed_from", "renamed_to")
+_EVENT_KINDS = ("unknown", "created", "removed", "linked", "changed", "renamed_from", "renamed_to", "labeled")
 _SYMLINKS = {"parents": pb.PathSpec.SYMLINKS_UNSPECIFIED, "all": pb.PathSpec.SYMLINKS_ALL, "none": pb.PathSpec.SYMLINKS_NONE}
 
 
@@ -217,7 +217,8 @@ class Snapshot:
     """A retained version of the tree below the directory `root`. Pass `version` to reads.
 
     An `exact` snapshot keeps only its own version. Any other keeps all later versions too. Only a `fixed` one has a `path`,
-    which is that of its directory at its version, a `message` and an `author`.
+    which is that of its directory at its version, a `message` and an `author`. A version of a tracked dataset also has the versions of
+    its `parents`.
     """
 
     root: int
@@ -228,11 +229,13 @@ class Snapshot:
     path: str | None = field(default=None, compare=False)
     message: str = field(default="", compare=False)
     author: str = field(default="", compare=False)
+    parents: tuple[int, ...] | None = field(default=None, compare=False)
 
     @staticmethod
     def parse(message: pb.SnapshotDetails) -> Snapshot:
         return Snapshot(message.root_inode, message.read_version, message.label, message.exact, message.fixed,
-                        decode(message.path) if message.fixed else None, message.message, message.author)
+                        decode(message.path) if message.fixed else None, message.message, message.author,
+                        tuple(message.lineage.parents) if message.HasField("lineage") else None)
 
 
 @dataclass(frozen=True)
@@ -280,7 +283,8 @@ class Event:
     """A change in a watched directory.
 
     `kind` is "created", "removed", "linked", "changed", "renamed_from" or "renamed_to". `name` is empty for the directory itself.
-    `other_parent` and `other_name` are the other end of a rename.
+    `other_parent` and `other_name` are the other end of a rename. The kind "labeled" is a new fixed snapshot of `parent`, whose label
+    is `name`.
     """
 
     cursor: Cursor

@@ -114,6 +114,8 @@ class Watch:
             self._closed.wait(backoff(attempts // len(self._connection.servers)))
 
     def _deliver(self, response: pb.WatchSubtreeResponse) -> None:
+        if self._request.labels and response.HasField("ready") and not response.ready.labels:
+            raise NokvError("UNSUPPORTED", "watching for labels requires a server of release 0.9.0 or later")
         self._request.database_id = self._request.database_id or response.ready.database_id
         for message in response.events:
             self._offer(Event.parse(message, self._request.database_id))

@@ -1,0 +1,65 @@
+"""The text files that name versions: the pointer beside a tracked path, and the record of a download in its folder."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import re
+import tempfile
+from typing import Mapping
+from urllib.parse import unquote_plus
+
+SUFFIX = ".nokv"
+_DOWNLOAD = ".nokv-push-state.python"
+_MAX_BYTES = 64 << 10
+
+
+def read(file: pathlib.Path, *required: str) -> dict[str, str]:
+    """Returns the values of the lines "key: value"."""
+    if file.stat().st_size > _MAX_BYTES:
+        raise ValueError(f"{file} is too large for a pointer")
+    fields: dict[str, str] = {}
+    for line in file.read_text("utf-8").split("\n"):
+        if line.startswith("<<<<<<<"):
+            raise ValueError(f"{file} has a Git conflict; resolve it with nokv merge")
+        if line.strip() and not line.startswith("#"):
+            found = re.fullmatch("([a-z-]+): ?(.*)", line)
+            if found is None or found[1] in fields:
+                raise ValueError(f"{file} is no valid pointer: the line {line!r} is invalid or repeats a key; restore it from Git")
+            fields[found[1]] = unquote_plus(found[2])
+    for key in required:
+        if not fields.get(key):
+            raise ValueError(f"{file} is no valid pointer: it has no {key}; restore it from Git")
+    return fields
+
+
+def _lines(fields: Mapping[str, object]) -> str:
+    return "".join(key + ": " + re.sub(r"[%+\x00-\x1f\x7f]| \Z", lambda found: f"%{ord(found[0]):02x}", str(value)) + "\n"
+                   for key, value in fields.items() if value != "")
+
+
+def write(file: pathlib.Path, fields: Mapping[str, object]) -> None:
+    """Replaces a pointer atomically and durably, with the same text as the nokv command would write."""
+    with tempfile.TemporaryDirectory(prefix=_DOWNLOAD + "-", dir=file.parent) as directory:
+        with open(os.path.join(directory, "pointer"), "x", encoding="utf-8", newline="\n") as out:
+            out.write("# Commit this file to Git. nokv pull fetches the version that it names.\n" + _lines(fields))
+            out.flush()
+            os.fsync(out.fileno())
+        os.replace(out.name, file)
+
+
+def record_download(folder: pathlib.Path, version: int) -> None:
+    """Records the version that a folder has. The file contains its own inode number, so that a copy of it is invalid."""
+    partial = folder / f"{_DOWNLOAD}.{os.urandom(8).hex()}"
+    with open(partial, "x", encoding="utf-8") as out:
+        out.write(_lines({"version": version, "inode": os.fstat(out.fileno()).st_ino}))
+    os.replace(partial, folder / _DOWNLOAD)
+
+
+def downloaded_version(folder: pathlib.Path) -> int:
+    """Returns the version of `record_download`, or 0."""
+    try:
+        fields = read(folder / _DOWNLOAD, "version", "inode")
+        return int(fields["version"]) if int(fields["inode"]) == os.lstat(folder / _DOWNLOAD).st_ino else 0
+    except (FileNotFoundError, ValueError):
+        return 0

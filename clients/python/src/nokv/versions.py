@@ -1,0 +1,242 @@
+"""The versions of tracked datasets: reading what a pointer names, downloading it, and publishing a child."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import secrets
+import time
+import warnings
+from typing import Any, Mapping
+
+from nokv import _discovery, _download, _folders, _pointers, _publish
+from nokv._connection import _parse_servers
+from nokv._folders import Folder, Item, Tree
+from nokv._progress import ProgressLike
+from nokv.blobs import BlobStores, ContentReader
+from nokv.client import Client
+from nokv.errors import ConditionFailed, NokvError, NotFound
+from nokv.model import Snapshot
+from nokv.patches import PatchEdit
+
+_DEFAULT_CACHE_BYTES = 10 << 30
+_PathLike = str | os.PathLike[str]
+
+
+class Version:
+    """A directory in a fixed snapshot. Create one with `of_pointer` or `of_label`.
+
+    `blob_options` are the fsspec options of the mount's blob store, such as credentials. A method with `progress` draws a line on a
+    terminal by default. Pass a bool to turn that line on or off, or a function of the phase, the finished bytes and the total bytes.
+    """
+
+    def __init__(self, client: Client, snapshot: Snapshot, dataset: str, file: str | None = None,
+                 blob_options: Mapping[str, Any] | None = None) -> None:
+        self.client = client
+        self.snapshot = snapshot
+        self.dataset = dataset
+        self._file = file
+        self._blob_options = blob_options
+        self._reader = ContentReader(client, blob_options=blob_options)
+        self._tree: Tree | None = None
+        # The labels are those of a directory above the dataset if it is only a part of the snapshot.
+        self._top = snapshot.path if snapshot.path and dataset.startswith(snapshot.path + "/") else dataset
+
+    @staticmethod
+    def of_label(dataset: str, label: str, client: Client | None = None, *, blob_options: Mapping[str, Any] | None = None) -> Version:
+        """Returns a label of a dataset, or a directory inside such a label."""
+        client = client or Client()
+        path = "/" + "/".join(filter(None, dataset.split("/")))
+        snapshot = client.resolve_version(label, path).snapshot
+        if snapshot is None or not snapshot.fixed:
+            raise NotFound("SNAPSHOT_NOT_FOUND", f"{label!r} is no fixed snapshot of {path}")
+        return Version(client, snapshot, path, None, blob_options)
+
+    @staticmethod
+    def of_pointer(pointer: _PathLike, client: Client | None = None, *, blob_options: Mapping[str, Any] | None = None) -> Version:
+        """Returns the version that a pointer names. If that is gone, it warns and returns a label with the same files."""
+        file = pathlib.Path(pointer)
+        fields = _pointers.read(file, "type", "mount", "dataset", "label", "version")
+        if fields["type"] not in ("file", "folder") or not fields["version"].isdigit():
+            raise ValueError(f"{file} is no valid pointer: its type or its version is invalid; restore it from Git")
+        client = (client or Client()).with_mount(fields["mount"])
+        name = file.name.removesuffix(_pointers.SUFFIX) if fields["type"] == "file" else None
+        try:
+            named = client.resolve_version(fields["label"], fields["dataset"]).snapshot
+        except NokvError as error:
+            if error.reason != "SNAPSHOT_NOT_FOUND":
+                raise
+            named = None
+        if named is not None and named.fixed and named.version == int(fields["version"]):
+            return Version(client, named, fields["dataset"], name, blob_options)
+        loss = f"the database does not have the version {fields['label']} at {fields['version']} of {fields['dataset']}"
+        labels = _labels(client, fields.get("within", fields["dataset"])) if "digest" in fields else []
+        for label in sorted(labels, key=lambda one: (one.label != fields["label"], -one.version)):
+            other = Version(client, label, fields["dataset"], name, blob_options)
+            if client.exists(other.dataset, version=label.version) and _folders.digest(other._hashed(False)) == fields["digest"]:
+                warnings.warn(f"{loss}; using the label {label.label}, which has the same files, but may have other attributes", stacklevel=2)
+                return other
+        raise NotFound("SNAPSHOT_NOT_FOUND", f"{loss}: it was retired, you may not read it, or this is another database")
+
+    @property
+    def label(self) -> str:
+        return self.snapshot.label
+
+    @property
+    def url(self) -> str:
+        """The fsspec URL of the folder or the file. It has no login, so fsspec uses the stored one or its own options."""
+        servers = self.client._connection.servers
+        found = _discovery.find()
+        # Only the discovered server brings its TLS settings along.
+        host = "_" if found is not None and _parse_servers(found.servers) == servers else ",".join(servers)
+        return f"nokv://{host}/{self.client.mount}@{self.snapshot.version}{self.dataset}" + ("/" + self._file if self._file else "")
+
+    def __repr__(self) -> str:
+        return f"Version({self.client.mount}:{self.dataset}@{self.label})"
+
+    def _listed(self) -> Tree:
+        if self._tree is None:
+            version = self.snapshot.version
+            directory = self.snapshot.root if self._top == self.dataset else self.client._inode(self.dataset, version)
+            self._tree = _folders.list_stored(self.client, directory, version)
+        return self._tree
+
+    def _hashed(self, progress: ProgressLike, like: Mapping[str, Item] | None = None) -> Tree:
+        """Returns the listing, after reading the files without a recorded SHA-256. With `like`, it reads only those of the same size."""
+        tree = self._listed()
+        _folders.fill_digests(tree, [path for path in tree if like is None or (path in like and like[path].size == tree[path].size)],
+                              lambda path: _folders.read_stored(self._reader, tree[path]), progress)
+        return tree
+
+    def _folder(self, path: _PathLike) -> Folder:
+        local = pathlib.Path(os.path.abspath(path))
+        if self._file is None:
+            return Folder(local, None)
+        if local.name != self._file or local.is_dir():
+            raise ValueError(f"the version is the file {self._file}, so {local} must be a file of that name")
+        return Folder(local.parent, self._file)
+
+    def download(self, path: _PathLike, *, force: bool = False, cache: _PathLike | None = None, cache_bytes: int = _DEFAULT_CACHE_BYTES,
+                 progress: ProgressLike = None) -> pathlib.Path:
+        """Makes a local folder or file equal to this version, and returns its path. Ignored files stay.
+
+        It raises `ConditionFailed` if that would undo a local change, unless `force` is set. The cache is below `cache`, NOKV_CACHE_DIR
+        or ~/.cache, and `cache_bytes=0` disables it.
+        """
+        folder = self._folder(path)
+        folder.fill_digests(progress)
+        wanted = folder.visible(self._hashed(progress, folder.items))
+        files = _download.FileCache(cache, cache_bytes)
+        if not force:
+            _download.require_no_changes(folder, self._base_of(folder, files, progress), wanted)
+        _download.mirror(folder, wanted, self._reader, files, progress)
+        self._listed().update(wanted)
+        if self._file is None:
+            _pointers.record_download(folder.top, self.snapshot.version)
+        return pathlib.Path(path)
+
+    def _base_of(self, folder: Folder, cache: _download.FileCache, progress: ProgressLike) -> Tree:
+        """Returns the entries that a folder has from its last download. A single file has no record of that, but the cache has its bytes."""
+        if self._file is not None:
+            return {path: item for path, item in folder.items.items() if cache.find(item.sha256)}
+        number = _pointers.downloaded_version(folder.top)
+        if number == self.snapshot.version:
+            return folder.visible(self._listed())
+        for label in _labels(self.client, self._top) if number else []:
+            if label.version == number:
+                return folder.visible(Version(self.client, label, self.dataset, None, self._blob_options)._hashed(progress, folder.items))
+        return {}
+
+    def publish(self, path: _PathLike, *, label: str | None = None, message: str = "", pointer: _PathLike | None = None,
+                replace: bool = False, progress: ProgressLike = None) -> Version:
+        """Publishes a local folder or file as a child of this version, and returns the child. Ignored paths keep this version's state.
+
+        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the folder was downloaded from another version or has
+        no entries, unless `replace` is set, and if the live directory has changes that no label holds.
+        """
+        folder = self._folder(path)
+        number = 0 if self._file else _pointers.downloaded_version(folder.top)
+        if not os.path.exists(path):
+            raise FileNotFoundError(f"cannot publish {os.fspath(path)}: it does not exist")
+        if not replace and (number not in (0, self.snapshot.version) or (not folder.items and self._listed())):
+            raise ConditionFailed("CONDITION_FAILED", f"{folder.top} is empty, or was downloaded from another version than {self.label}; "
+                                                      "publish it as a child of its own version, or as it is with replace=True")
+        folder.fill_digests(progress)
+        parent = self._hashed(progress, folder.items)
+        visible = folder.visible(parent)
+        tree = dict(folder.items)
+        for skipped in parent.keys() - visible.keys():
+            for kept in (skipped, *_folders.ancestors(skipped)):
+                if tree.setdefault(kept, parent[kept]) != parent[kept]:
+                    raise ValueError(f"cannot replace the stored directory {kept}, which has entries that this folder ignores")
+        child = self._publish(tree, {name: folder.top / name for name in folder.items}, [], label, message, pointer, progress)
+        if self._file is None:
+            _pointers.record_download(folder.top, child.snapshot.version)
+        return child
+
+    def publish_edits(self, files: Mapping[str, bytes | os.PathLike[str] | None] | None = None, *,
+                      xattrs: Mapping[str, Mapping[str, bytes | None]] | None = None, label: str | None = None, message: str = "",
+                      pointer: _PathLike | None = None, progress: ProgressLike = None) -> Version:
+        """Publishes this version with some edits as its child, and returns the child. It needs no download.
+
+        `files` maps relative paths to new bytes, to a local file, or to None, which removes a file or a tree. Missing directories are
+        created. `xattrs` maps relative paths to the extended attributes to set; None removes one. For the rest, see `publish`.
+        """
+        tree = dict(self._listed())
+        sources: dict[str, _publish.Source] = {}
+        for path, source in (files or {}).items():
+            if {"", ".", ".."} & set(path.split("/")):
+                raise ValueError(f"{path!r} is no relative path without . and ..")
+            if self._file is not None and (path != self._file or source is None):
+                raise ValueError(f"cannot edit {path}: the version is the file {self._file}, so an edit can only replace that file")
+            if source is not None:
+                sources[path] = source if isinstance(source, bytes) else pathlib.Path(source)
+            elif path not in tree:
+                raise NotFound("NOT_FOUND", f"cannot remove {path}: {self.label} has no such entry")
+            elif tree.pop(path).kind == "d":
+                tree = {other: item for other, item in tree.items() if not other.startswith(path + "/")}
+        for path, data in sources.items():
+            old = tree.get(path)
+            if (old and old.kind == "d") or any(tree.setdefault(above, Item("d", mode=0o755)).kind != "d" for above in _folders.ancestors(path)):
+                raise ValueError(f"cannot write {path}: it is a directory, or is below a file; remove that entry in the same edits")
+            mode = old.mode if old and old.is_file else 0o644
+            tree[path] = Item.of_file(len(data) if isinstance(data, bytes) else data.stat().st_size, mode)
+        _folders.fill_digests(tree, sources, lambda name: _publish.read(sources[name]), progress)
+        last = [PatchEdit("remove_xattr" if value is None else "set_xattr", path, name.replace("\\", "\\x5c"), value=value or b"")
+                for path, values in (xattrs or {}).items() for name, value in values.items()]
+        return self._publish(tree, sources, last, label, message, pointer, progress)
+
+    def _publish(self, tree: Tree, sources: Mapping[str, _publish.Source], last: list[PatchEdit], label: str | None, message: str,
+                 pointer: _PathLike | None, progress: ProgressLike) -> Version:
+        if label is None:
+            label = time.strftime("%Y%m%d-%H%M%S-", time.gmtime()) + secrets.token_hex(3)
+        elif "/" in label or "@" in label:
+            raise ValueError(f"the label {label!r} must not contain / or @")
+        if "CHILD_VERSIONS" not in self.client.capabilities():
+            raise NokvError("UNSUPPORTED", "publishing a child of a version requires a server of release 0.9.0 or later")
+        patch = self.client.new_child_patch(self._top, label, self.snapshot, message=message)
+        prefix = "" if self._top == self.dataset else self.dataset[len(self._top) + 1:] + "/"
+        number = _publish.Publication(self.client, BlobStores(None, self._blob_options), patch, prefix).run(
+            self._listed(), tree, sources, last, progress)
+        snapshot = self.client.resolve_version(label, self._top).snapshot
+        if snapshot is None or snapshot.version != number:
+            raise NotFound("SNAPSHOT_NOT_FOUND", f"the label {label} was retired right after its publication")
+        child = Version(self.client, snapshot, self.dataset, self._file, self._blob_options)
+        if pointer is not None:
+            child._write_pointer(pointer, _folders.digest(tree))
+        return child
+
+    def write_pointer(self, pointer: _PathLike) -> None:
+        """Writes a pointer to this version. It has a digest unless a file lacks a recorded SHA-256."""
+        self._write_pointer(pointer, _folders.digest(self._listed()))
+
+    def _write_pointer(self, pointer: _PathLike, digest: str) -> None:
+        _pointers.write(pathlib.Path(pointer), {
+            "type": "folder" if self._file is None else "file", "mount": self.client.mount, "dataset": self.dataset,
+            "within": "" if self._top == self.dataset else self._top, "label": self.label, "version": self.snapshot.version,
+            "digest": digest})
+
+
+def _labels(client: Client, dataset: str) -> list[Snapshot]:
+    directory = client._inode_if_present(dataset)
+    return [one for one in client.snapshots() if one.fixed and (one.root == directory or one.path == dataset)]

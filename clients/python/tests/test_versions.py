@@ -1,0 +1,133 @@
+"""Downloads of versions, and publications of their children."""
+
+import os
+import random
+import re
+import shutil
+import subprocess
+import unittest
+
+import nokv
+from nokv import Content, Version, _folders
+from support import MountCase
+
+LARGE = b"large" * 1000
+
+
+class VersionTest(MountCase):
+    def setUp(self):
+        super().setUp()
+        self.client.put("/ds/a", Content.inline(b"one"), parents=True)
+        self.client.snapshot("/ds", "v0", fixed=True)
+        self.v1 = Version.of_label("/ds", "v0", self.client).publish_edits(
+            {"a": b"first", "d/large": LARGE, "d/small": b"small"}, xattrs={"d/large": {"user.tag": b"cat"}}, label="v1")
+        self.folder = self.local / "data"
+
+    def download(self, version, **options):
+        return version.download(self.folder, cache=self.local / "cache", **options)
+
+    def files(self, version):
+        top = f"{self.root}@{version.label}/ds/"
+        return {path.removeprefix(top): self.fs.cat_file(path) for path in self.fs.find(top)}
+
+    def xattrs(self, version, path):
+        return self.client.stat("/ds/" + path, version=version.snapshot.version, xattrs=True).xattrs
+
+    def test_a_child_lacks_the_edits_of_another_branch(self):
+        self.v1.publish_edits({"a": None, "exp": b"exp"}, xattrs={"d/large": {"user.tag": b"dog"}})
+        child = self.v1.publish_edits({"d/small": None})
+        self.assertEqual({"a": b"first", "d/large": LARGE}, self.files(child))
+        self.assertEqual({"user.tag": b"cat"}, self.xattrs(child, "d/large"))
+        self.assertEqual((self.v1.snapshot.version,), child.snapshot.parents)
+
+    def test_a_moved_file_keeps_its_attributes(self):
+        self.download(self.v1)
+        (self.folder / "a").unlink()
+        (self.folder / "d").rename(self.folder / "a")
+        child = self.v1.publish(self.folder)
+        self.assertEqual({"a/large": LARGE, "a/small": b"small"}, self.files(child))
+        self.assertEqual({"user.tag": b"cat"}, self.xattrs(child, "a/large"))
+        (self.folder / "a/large").rename(self.folder / "b")
+        shutil.rmtree(self.folder / "a")
+        (self.folder / "a").write_bytes(b"file")
+        self.assertEqual({"a": b"file", "b": LARGE}, self.files(child.publish(self.folder)))
+
+    def test_a_download_keeps_local_changes_unless_it_is_forced(self):
+        v2 = self.v1.publish_edits({"b": b"new"})
+        self.download(self.v1)
+        (self.folder / "a").write_bytes(b"mine")
+        (self.folder / "d/small").unlink()
+        self.assertIn("a, d/small", str(self.assertReason("CONDITION_FAILED", self.download, v2)))
+        self.assertEqual(b"mine", (self.folder / "a").read_bytes())
+        self.assertReason("CONDITION_FAILED", v2.publish, self.folder)
+        self.download(v2, force=True)
+        self.assertEqual(b"first", (self.folder / "a").read_bytes())
+        self.download(self.v1)
+        self.assertFalse((self.folder / "b").exists())
+
+    def test_a_download_uses_only_intact_files_of_the_cache(self):
+        phases = {}
+        self.download(self.v1, progress=lambda phase, done, total: phases.update({phase: (done, total)}))
+        self.assertEqual((len(LARGE) + 10,) * 2, phases["downloading"])
+        for entry in (self.local / "cache/nokv-cache").glob("[0-9a-f]*"):
+            entry.write_bytes(b"damaged")
+        for blobs_exist in (True, False):
+            shutil.rmtree(self.folder)
+            if not blobs_exist:
+                shutil.rmtree(self.local / "store")
+            self.assertEqual(LARGE, (self.download(self.v1) / "d/large").read_bytes())
+
+    def test_ignored_paths_keep_the_state_of_the_parent(self):
+        self.download(self.v1)
+        (self.folder / ".nokvignore").write_bytes(b"*.env\rsmall\r")
+        (self.folder / "secret.env").write_bytes(b"secret")
+        (self.folder / "d/small").write_bytes(b"changed")
+        self.assertEqual({**self.files(self.v1), ".nokvignore": b"*.env\rsmall\r"}, self.files(self.v1.publish(self.folder)))
+
+    def test_a_label_with_the_same_files_serves_a_lost_version(self):
+        pointer = self.local / "data.nokv"
+        self.v1.write_pointer(pointer)
+        again = self.v1.publish_edits(label="again")
+        other = again.publish_edits({"a": b"other"})
+        self.client.retire_snapshot(self.v1.snapshot, force=True)
+        with self.assertWarnsRegex(UserWarning, "using the label again"):
+            self.assertEqual(again.snapshot, Version.of_pointer(pointer, self.client).snapshot)
+        self.client.retire_snapshot(again.snapshot, force=True)
+        self.assertReason("SNAPSHOT_NOT_FOUND", Version.of_pointer, pointer, self.client)
+        self.assertEqual(b"other", self.files(other)["a"])
+
+    def test_bad_input_publishes_nothing(self):
+        labels = self.client.snapshots()
+        for edits in ({"../a": b""}, {"/a": b""}, {"d": b""}, {"a/b": b""}):
+            self.assertRaises(ValueError, self.v1.publish_edits, edits)
+        self.assertRaises(nokv.NotFound, self.v1.publish_edits, {"missing": None})
+        self.assertRaises(nokv.AlreadyExists, self.v1.publish_edits, {"b": b""}, label="v0")
+        self.assertRaises(FileNotFoundError, self.v1.publish, self.folder)
+        self.folder.mkdir()
+        self.assertReason("CONDITION_FAILED", self.v1.publish, self.folder)
+        self.client.put("/ds/unlabelled", Content.inline(b"x"))
+        self.assertReason("CONDITION_FAILED", self.v1.publish_edits, {"b": b""})
+        self.assertEqual(labels, self.client.snapshots())
+        (self.local / "data.nokv").write_text("<<<<<<< ours\n")
+        self.assertRaisesRegex(ValueError, "Git conflict", Version.of_pointer, self.local / "data.nokv", self.client)
+
+    @unittest.skipUnless(shutil.which("git"), "needs Git")
+    def test_git_ignores_the_same_files(self):
+        pieces = ["a", "b", "a", "*", "*", "?", "/", "/", "**/", "/**/", "/**", ".x", "[a-c]", "[!a]", "[]#]", "[[:alpha:]]", "\\#", "#",
+                  "\\ ", " ", "\\!"]
+        files = {directory + name for directory in ("", "a/", "a/b/", "b/a/b/") for name in ("c", "ab", "a.x", "#", "!a", "a ")}
+        for file in files:
+            (self.folder / file).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / file).touch()
+        environment = {"PATH": os.environ["PATH"], "GIT_CONFIG_NOSYSTEM": "1"}
+        subprocess.run(["git", "init", "-q"], cwd=self.folder, env=environment, check=True)
+        draw = random.Random(1)
+        for _ in range(150):
+            lines = [draw.choice(["", "", "", "!"]) + "".join(draw.choices(pieces, k=draw.randint(1, 3))) for _ in range(6)]
+            # Some versions of Git let a ** inside a name match slashes, against their manual.
+            lines = [line for line in lines if not re.fullmatch(r".*[^/]\*\*.*", line.removeprefix("!"))]
+            for directory, rules in (("", lines[::2]), ("a", lines[1::2])):
+                (self.folder / directory / ".nokvignore").write_text("\n".join(rules))
+            listed = subprocess.check_output(["git", "ls-files", "-oz", "--exclude-per-directory=.nokvignore"], cwd=self.folder,
+                                             env=environment, text=True)
+            self.assertEqual(files & set(listed.split("\0")), files & set(_folders.Folder(self.folder, None).items), lines)
