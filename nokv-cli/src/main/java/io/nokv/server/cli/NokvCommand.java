@@ -32,6 +32,7 @@ import io.nokv.server.cli.team.LoginCommand;
 import io.nokv.server.cli.team.LogoutCommand;
 import io.nokv.server.cli.team.SecureCommand;
 import io.nokv.server.cli.transfer.BackupCommand;
+import io.nokv.server.cli.transfer.DiffCommand;
 import io.nokv.server.cli.transfer.ExportCommand;
 import io.nokv.server.cli.transfer.HoldCommand;
 import io.nokv.server.cli.transfer.ImportCommand;
@@ -76,7 +77,7 @@ final class NokvCommand implements Runnable, Terminal.Owner {
                             McpCommand.class)),
             new Group("Version datasets",
                     List.of(TrackCommand.class, PushCommand.class, PullCommand.class, MergeCommand.class,
-                            LogCommand.class,
+                            LogCommand.class, DiffCommand.class,
                             PruneCommand.class, SnapshotCommand.class, DraftCommand.class)),
             new Group("Serve files", List.of(FuseCommand.class, S3Command.class, BlobsCommand.class)),
             new Group("Work in a team", List.of(SecureCommand.class, LoginCommand.class, LogoutCommand.class)),

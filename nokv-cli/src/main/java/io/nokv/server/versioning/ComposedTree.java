@@ -4,9 +4,11 @@ import io.nokv.fsmeta.api.Stat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The tree that a new version gets. Each of its entries comes from a folder or from a stored version. */
@@ -40,17 +42,22 @@ final class ComposedTree extends FileTree {
         return sources.containsKey(path) ? sources.get(path) : main;
     }
 
-    /** Reads the modes and the digests of the stored entries that the live directory lacks. A listing has only their versioned state. */
-    void load(StoredTree live, Transfers transfers) throws IOException {
+    /** Reads the modes and the digests of the stored entries that the base of a push lacks. A listing has only their versioned state. */
+    void load(StoredTree base, Transfers transfers) throws IOException {
         BiPredicate<String, Item> isNeeded = (path, item) -> source(path) instanceof StoredTree
-                && !Item.areSame(item, live.items.get(path));
+                && !Item.areSame(item, base.items.get(path));
         hash(isNeeded, transfers);
-        transfers.forEach(paths(isNeeded), path -> {
-            StoredTree from = (StoredTree) source(path);
-            items.put(path,
-                    from.withStoredAttributes(path, item(path), from.stat(path, Stat.Part.XATTRS), transfers.listener)
-                            .withStorage(Item.Storage.PUSHED));
-        });
+        Map<FileTree, List<String>> bySource = paths(isNeeded).stream().collect(Collectors.groupingBy(this::source));
+        for (Map.Entry<FileTree, List<String>> group : bySource.entrySet()) {
+            StoredTree from = (StoredTree) group.getKey();
+            from.forEachLoaded(group.getValue(), transfers, path -> {
+                Item stored = from.withStoredAttributes(path, item(path), from.stat(path, Stat.Part.XATTRS),
+                        transfers.listener);
+                // A merge can take the bytes from one side, and the executable bit from the other.
+                items.put(path, stored.withAttributes(item(path).applyTo(stored.mode()), stored.mtimeNs())
+                        .withStorage(Item.Storage.PUSHED));
+            });
+        }
     }
 
     /** Passes the digests that a push has computed to the folder. */

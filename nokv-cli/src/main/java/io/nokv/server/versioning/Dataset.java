@@ -1,5 +1,7 @@
 package io.nokv.server.versioning;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CommitLabel;
@@ -12,6 +14,7 @@ import io.nokv.fsmeta.api.HistoryMark;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.PatchBatch;
+import io.nokv.fsmeta.api.PatchEdit;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -24,27 +27,91 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of a mount that a folder is pushed to or pulled from. It need not exist. */
-public record Dataset(MountContents contents, EntryPath path) {
+/**
+ * The directory of a mount that a folder is pushed to or pulled from. It need not exist.
+ *
+ * @param top the directory that has the labels. It is above {@code path} if a folder tracks only a part of a dataset
+ */
+public record Dataset(MountContents contents, EntryPath path, EntryPath top) {
+    /** The reasons for which the server cannot compare two versions, so that the caller must list them. */
+    static final Set<Reason> CANNOT_COMPARE = Set.of(Reason.VERSION_TOO_OLD, Reason.UNSUPPORTED, Reason.NOT_FOUND,
+            Reason.TOO_LARGE, Reason.OVERLOADED);
     private static final int MAX_COMPARED_LABELS = 16;
+
+    public Dataset(MountContents contents, EntryPath path) {
+        this(contents, path, path);
+    }
+
+    /** Returns the dataset that has the labels. */
+    public Dataset whole() {
+        return new Dataset(contents, top);
+    }
+
+    boolean isPart() {
+        return !path.equals(top);
+    }
+
+    /** Returns the inode that the directory has in a fixed snapshot, or 0 if it lacks that part. */
+    long directoryIn(SnapshotInfo version) {
+        return isPart() ? find(version.readVersion()) : version.rootInode();
+    }
+
+    /** Fails if a fixed snapshot lacks the directory. */
+    public void requireIn(SnapshotInfo version) throws IOException {
+        if (directoryIn(version) == 0) {
+            throw new IOException(top + "@" + version.label() + " has no directory " + path);
+        }
+    }
+
+    /** Returns edits of this directory with paths that are relative to {@link #top}. */
+    List<PatchEdit> relativeToTop(List<PatchEdit> edits) {
+        if (!isPart()) {
+            return edits;
+        }
+        String prefix = new String(path.bytes(), UTF_8).substring(new String(top.bytes(), UTF_8).length() + 1) + "/";
+        return edits.stream().map(edit -> new PatchEdit(edit.kind(), prefix + edit.path(),
+                edit.kind() == PatchEdit.Kind.RENAME ? prefix + edit.target() : edit.target(), edit.mode(), edit.uid(),
+                edit.mtimeNs(), edit.content(), edit.gid(), edit.value())).toList();
+    }
 
     /** Lists a fixed snapshot of the dataset, or only its differences from the listing in {@code known}. */
     StoredTree list(SnapshotInfo version, FolderRecord known) throws IOException {
-        StoredTree tree = StoredTree.list(contents, version.rootInode(), version.readVersion(), known);
+        StoredTree tree = StoredTree.list(contents, directoryIn(version), version.readVersion(), known);
         tree.skipSpecial();
         return tree;
     }
 
     /** Returns the fixed snapshots of the dataset, the newest first. */
     public List<SnapshotInfo> versions() {
-        return versions(find(0));
+        return whole().versions(find(top, 0));
     }
 
     public VersionHistory history() {
-        long directory = find(0);
-        return new VersionHistory(namespace(), mount(), directory, versions(directory));
+        long directory = find(top, 0);
+        return new VersionHistory(namespace(), mount(), directory, whole().versions(directory));
+    }
+
+    /** Returns the paths at which two versions differ, with the changes from the first to the second. */
+    public SortedMap<String, Report.Kind> compare(@Nullable SnapshotInfo before, @Nullable SnapshotInfo after,
+            Transfers transfers) throws IOException {
+        StoredTree first = listOrEmpty(before, new FolderRecord());
+        StoredTree second = listOrEmpty(after, FolderRecord.ofListing(first));
+        first.compareWith(second, transfers);
+        return Report.between(first.items, second.items);
+    }
+
+    /** Works like {@link #list}, and returns an empty tree for null. */
+    StoredTree listOrEmpty(@Nullable SnapshotInfo version, FolderRecord known) throws IOException {
+        return version == null ? StoredTree.list(contents, 0, 0, known) : list(version, known);
+    }
+
+    /** Returns the {@link TreeDigest} of a version, or the empty text if a file has no recorded SHA-256. */
+    public String digestOf(SnapshotInfo version) throws IOException {
+        return TreeDigest.of(list(version, new FolderRecord()));
     }
 
     /** Returns the size of the files of each version. */
@@ -114,8 +181,7 @@ public record Dataset(MountContents contents, EntryPath path) {
     }
 
     /** Returns the snapshot that a label means for this path, or null. */
-    @Nullable
-    SnapshotInfo labelled(String label) {
+    public @Nullable SnapshotInfo labelled(String label) {
         try {
             return namespace().resolveVersion(mount(), label, path).snapshot();
         } catch (NamespaceException e) {
@@ -165,7 +231,7 @@ public record Dataset(MountContents contents, EntryPath path) {
     }
 
     /** Returns whether anything below a directory differs between two versions. */
-    private boolean differs(long directory, long earlier, long later) {
+    boolean differs(long directory, long earlier, long later) {
         try (Rows<Difference> changes = namespace().diffTrees(new TreeRef(mount(), directory, earlier),
                 new TreeRef(mount(), directory, later), _ -> {})) {
             for (Difference change = changes.next(); change != null; change = changes.next()) {
@@ -177,8 +243,26 @@ public record Dataset(MountContents contents, EntryPath path) {
         }
     }
 
-    private boolean hasChangeAfter(long top, long version, long earlier) {
-        Deque<Attributes> directories = new ArrayDeque<>(List.of(namespace().getAttr(mount(), top, version)));
+    /** Passes the differences between two trees to a consumer. Returns false if the server cannot compare them. */
+    boolean diff(TreeRef before, TreeRef after, Consumer<Difference> consumer) {
+        if (before.directory() == 0 || after.directory() == 0) {
+            return false;
+        }
+        try (Rows<Difference> changes = namespace().diffTrees(before, after, _ -> {})) {
+            for (Difference change = changes.next(); change != null; change = changes.next()) {
+                consumer.accept(change);
+            }
+            return true;
+        } catch (NamespaceException e) {
+            if (!CANNOT_COMPARE.contains(e.reason())) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private boolean hasChangeAfter(long start, long version, long earlier) {
+        Deque<Attributes> directories = new ArrayDeque<>(List.of(namespace().getAttr(mount(), start, version)));
         boolean isChanged = directories.element().version() > earlier;
         while (!isChanged && !directories.isEmpty()) {
             long directory = directories.pop().inode();

@@ -9,8 +9,10 @@ import io.nokv.server.versioning.FolderRecord.Provenance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -29,7 +31,8 @@ public final class FolderState implements AutoCloseable {
 
     final FolderRecord record;
     private final Path file;
-    private final Dataset dataset;
+    /** Null without a server. */
+    private final @Nullable Dataset dataset;
     private final Transfers.Listener listener;
     private final @Nullable FolderLock lock;
     /** The last commands of this folder with other datasets. */
@@ -39,13 +42,15 @@ public final class FolderState implements AutoCloseable {
     /** Whether the base of a tracked path was recorded for another directory, or is missing. */
     boolean isForeign;
     private boolean isTracked;
-    /** The state in the folder that this one replaces, or null. */
-    private @Nullable Path converted;
+    /** The files in the folder that this state replaces. */
+    private final List<Path> converted = new ArrayList<>();
+    /** The only version that can be listed without a server. */
+    private @Nullable FolderRecord cachedListing;
     private boolean isOutsideFolder;
     private boolean isSaved;
     private boolean canMark = true;
 
-    private FolderState(Path file, FolderRecord record, Dataset dataset, Transfers.Listener listener,
+    private FolderState(Path file, FolderRecord record, @Nullable Dataset dataset, Transfers.Listener listener,
             @Nullable FolderLock lock) throws IOException {
         this.others = StateFile.readOrderOfOthers(file);
         this.file = file;
@@ -109,7 +114,7 @@ public final class FolderState implements AutoCloseable {
                         : item.withStamp(item.identity(), 0, false));
                 state = new FolderState(state.file, record, dataset, listener, state.lock);
                 state.requireHistory();
-                state.converted = inFolder;
+                state.converted.add(inFolder);
             } catch (IOException | RuntimeException e) {
                 state.close();
                 throw e;
@@ -119,6 +124,46 @@ public final class FolderState implements AutoCloseable {
         state.isTracked = true;
         state.blocks = isDryRun ? BlockDigests.NONE : new BlockDigests(directory.resolve("blocks"));
         return state;
+    }
+
+    /** Locks and reads the state of a tracked path for a pull without the server. Fails unless a version's listing is cached. */
+    static FolderState offline(TrackedPath path, Pointer pointer, boolean isDryRun, Transfers.Listener listener)
+            throws IOException {
+        Path link = new CachedListings(path.stateDirectory()).find(pointer.version());
+        FolderRecord listing = link == null ? null : StateFile.read(link);
+        if (link == null || listing == null || listing.provenance != Provenance.OWN
+                || listing.listedVersion != pointer.version()) {
+            throw new IOException("the version " + pointer.label() + " is not cached");
+        }
+        Path file = CachedListings.stateOf(link);
+        FolderLock lock = isDryRun ? null : FolderLock.acquire(file.resolveSibling(PREFIX + ".lock"));
+        try {
+            FolderState state = new FolderState(file, StateFile.read(file), null, listener, lock);
+            state.cachedListing = listing;
+            state.canMark = false;
+            state.isOutsideFolder = true;
+            state.isTracked = true;
+            return state;
+        } catch (IOException | RuntimeException e) {
+            if (lock != null) {
+                lock.close();
+            }
+            throw e;
+        }
+    }
+
+    private Dataset dataset() {
+        return Objects.requireNonNull(dataset);
+    }
+
+    /** Returns whether this state was stored after a file was last written. */
+    boolean isNewerThan(Path other) throws IOException {
+        return Files.exists(file) && LocalTree.Status.of(file).ctimeNs() > LocalTree.Status.of(other).ctimeNs();
+    }
+
+    /** Deletes a file of the folder when this state is stored. */
+    void replace(Path other) {
+        converted.add(other);
     }
 
     /** Returns whether the folder has last pushed or pulled this version. */
@@ -156,14 +201,17 @@ public final class FolderState implements AutoCloseable {
     }
 
     /** Discards a base that the database has lost. A pull would otherwise delete the newer files, of which this folder may have the last copy. */
-    private void requireHistory() {
+    private void requireHistory() throws IOException {
         HistoryMark mark = record.mark;
-        long database = dataset.databaseId();
+        long database = dataset().databaseId();
         if ((database != 0 && record.databaseId != 0 && database != record.databaseId)
-                || (mark != null && !dataset.hasHistory(mark))) {
+                || (mark != null && !dataset().hasHistory(mark))) {
             listener.notice(
                     "ignoring the base of this folder, because the database has been restored from a backup or is another copy");
             record.discardBase();
+            if (lock != null) {
+                new CachedListings(file.resolveSibling(".")).clear();
+            }
         }
         record.databaseId = database == 0 ? record.databaseId : database;
     }
@@ -189,8 +237,13 @@ public final class FolderState implements AutoCloseable {
 
     /** Lists a version of the dataset without the paths that the folder skips. */
     StoredTree list(long directory, long version, FileTree folder) throws IOException {
-        listener.phase("listing " + dataset.path(), 0);
-        StoredTree stored = StoredTree.list(dataset.contents(), directory, version, record);
+        if (cachedListing != null) {
+            StoredTree cached = StoredTree.cached(cachedListing);
+            cached.skipAs(folder);
+            return cached;
+        }
+        listener.phase("listing " + dataset().path(), 0);
+        StoredTree stored = StoredTree.list(dataset().contents(), directory, version, record);
         stored.blocks = blocks;
         stored.skipAs(folder);
         return stored;
@@ -319,15 +372,15 @@ public final class FolderState implements AutoCloseable {
             Transfers transfers) throws IOException {
         PatchBatch patch = push.attempt() == 0
                 ? PatchBatch.NONE
-                : dataset.readPatch(dataset.find(0), record.patchId, 0);
+                : dataset().readPatch(dataset().find(0), record.patchId, 0);
         if (patch.commitVersion() != 0 && patch.attempt() == push.attempt()) {
             return patch.commitVersion();
         }
-        SnapshotInfo snapshot = dataset.labelled(push.label());
+        SnapshotInfo snapshot = dataset().labelled(push.label());
         if (snapshot == null) {
             return 0;
         }
-        StoredTree published = list(dataset.find(snapshot.readVersion()), snapshot.readVersion(), folder);
+        StoredTree published = list(dataset().find(snapshot.readVersion()), snapshot.readVersion(), folder);
         published.hash((path, item) -> item.hasSizeOf(next.get(path)), transfers);
         return RelativePaths.differing(published.items, next).isEmpty() ? snapshot.readVersion() : 0;
     }
@@ -405,6 +458,9 @@ public final class FolderState implements AutoCloseable {
         record.listedDirectory = directory;
         record.listedVersion = version;
         write();
+        if (isTracked && record.listedDirectory != 0) {
+            new CachedListings(file.resolveSibling(".")).keep(file, version, listener);
+        }
         if (isTracked) {
             blocks.retain(Stream.concat(record.base.values().stream(), record.hashed.changed().values().stream()));
         }
@@ -412,7 +468,7 @@ public final class FolderState implements AutoCloseable {
 
     private void write() throws IOException {
         try {
-            record.mark = canMark ? dataset.namespace().drafts().markHistory(dataset.mount()) : record.mark;
+            record.mark = canMark ? dataset().namespace().drafts().markHistory(dataset().mount()) : record.mark;
         } catch (NamespaceException e) {
             switch (e.reason()) {
                 case UNSUPPORTED, READ_ONLY, MOUNT_RETIRED, NO_SPACE -> listener.notice(
@@ -424,9 +480,8 @@ public final class FolderState implements AutoCloseable {
         record.listedDirectory = canMark ? record.listedDirectory : 0;
         StateFile.write(file, record);
         isSaved = true;
-        if (converted != null) {
-            Files.deleteIfExists(converted);
-            converted = null;
+        while (!converted.isEmpty()) {
+            Files.deleteIfExists(converted.removeLast());
         }
     }
 

@@ -80,10 +80,12 @@ final class FolderWriter {
         Files.createDirectories(directory, permissions(0700));
     }
 
-    /** Reads a stored entry, and gives its item the mode and the mtime for a copy. */
-    private Stat load(String path, Stat.Part... parts) {
-        Stat stat = stored.stat(path, parts);
-        Item item = stored.withStoredAttributes(path, stored.item(path), stat, transfers.listener);
+    /** Reads a stored entry, and gives its item the mode and the mtime for a copy. Returns null for a cached listing. */
+    private @Nullable Stat load(String path, Stat.Part... parts) {
+        Stat stat = stored.isCached() ? null : stored.stat(path, parts);
+        Item item = stat == null
+                ? stored.item(path)
+                : stored.withStoredAttributes(path, stored.item(path), stat, transfers.listener);
         // As after a Git checkout, make must see that a tracked file is new.
         stored.items.put(path, state.isTracked() ? item.withAttributes(item.mode(), startNs) : item);
         return stat;
@@ -176,7 +178,8 @@ final class FolderWriter {
     }
 
     /** Writes a download from the cheapest source whose bytes match: the folder, another download, the cache, the file that it replaces, or the store. */
-    private long write(String path, Stat stat, @Nullable String equal, @Nullable String prepared) throws IOException {
+    private long write(String path, @Nullable Stat stat, @Nullable String equal, @Nullable String prepared)
+            throws IOException {
         if (equal != null) {
             try (OutputStream out = create(path, download(path))) {
                 folder.copy(equal, out, transfers.listener::advance);
@@ -184,7 +187,8 @@ final class FolderWriter {
             return LOCAL;
         }
         // Inline bytes have arrived with the metadata.
-        boolean isInline = stat.content() != null && stat.content().content().kind() == Content.Kind.INLINE;
+        boolean isInline = stat != null && stat.content() != null
+                && stat.content().content().kind() == Content.Kind.INLINE;
         if (prepared != null && !isInline
                 && tryWrite(path, () -> Files.newInputStream(download(prepared), LinkOption.NOFOLLOW_LINKS))) {
             return LOCAL;
@@ -196,6 +200,13 @@ final class FolderWriter {
             if (isIntact) {
                 return LOCAL;
             }
+        }
+        if (stat == null) {
+            // The cache has no entry for an empty file.
+            if (!tryWrite(path, InputStream::nullInputStream)) {
+                throw new IOException("the cache lacks " + path);
+            }
+            return LOCAL;
         }
         List<ChangedRanges.Shared> shared = sharedRanges(path);
         if (!shared.isEmpty()) {

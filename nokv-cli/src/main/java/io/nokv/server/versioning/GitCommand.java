@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs of the user's {@code git} in a directory. */
 public record GitCommand(Path directory, Environment environment) {
@@ -64,6 +65,32 @@ public record GitCommand(Path directory, Environment environment) {
             Files.delete(in);
             Files.delete(errors);
         }
+    }
+
+    public boolean isInRepository() throws IOException {
+        return GitRepository.around(directory) != null;
+    }
+
+    /** Returns the commit that a revision names, or null if Git has none. */
+    public @Nullable String findCommit(String revision) throws IOException {
+        String id = new String(
+                run("", List.of("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"),
+                        Set.of(0, 1)),
+                UTF_8).strip();
+        return id.isEmpty() ? null : id;
+    }
+
+    /** Returns the pointers that a commit has at and below the directory, by their files. */
+    public Map<Path, Pointer> pointersIn(String commit) throws IOException {
+        Map<Path, Pointer> pointers = new TreeMap<>();
+        for (String entry : records("ls-tree", "-r", "-z", commit)) {
+            String[] fields = entry.split("[ \t]", 4);
+            if (fields[0].startsWith("100") && TrackedPath.isPointerName(RelativePaths.name(fields[3]))) {
+                pointers.put(directory.resolve(fields[3]).normalize(),
+                        Pointer.parse(run("cat-file", "blob", fields[2]), fields[3] + " of commit " + commit));
+            }
+        }
+        return pointers;
     }
 
     /** Returns the texts of a conflicted file in the index: 1 is the ancestor's, 2 ours, and 3 theirs. It is empty without a conflict. */

@@ -38,6 +38,8 @@ public final class GitReferences {
     /** The versions in the valid pointers of each dataset. */
     public final Map<Place, Set<Long>> datasets = new TreeMap<>(
             Comparator.comparing(Place::mount).thenComparing(Place::dataset));
+    /** The valid pointers of tracked paths. */
+    public final Set<Pointer> pointers = new HashSet<>();
     /** The paths of the pointers that name no version, in any commit or work tree. */
     public final Set<String> unreadable = new TreeSet<>();
     /** The paths of the pointers by the ids of their blobs. */
@@ -169,9 +171,13 @@ public final class GitReferences {
         try {
             Map<String, String> fields = FolderTarget.fields(text);
             datasets.computeIfAbsent(
-                    new Place(FolderTarget.required(fields, "mount"), FolderTarget.required(fields, "dataset")),
+                    new Place(FolderTarget.required(fields, "mount"),
+                            fields.getOrDefault("within", FolderTarget.required(fields, "dataset"))),
                     _ -> new HashSet<>()).addAll(named);
-        } catch (IllegalArgumentException _) {
+            if (fields.containsKey("type")) {
+                pointers.add(Pointer.parse(text, ""));
+            }
+        } catch (IllegalArgumentException | IOException _) {
             // A damaged pointer keeps its versions, but adds no dataset.
         }
         return !named.isEmpty();

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The settings by which Git ignores tracked data and merges its pointers. They also apply to a repository that is created later. */
@@ -20,6 +21,11 @@ public final class GitSetup {
     private static final String ATTRIBUTE = "*" + Pointer.SUFFIX + " merge=nokv";
     /** Two branches that track different paths append their rules at the same line. This makes Git keep both. */
     private static final String IGNORE_ATTRIBUTE = ".gitignore merge=union";
+
+    /** Release 0.8.0 ends the driver after these arguments. */
+    private static final String DRIVER_ARGUMENTS = " merge --driver %O %A %B -- %P";
+    /** Without this, a driver that cannot be started would leave our pointer as if it were the result. */
+    private static final String MARK_CONFLICT = " || { grep -q '^<<<<<<<' %A || git merge-file -L ours -L base -L theirs %A %O %B; exit 1; }";
 
     private GitSetup() {}
 
@@ -114,13 +120,14 @@ public final class GitSetup {
         }
     }
 
-    /** Defines the merge driver in the repository around a path, unless it has one. Git does not clone that setting. */
+    /** Defines the merge driver in the repository around a path, unless it has another than that of release 0.8.0. Git does not clone that setting. */
     static void defineDriver(TrackedPath path, Environment environment, Transfers.Listener listener) {
         try {
             GitRepository repository = GitRepository.around(path.directory());
-            if (repository != null && !repository.hasSetting("\\[merge \"nokv\"]")) {
+            if (repository != null && (!repository.hasSetting("\\[merge \"nokv\"]")
+                    || repository.hasSetting("driver = (nokv|'[^ ]*')" + Pattern.quote(DRIVER_ARGUMENTS)))) {
                 new GitCommand(path.directory(), environment).run("config", "merge.nokv.driver",
-                        program(environment) + " merge --driver %O %A %B -- %P");
+                        program(environment) + DRIVER_ARGUMENTS + MARK_CONFLICT);
             }
         } catch (IOException e) {
             listener.warn(WarningCode.GIT_SETUP,

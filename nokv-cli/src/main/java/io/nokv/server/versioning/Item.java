@@ -48,7 +48,7 @@ record Item(FileType type, long size, @Nullable Digest digest, String target, in
         return type == FileType.FILE;
     }
 
-    private boolean isExecutable() {
+    boolean isExecutable() {
         return (mode & 0100) != 0;
     }
 

@@ -1,16 +1,24 @@
 package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.PatchBatch;
 import io.nokv.fsmeta.api.PatchEdit;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.TreeRef;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +58,41 @@ final class KnownContents {
                 if (digest != null && isWanted.test(digest) && !extents.isEmpty()
                         && extents.stream().mapToLong(Extent::length).sum() == edit.content().size()) {
                     files.put(digest, Content.ofExtents(edit.content().size(), extents));
+                }
+            }
+        }
+        return files;
+    }
+
+    /** Returns the files that a label has added to a parent, and that have the size of a changed file of {@code tree}. */
+    static Map<Digest, Content> readAdded(Dataset dataset, StoredTree parent, SnapshotInfo label, FileTree tree) {
+        Set<Long> sizes = new HashSet<>();
+        RelativePaths.join(parent.items, tree.items, (_, was, is) -> {
+            if (is != null && is.size() > 0 && !Item.areSame(was, is)) {
+                sizes.add(is.size());
+            }
+        });
+        List<Long> candidates = new ArrayList<>();
+        if (!sizes.isEmpty()) {
+            dataset.diff(parent.ref(), new TreeRef(dataset.mount(), dataset.directoryIn(label), label.readVersion()),
+                    change -> {
+                        if (change.after() != null && change.after().type() == FileType.FILE
+                                && sizes.contains(change.after().size())) {
+                            candidates.add(change.inode());
+                        }
+                    });
+        }
+        Map<Digest, Content> files = new HashMap<>();
+        for (List<Long> inodes : candidates.stream().gather(Gatherers.windowFixed(Namespace.MAX_PAGE)).toList()) {
+            List<@Nullable ContentPage> pages = dataset.namespace().contents().readAll(dataset.mount(), inodes,
+                    label.readVersion());
+            for (int i = 0; i < pages.size(); i++) {
+                ContentPage page = pages.get(i);
+                Digest digest = page == null ? null : Digest.ofChecksum(page.content().checksum());
+                if (page != null && digest != null
+                        && (page.content().kind() == Content.Kind.EXTENTS
+                                || page.content().kind() == Content.Kind.INLINE)) {
+                    files.put(digest, parent.whole(inodes.get(i), page, label.readVersion()));
                 }
             }
         }

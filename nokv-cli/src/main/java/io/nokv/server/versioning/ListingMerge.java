@@ -8,11 +8,15 @@ import io.nokv.fsmeta.api.MergeOptions.Winner;
 import io.nokv.fsmeta.merge.MergePlan;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.TreePath;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The result of {@link MergePlan} for three listings. A pull merges a version into a folder, and a merge one version into another. */
@@ -25,6 +29,9 @@ final class ListingMerge {
     /** The conflicts, which are empty if there is a winner. */
     final SortedSet<String> conflicts = new TreeSet<>();
 
+    /** The places to which the sides have moved the conflicting entries, as a text for each such conflict. */
+    final Map<String, String> moves = new HashMap<>();
+
     /** @param differing the paths at which the source and the target differ */
     ListingMerge(PullSides sides, Winner winner, NavigableSet<String> differing, Transfers.Listener listener) {
         MergePlan<ListedNode> plan = new MergePlan<>(sides, ListedNode.top(sides.target()), winner, _ -> {})
@@ -33,12 +40,28 @@ final class ListingMerge {
         for (MergeConflict conflict : plan.conflicts) {
             String path = text(conflict.path());
             String inSource = text(conflict.pathInDraft());
+            String inTarget = text(conflict.pathInOrigin());
             if (winner == Winner.NONE) {
+                String places = Stream.of(inTarget, inSource).filter(place -> !place.isEmpty() && !place.equals(path))
+                        .distinct().collect(Collectors.joining(" and "));
+                if (!places.isEmpty()) {
+                    moves.put(path, places);
+                }
                 conflicts.add(
                         path.isEmpty() ? "." : path.startsWith(UNKNOWN_PATH) ? text(conflict.pathInOrigin()) : path);
             } else if (conflict.isDuplicated() && !sides.target().containsKey(inSource)
                     && Item.areSame(sides.base.get(path), sides.source().get(inSource))) {
                 taken.remove(inSource);
+            } else if (winner == Winner.DRAFT && !inTarget.isEmpty() && !inTarget.equals(path)
+                    && !sides.source().containsKey(inTarget) && !taken.contains(RelativePaths.parent(inTarget))) {
+                if (inSource.isEmpty() && !sides.isProvenMove(path, inTarget)) {
+                    taken.remove(inTarget);
+                    listener.warn(WarningCode.MERGE_RESULT,
+                            "keeping " + inTarget + ", which has the bytes of the removed "
+                                    + path + "; delete it if it is that file");
+                } else {
+                    listener.notice("removing " + inTarget + ", to which the other side has moved " + path);
+                }
             } else {
                 conflict.duplicateWarning().ifPresent(warning -> listener.warn(WarningCode.MERGE_RESULT, warning));
             }

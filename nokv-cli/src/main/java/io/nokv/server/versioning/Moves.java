@@ -30,16 +30,22 @@ final class Moves {
 
     /** Matches by local identity, and then by content. Empty files and symlinks with different names are rarely related. */
     Moves byEvidence() {
+        return byEvidence(_ -> false);
+    }
+
+    /** @param isCommon selects the digests that several files had, and that therefore link only files of the same name */
+    Moves byEvidence(Predicate<@Nullable Digest> isCommon) {
         return byIdentity()
                 .match((path, item) -> item.lacksDigest()
                         ? null
                         : Arrays.asList(item.digest(), item.target(), RelativePaths.name(path)), false)
-                .match((_, item) -> item.size() == 0 ? null : item.digest(), false);
+                .match((_, item) -> item.size() == 0 || isCommon.test(item.digest()) ? null : item.digest(), false);
     }
 
     /** Matches the rest by a target or a name that only one entry on each side has. That is a guess, so it may lead only to a conflict. */
-    Moves byGuess() {
-        return match((_, item) -> item.isFile() ? item.digest() : item.target(), true)
+    Moves byGuess(Predicate<@Nullable Digest> isCommon) {
+        return match((_, item) -> !item.isFile() ? item.target() : isCommon.test(item.digest()) ? null : item.digest(),
+                true)
                 .match((path, item) -> List.of(item.type(), RelativePaths.name(path)), true);
     }
 

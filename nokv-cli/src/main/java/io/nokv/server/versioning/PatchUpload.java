@@ -107,8 +107,11 @@ final class PatchUpload implements AutoCloseable {
                 }
                 add(edits(path, content), null);
             }
-            stage(takeBatch());
         }
+        for (PatchEdit edit : plan.attributes) {
+            add(List.of(edit), null);
+        }
+        stage(takeBatch());
     }
 
     private Digest digest(String path) {
@@ -215,7 +218,8 @@ final class PatchUpload implements AutoCloseable {
     }
 
     /** Adds the edits of one entry. The thread that fills a batch stages it, while the others fill the next one. */
-    private void add(List<PatchEdit> edits, @Nullable StagedContent upload) throws IOException {
+    private void add(List<PatchEdit> ofEntry, @Nullable StagedContent upload) throws IOException {
+        List<PatchEdit> edits = dataset.relativeToTop(ofEntry);
         Batch full;
         synchronized (this) {
             batch.edits.addAll(edits);

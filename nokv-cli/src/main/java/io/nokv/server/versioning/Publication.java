@@ -2,7 +2,6 @@ package io.nokv.server.versioning;
 
 import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Change;
-import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.MutationResult;
@@ -10,7 +9,6 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Patch;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.RetryPolicy;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -29,7 +27,8 @@ import java.util.stream.LongStream;
 final class Publication {
     private static final int MAX_ATTEMPTS = 3;
 
-    final PushPlan plan;
+    private final PushLoop.Planned planned;
+    private final PushPlan plan;
     private final Dataset dataset;
     private final Namespace namespace;
     private final Transfers transfers;
@@ -39,38 +38,27 @@ final class Publication {
     /** The estimate before the upload, and the result after it. */
     private Report report;
 
-    /**
-     * Checks the limits of a plan.
-     *
-     * @param differences the changes to report
-     */
-    Publication(Dataset dataset, PushPlan plan, KnownContents known, SortedMap<String, Report.Kind> differences,
-            Transfers transfers) {
+    /** Checks the limits of a plan. */
+    Publication(Dataset dataset, PushLoop.Planned planned, Transfers transfers) {
         this.dataset = dataset;
         this.namespace = dataset.namespace();
-        this.plan = plan;
-        this.known = known;
-        this.differences = differences;
+        this.planned = planned;
+        this.plan = planned.plan();
+        this.known = planned.known();
+        this.differences = planned.differences();
         this.transfers = transfers;
         this.uploads = plan.writes.stream().filter(path -> !known.has(path)).toList();
         this.report = new Report(0, differences, new TreeSet<>(), uploads.size(),
                 uploads.stream().mapToLong(path -> plan.folder.item(path).size()).sum(), 0);
-        PushLimits.check(dataset, plan);
+        PushLimits.checkPaths(dataset, plan);
+        if (planned.isBaseLive()) {
+            PushLimits.checkQuotas(dataset, plan);
+        }
         warnOfWiderModes();
     }
 
     Report report() {
         return report;
-    }
-
-    /** Returns whether the dataset has changed during the upload, the upload has outlasted the listed version, or a staged blob has expired. */
-    static boolean needsNewAttempt(NamespaceException e) {
-        if (e.reason() == Reason.UNSUPPORTED) {
-            throw new NamespaceException(e.reason(),
-                    e.getMessage() + "; until all servers run release 0.7.0, push with the command of their release",
-                    e);
-        }
-        return Set.of(Reason.CONDITION_FAILED, Reason.VERSION_TOO_OLD, Reason.BLOB_NOT_FOUND).contains(e.reason());
     }
 
     /** Adds to a folder the directories of the stored entries that it skips, and fails if it has other entries at those paths. */
@@ -113,10 +101,10 @@ final class Publication {
         return damaged.isEmpty();
     }
 
-    /** Uploads the files, and stages the edits. */
-    Patch stage(long patchId, CommitLabel label) throws IOException {
+    /** Uploads the files, and stages the edits for the live directory, which is 0 if it is missing. */
+    Patch stage(long directory, long patchId) throws IOException {
         transfers.listener.phase("preparing", 0);
-        Patch patch = newPatch(patchId, label);
+        Patch patch = newPatch(directory, patchId);
         try (PatchUpload upload = new PatchUpload(dataset, patch, plan, transfers, uploads.size())) {
             upload.run(known, uploads);
             report = new Report(0, differences, report.conflicts(), upload.sentFiles.sum(), upload.sentBytes.sum(), 0);
@@ -152,20 +140,20 @@ final class Publication {
                 + " keep their stored mode, which lets more users read them than the local one; change it with nokv chmod"));
     }
 
-    /** Returns a patch of the listed version, or of a new directory. */
-    private Patch newPatch(long id, CommitLabel label) {
-        StoredTree stored = plan.stored;
-        long attempt = new SecureRandom().nextLong();
-        if (stored.directory != 0) {
-            return new Patch(stored.directory, id, attempt, stored.version, label);
+    /** Returns the patch of an attempt, after creating a missing dataset. */
+    private Patch newPatch(long live, long id) {
+        long directory = live;
+        long version = plan.stored.version;
+        if (directory == 0) {
+            // A mark needs the same format as a patch, so a server that cannot publish fails before the dataset exists.
+            namespace.drafts().markHistory(dataset.mount());
+            MutationResult created = namespace.apply(Change
+                    .create(dataset.mount(), dataset.top(), NewInode.directory(plan.folder.topMode).omittingOwner())
+                    .creatingParents(NewInode.directory(0755).omittingAll()).when(Condition.absent()), null);
+            directory = created.entry().inode();
+            version = created.version();
         }
-        // A mark needs the same format as a patch, so a server that cannot publish fails before the dataset exists.
-        namespace.drafts().markHistory(dataset.mount());
-        MutationResult created = namespace
-                .apply(Change
-                        .create(dataset.mount(), dataset.path(),
-                                NewInode.directory(plan.folder.topMode).omittingOwner())
-                        .creatingParents(NewInode.directory(0755).omittingAll()).when(Condition.absent()), null);
-        return new Patch(created.entry().inode(), id, attempt, created.version(), label);
+        return new Patch(directory, id, new SecureRandom().nextLong(), planned.lineage() == null ? version : 0,
+                planned.label(), planned.lineage());
     }
 }

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.merge.MoveTrace;
 import io.nokv.fsmeta.merge.Pair;
 import io.nokv.fsmeta.merge.Pairing;
 import io.nokv.fsmeta.merge.TreePath;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -32,7 +33,8 @@ final class PullSides implements MergeSides<ListedNode> {
         Side(NavigableMap<String, Item> tree) {
             this.tree = tree;
             this.changed = RelativePaths.differing(base, tree);
-            this.moves = new Moves(filesOnlyIn(base, tree), filesOnlyIn(tree, base)).byEvidence();
+            this.moves = new Moves(filesOnlyIn(base, tree), filesOnlyIn(tree, base))
+                    .byEvidence(PullSides.this::isCommon);
             changed.addAll(changed.stream().map(RelativePaths::parent).distinct()
                     .flatMap(path -> RelativePaths.withAncestors(path).stream()).toList());
         }
@@ -61,6 +63,8 @@ final class PullSides implements MergeSides<ListedNode> {
     private final Side stored;
     private final Side local;
     private final Predicate<String> isReplacedInStore;
+    /** The digests that several files of the base have. Null until it is needed. */
+    private @Nullable Set<Digest> common;
 
     PullSides(NavigableMap<String, Item> base, NavigableMap<String, Item> version, NavigableMap<String, Item> folder,
             Predicate<String> isReplacedInStore) {
@@ -69,7 +73,39 @@ final class PullSides implements MergeSides<ListedNode> {
         this.local = new Side(folder);
         this.isReplacedInStore = isReplacedInStore;
         // A stored file that was both moved and changed has no other trace. A wrong guess for a local file could get it deleted.
-        stored.moves.byGuess();
+        stored.moves.byGuess(this::isCommon);
+    }
+
+    private boolean isCommon(@Nullable Digest digest) {
+        if (common == null) {
+            Set<Digest> seen = new HashSet<>();
+            common = base.values().stream().map(Item::digest).filter(Objects::nonNull).filter(one -> !seen.add(one))
+                    .collect(Collectors.toSet());
+        }
+        return common.contains(digest);
+    }
+
+    /** Returns whether a file of the target is certainly a moved file of the base, and not a new one with the same bytes. */
+    boolean isProvenMove(String old, String path) {
+        Item was = base.get(old);
+        Item is = local.tree.get(path);
+        return was != null && is != null && ((was.identity() != 0 && was.identity() == is.identity())
+                || (RelativePaths.name(old).equals(RelativePaths.name(path)) && !isCommon(was.digest())));
+    }
+
+    /** Returns the paths of the source's moved files by their paths in the base. */
+    Map<String, String> movesInSource() {
+        return stored.moves.found;
+    }
+
+    /** Returns whether both sides have a file of the base at the same path, or both have removed it. */
+    boolean agreeOnPathOf(String old) {
+        return Objects.equals(stored.pathOf(old), local.pathOf(old));
+    }
+
+    /** Returns the path that an entry of the base has in the target. */
+    String pathInTarget(String old) {
+        return local.moves.found.getOrDefault(old, old);
     }
 
     NavigableMap<String, Item> source() {

@@ -2,7 +2,6 @@ package io.nokv.server.versioning;
 
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Content;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
 import io.nokv.fsmeta.api.Reason;
@@ -12,12 +11,10 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * One push. It stages the folder's differences as a patch of the dataset, and publishes that with a label on condition that the dataset is unchanged. So the
  * label has exactly the folder's files, and the stored entries that the folder skips.
  */
-public final class Push {
-    private static final int MAX_ATTEMPTS = 3;
+public final class Push extends PushLoop {
     /** A push that uploads more saves its digests first, so that an interruption does not lose them. */
     static final long LONG_UPLOAD_BYTES = 64 << 20;
 
@@ -40,24 +36,14 @@ public final class Push {
     public record Options(@Nullable CommitLabel label, boolean force, boolean verify, boolean dryRun) {}
 
     private final FileTree folder;
-    private final Dataset dataset;
     private final FolderState state;
-    private final Options options;
-    private final Transfers transfers;
-    private final Namespace namespace;
-    /** The results of reading stored bytes. Reading can outlast the listed version, so the next attempt must not repeat it. */
+    /** The stored files that were hashed. Reading can outlast the listed version, so the next attempt must not repeat it. */
     private final Map<String, Item> compared = new HashMap<>();
-    private final Map<Digest, Boolean> verified = new ConcurrentHashMap<>();
-    /** Whether to reuse the staged files. A verifying push trusts only its own. */
-    private boolean resumes;
 
     public Push(FileTree folder, Dataset dataset, FolderState state, Options options, Transfers transfers) {
+        super(dataset, options, transfers);
         this.folder = folder;
-        this.dataset = dataset;
         this.state = state;
-        this.options = options;
-        this.transfers = transfers;
-        this.namespace = dataset.namespace();
     }
 
     public Report run() throws IOException {
@@ -68,23 +54,12 @@ public final class Push {
         if (folder instanceof LocalTree local) {
             local.warnOfContents(transfers.listener);
         }
-        resumes = !options.verify;
-        for (int attempt = 1;; attempt++) {
-            try {
-                SnapshotInfo existing = options.label == null ? null : dataset.labelled(options.label.name());
-                return existing == null ? attempt() : repeat(existing);
-            } catch (NamespaceException e) {
-                resumes &= e.reason() != Reason.BLOB_NOT_FOUND;
-                if (!Publication.needsNewAttempt(e) || attempt == MAX_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+        return runAttempts();
     }
 
     /** Succeeds without a change if the label already has the folder's files. */
     private Report repeat(SnapshotInfo existing) throws IOException {
-        StoredTree stored = compare(dataset.find(existing.readVersion()), existing.readVersion(), Map.of());
+        StoredTree stored = list(dataset.find(existing.readVersion()), existing.readVersion(), Map.of());
         if (!existing.isFixed() || !RelativePaths.differing(stored.items, folder.items).isEmpty()
                 || !isIntact(stored)) {
             throw new NamespaceException(Reason.ALREADY_EXISTS, "the label '" + existing.label()
@@ -102,7 +77,7 @@ public final class Push {
     }
 
     /** Lists the dataset, and hashes the files that can equal others. The remaining files are hashed while they are uploaded. */
-    private StoredTree compare(long directory, long version, Map<Digest, Content> staged) throws IOException {
+    private StoredTree list(long directory, long version, Map<Digest, Content> staged) throws IOException {
         StoredTree stored = state.list(directory, version, folder);
         Map<String, Item> base = state.record.base;
         if (state.record.isPartial) {
@@ -127,39 +102,47 @@ public final class Push {
         return !options.verify || Publication.verify(folder, stored, verified, transfers);
     }
 
-    private Report attempt() throws IOException {
-        long version = namespace.readVersion();
-        long directory = dataset.find(version);
-        Map<Digest, Content> staged = resumes
-                ? KnownContents.readStaged(dataset, directory, state.record.patchId, _ -> true)
-                : new HashMap<>();
-        StoredTree stored = compare(directory, version, staged);
+    @Override
+    long patchId() {
+        return state.record.patchId;
+    }
+
+    @Override
+    Comparison compare(long directory, long version, Map<Digest, Content> staged) throws IOException {
+        SnapshotInfo existing = options.label == null ? null : dataset.labelled(options.label.name());
+        if (existing != null) {
+            return new Done(repeat(existing));
+        }
+        StoredTree stored = list(directory, version, staged);
         SortedMap<String, Report.Kind> differences = Report.between(stored.items, folder.items);
         SortedSet<String> conflicts = differences.keySet().stream()
                 .filter(path -> !options.force && !Item.areSame(stored.items.get(path), state.record.base.get(path)))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!conflicts.isEmpty()) {
-            return new Report(0, differences, conflicts, 0, 0, 0);
+            return new Done(new Report(0, differences, conflicts, 0, 0, 0));
         }
         isIntact(stored);
         PushPlan plan = new PushPlan(folder, stored, state.record.base, transfers.listener);
-        Publication publication = new Publication(dataset, plan, new KnownContents(plan, staged, List.of()),
-                differences,
-                transfers);
-        if (options.dryRun) {
-            return publication.report();
+        return new Planned(plan, new KnownContents(plan, staged, List.of()), differences, label(), null, true);
+    }
+
+    @Override
+    void beforeUpload(StoredTree base, long bytes) throws IOException {
+        if (!state.isSaved() || bytes >= LONG_UPLOAD_BYTES) {
+            state.save(folder, base, base.directory, base.version);
         }
-        if (!state.isSaved() || publication.report().bytes() >= LONG_UPLOAD_BYTES) {
-            state.save(folder, stored, directory, version);
-        }
-        Patch patch = publication.stage(state.record.patchId, Objects.requireNonNull(options.label));
-        resumes = true;
+    }
+
+    @Override
+    void beforeCommit(Patch patch) throws IOException {
         state.intend(folder.items, patch.label().name(), patch.attempt());
-        long published = publication.publish(patch);
-        state.setBase(folder.items, published, folder);
+    }
+
+    @Override
+    void afterCommit(StoredTree listing, Patch patch, long version) throws IOException {
+        state.setBase(folder.items, version, folder);
         state.record.hasGaps &= state.record.isPartial;
-        finish(stored, patch.directory(), published);
-        return publication.report().withVersion(published);
+        finish(listing, patch.directory(), version);
     }
 
     private void finish(StoredTree stored, long directory, long version) throws IOException {

@@ -37,10 +37,14 @@ final class PushLimits {
 
     private PushLimits() {}
 
-    /** @throws NamespaceException PATH_TOO_LONG, NAME_TOO_LONG or QUOTA_EXCEEDED */
-    static void check(Dataset dataset, PushPlan plan) {
+    /** @throws NamespaceException PATH_TOO_LONG or NAME_TOO_LONG */
+    static void checkPaths(Dataset dataset, PushPlan plan) {
         plan.affected.stream().filter(plan.folder.items::containsKey)
                 .forEach(path -> EntryPath.of(Bytes.concat(dataset.path().bytes(), ("/" + path).getBytes(UTF_8))));
+    }
+
+    /** @throws NamespaceException QUOTA_EXCEEDED */
+    static void checkQuotas(Dataset dataset, PushPlan plan) {
         List<Quota> quotas = dataset.namespace().quotas(dataset.mount());
         if (quotas.stream().allMatch(quota -> quota.limitBytes() == 0 && quota.limitInodes() == 0)) {
             return;

@@ -31,6 +31,8 @@ final class PushPlan {
     final List<PatchEdit> structure = new ArrayList<>();
     /** The files that get a content or a mode. */
     final List<String> writes = new ArrayList<>();
+    /** The edits that follow those of the contents. They set owners, modes and extended attributes. */
+    final List<PatchEdit> attributes = new ArrayList<>();
     /** The paths at which the two trees may differ. */
     final NavigableSet<String> affected;
     /** The old paths of the entries that need a rename, by their new paths. */

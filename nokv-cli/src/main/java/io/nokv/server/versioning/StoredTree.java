@@ -61,16 +61,39 @@ final class StoredTree extends FileTree {
     final long version;
     /** The entries at and below the skipped paths. */
     final NavigableMap<String, Item> skippedItems = new TreeMap<>();
-    private final MountContents contents;
+    /** Null for a cached listing, of which nothing else can be read. */
+    private final @Nullable MountContents contents;
     private final Map<String, Stat> preloaded = new ConcurrentHashMap<>();
-    private StatBatches batches;
+    private @Nullable StatBatches batches;
 
-    private StoredTree(MountContents contents, long directory, long version, SortedMap<String, Item> initial) {
+    private StoredTree(@Nullable MountContents contents, long directory, long version,
+            SortedMap<String, Item> initial) {
         super(initial);
         this.contents = contents;
         this.directory = directory;
         this.version = version;
-        this.batches = new StatBatches(contents.namespace(), contents.mount(), directory, version);
+        this.batches = contents == null
+                ? null
+                : new StatBatches(contents.namespace(), contents.mount(), directory, version);
+    }
+
+    /** Returns the listing in a folder's state, for a pull without the server. */
+    static StoredTree cached(FolderRecord known) {
+        StoredTree tree = new StoredTree(null, known.listedDirectory, known.listedVersion, known.base);
+        known.listed.applyTo(tree.items);
+        return tree;
+    }
+
+    boolean isCached() {
+        return contents == null;
+    }
+
+    private MountContents contents() {
+        return Objects.requireNonNull(contents);
+    }
+
+    TreeRef ref() {
+        return new TreeRef(contents().mount(), directory, version);
     }
 
     /** Lists a directory. If the listing in a folder's state is of a readable version, it reads only the differences from that. */
@@ -92,9 +115,9 @@ final class StoredTree extends FileTree {
     private boolean readChanges(FolderRecord known) throws IOException {
         List<Difference> changes = new ArrayList<>();
         int limit = MIN_LOOKUPS + items.size() / ENTRIES_PER_LOOKUP;
-        try (Rows<Difference> rows = contents.namespace().diffTrees(
-                new TreeRef(contents.mount(), directory, known.listedVersion),
-                new TreeRef(contents.mount(), directory, version), _ -> {})) {
+        try (Rows<Difference> rows = contents().namespace().diffTrees(
+                new TreeRef(contents().mount(), directory, known.listedVersion),
+                new TreeRef(contents().mount(), directory, version), _ -> {})) {
             for (Difference change = rows.next(); change != null; change = rows.next()) {
                 if (changes.size() == limit) {
                     return false;
@@ -102,10 +125,10 @@ final class StoredTree extends FileTree {
                 changes.add(change);
             }
         } catch (NamespaceException e) {
-            return switch (e.reason()) {
-                case VERSION_TOO_OLD, UNSUPPORTED, NOT_FOUND, TOO_LARGE, OVERLOADED -> false;
-                default -> throw e;
-            };
+            if (!Dataset.CANNOT_COMPARE.contains(e.reason())) {
+                throw e;
+            }
+            return false;
         }
         for (Difference change : changes) {
             String path = text(change.after() == null ? change.pathBefore() : change.pathAfter(), "");
@@ -126,12 +149,13 @@ final class StoredTree extends FileTree {
             Map.Entry<String, Long> parent = directories.pop();
             FileName after = null;
             do {
-                ContentDirPage page = contents.namespace().contents().readDirPlus(contents.mount(), parent.getValue(),
+                ContentDirPage page = contents().namespace().contents().readDirPlus(contents().mount(),
+                        parent.getValue(),
                         after, PAGE, version);
                 for (int i = 0; i < page.contents().size(); i++) {
                     Entry entry = page.page().entries().get(i);
                     String path = RelativePaths.child(parent.getKey(), text(entry.name().bytes(), parent.getKey()));
-                    batches.addListed(path, entry, page.contents().get(i));
+                    Objects.requireNonNull(batches).addListed(path, entry, page.contents().get(i));
                     if (Item.isDirectory(visit(path, entry.attributes(), page.contents().get(i), known))) {
                         directories.push(Map.entry(path, entry.inode()));
                     }
@@ -177,13 +201,14 @@ final class StoredTree extends FileTree {
         return whole(inode, first, version);
     }
 
-    private Content whole(long inode, @Nullable ContentPage first, long at) {
+    /** Returns a content with all its extents, of which {@code first} may have only some. */
+    Content whole(long inode, @Nullable ContentPage first, long at) {
         if (first != null && first.next() == 0) {
             return first.content();
         }
         List<Extent> extents = new ArrayList<>();
         for (long from = 0;;) {
-            ContentPage page = contents.namespace().contents().read(contents.mount(), inode, from, 0,
+            ContentPage page = contents().namespace().contents().read(contents().mount(), inode, from, 0,
                     Content.MAX_EXTENTS, at);
             extents.addAll(page.content().extents());
             from = page.next();
@@ -239,16 +264,17 @@ final class StoredTree extends FileTree {
 
     /** Returns whether a fixed snapshot keeps the version readable after the retention period. */
     boolean isHeld() {
-        return contents.namespace().snapshots(contents.mount()).stream()
+        return isCached() || contents().namespace().snapshots(contents().mount()).stream()
                 .anyMatch(snapshot -> snapshot.isFixed() && snapshot.readVersion() == version);
     }
 
     /** Caches the metadata of entries, so that they can be read after the version has expired. */
     void preload(Collection<String> paths, Transfers transfers) throws IOException {
-        transfers.forEachBatch(paths.stream().filter(path -> !preloaded.containsKey(path)).toList(), StatBatches.BATCH,
+        transfers.forEachBatch(paths.stream().filter(path -> !isCached() && !preloaded.containsKey(path)).toList(),
+                StatBatches.BATCH,
                 batch -> {
                     Iterator<String> path = batch.iterator();
-                    for (Stat stat : batches.read(batch)) {
+                    for (Stat stat : Objects.requireNonNull(batches).read(batch)) {
                         preloaded.put(path.next(), stat.entry().attributes().type() != FileType.FILE
                                 ? stat
                                 : new Stat(stat.entry(), stat.xattrs(),
@@ -271,7 +297,9 @@ final class StoredTree extends FileTree {
 
     Stat stat(String path, Stat.Part... parts) {
         Stat cached = preloaded.get(path);
-        return cached != null ? cached : contents.namespace().stat(contents.mount(), at(path), Set.of(parts), version);
+        return cached != null
+                ? cached
+                : contents().namespace().stat(contents().mount(), at(path), Set.of(parts), version);
     }
 
     private EntryPath at(String path) {
@@ -282,7 +310,7 @@ final class StoredTree extends FileTree {
     boolean isReplacedSince(String path, long other) {
         Attributes now = stat(path).entry().attributes();
         try {
-            return contents.namespace().stat(contents.mount(), at(path), Set.of(), other).entry().inode() != now
+            return contents().namespace().stat(contents().mount(), at(path), Set.of(), other).entry().inode() != now
                     .inode();
         } catch (NamespaceException e) {
             return switch (e.reason()) {
@@ -307,7 +335,7 @@ final class StoredTree extends FileTree {
     @Nullable
     Content contentAt(String path, long other) {
         try {
-            Stat file = contents.namespace().stat(contents.mount(), at(path), Set.of(Stat.Part.CONTENT), other);
+            Stat file = contents().namespace().stat(contents().mount(), at(path), Set.of(Stat.Part.CONTENT), other);
             return file.entry().attributes().type() == FileType.FILE
                     ? whole(file.entry().inode(), file.content(), other)
                     : null;
@@ -361,11 +389,14 @@ final class StoredTree extends FileTree {
 
     @Override
     InputStream open(String path) throws IOException {
+        if (isCached()) {
+            throw new IOException("the cache lacks " + path);
+        }
         return open(stat(path, Stat.Part.CONTENT));
     }
 
     ContentReader open(Stat file) throws IOException {
-        return contents.read(file);
+        return contents().read(file);
     }
 
     @Override

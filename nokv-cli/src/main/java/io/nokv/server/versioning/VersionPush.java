@@ -1,10 +1,9 @@
 package io.nokv.server.versioning;
 
-import io.nokv.base.error.NokvException;
 import io.nokv.base.error.WarningCode;
-import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Capability;
 import io.nokv.fsmeta.api.Content;
-import io.nokv.fsmeta.api.DirectoryAttachments;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Lineage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Patch;
@@ -15,119 +14,221 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publication of a tree as the child of labelled versions. The live directory may be of any branch. The push
- * replaces it, but only where a label holds what it had. Used once.
+ * The publication of a tree as the child of labelled versions. Its patch has the differences from the first parent, and
+ * the server restores that parent in the live directory. A server before release 0.9.0 cannot, and so gets the
+ * differences from the live directory, whose entries then keep their attributes. Used once.
  */
-final class VersionPush {
-    /** The pushes of several branches can interrupt each other. A new attempt uploads nothing twice. */
-    private static final int MAX_ATTEMPTS = 10;
-
+final class VersionPush extends PushLoop {
     /** A step before the first upload. */
     interface Preparation {
         void run(long bytes) throws IOException;
     }
 
+    /**
+     * A label with its listing.
+     *
+     * @param tree becomes the listing of the new version, if this is the first parent
+     */
+    record Parent(SnapshotInfo label, StoredTree tree) {}
+
     /** The listing of the new version, once it is published. */
     @Nullable
     StoredTree published;
-    private final Dataset dataset;
+
     private final ComposedTree tree;
+    private final List<Parent> labels;
     private final List<StoredTree> parents;
     private final FolderRecord record;
-    private final Push.Options options;
-    private final Transfers transfers;
-    private final Map<Digest, Boolean> verified = new ConcurrentHashMap<>();
-    /** Whether to reuse the staged files. A verifying push trusts only its own. */
-    private boolean resumes;
-
-    /** @param record has the id of the patch, the identities of local entries, and a listing of the dataset */
-    VersionPush(Dataset dataset, ComposedTree tree, List<StoredTree> parents, FolderRecord record, Push.Options options,
-            Transfers transfers) {
-        this.dataset = dataset;
-        this.tree = tree;
-        this.parents = parents;
-        this.record = record;
-        this.options = options;
-        this.transfers = transfers;
-        this.resumes = !options.verify();
-    }
+    private final SortedMap<String, Report.Kind> differences;
+    private Preparation preparation = _ -> {};
+    private @Nullable AttributeMerge attributes;
+    private boolean serverHasParents;
+    private boolean isCommitting;
 
     /**
-     * Publishes the tree. The conflicts of the report are the changes of the live directory that no label holds.
+     * Prepares a push.
      *
+     * @param record has the id of the patch, the identities of local entries, and a listing of the dataset
      * @param differences the changes since the first parent
      */
-    Report run(SortedMap<String, Report.Kind> differences, Preparation preparation) throws IOException {
-        for (int attempt = 1;; attempt++) {
-            try {
-                return attempt(differences, preparation);
-            } catch (NamespaceException e) {
-                resumes &= e.reason() != Reason.BLOB_NOT_FOUND;
-                if (!Publication.needsNewAttempt(e) || attempt == MAX_ATTEMPTS) {
-                    throw e;
-                }
+    VersionPush(Dataset dataset, ComposedTree tree, List<Parent> parents, FolderRecord record,
+            SortedMap<String, Report.Kind> differences, Push.Options options, Transfers transfers) {
+        super(dataset, options, transfers);
+        this.tree = tree;
+        this.labels = parents;
+        this.parents = parents.stream().map(Parent::tree).toList();
+        this.record = record;
+        this.differences = differences;
+    }
+
+    VersionPush preparing(Preparation step) {
+        preparation = step;
+        return this;
+    }
+
+    /** Also gives the new version the merged attributes. */
+    VersionPush merging(AttributeMerge merge) {
+        attributes = merge;
+        return this;
+    }
+
+    /** Publishes the tree. The conflicts of the report are the changes of the live directory that no label holds. */
+    Report run() throws IOException {
+        serverHasParents = dataset.namespace().capabilities().contains(Capability.CHILD_VERSIONS);
+        return runAttempts();
+    }
+
+    @Override
+    boolean needsNewAttempt(NamespaceException e) {
+        if (serverHasParents && EarlierReleases.lacks(dataset.namespace(), Capability.CHILD_VERSIONS, e)) {
+            serverHasParents = false;
+            return true;
+        }
+        // The server repeats its own attempts, so a failed condition of its commit is final.
+        return super.needsNewAttempt(e) && !(serverHasParents && isCommitting && e.reason() == Reason.CONDITION_FAILED);
+    }
+
+    @Override
+    long patchId() {
+        return record.patchId;
+    }
+
+    @Override
+    Comparison compare(long directory, long version, Map<Digest, Content> staged) throws IOException {
+        isCommitting = false;
+        transfers.listener.phase("listing " + dataset.path(), 0);
+        return serverHasParents ? compareWithParent(directory, version, staged) : compareWithLive(staged);
+    }
+
+    private Comparison compareWithParent(long directory, long version, Map<Digest, Content> staged) throws IOException {
+        StoredTree base = parents.isEmpty() ? dataset.listOrEmpty(null, record) : parents.getFirst();
+        Publication.keepSkipped(tree, base, dataset);
+        SnapshotInfo newest = dataset.whole().versions(directory).stream().findFirst().orElse(null);
+        List<StoredTree> sources = sources();
+        if (!dataset.isPart()
+                && (options.dryRun() || parents.isEmpty() || mayHaveChanged(directory, version, newest))) {
+            StoredTree live = listLive(directory, version);
+            SortedSet<String> lost = findLost(live, options.dryRun());
+            if (!lost.isEmpty()) {
+                return new Done(new Report(0, differences, lost, 0, 0, 0));
             }
+            sources.add(live);
+        } else if (newest != null && newest.readVersion() != base.version && !options.verify()) {
+            KnownContents.readAdded(dataset, base, newest, tree).forEach(staged::putIfAbsent);
+        }
+        PushPlan plan = plan(base, sources, staged);
+        if (attributes != null) {
+            plan.attributes.addAll(attributes.edits(plan));
+        }
+        return new Planned(plan, new KnownContents(plan, staged, options.verify() ? List.of() : sources), differences,
+                label(), new Lineage(parentVersions(), labels.isEmpty() ? 0 : labels.getFirst().label.rootInode(),
+                        options.force()),
+                newest == null || newest.readVersion() == base.version);
+    }
+
+    /** Returns false if the live directory is known to equal its newest label. */
+    private boolean mayHaveChanged(long directory, long version, @Nullable SnapshotInfo newest) {
+        try {
+            return newest == null || newest.rootInode() != directory
+                    || (newest.readVersion() < version && dataset.differs(directory, newest.readVersion(), version));
+        } catch (NamespaceException e) {
+            if (!Dataset.CANNOT_COMPARE.contains(e.reason())) {
+                throw e;
+            }
+            return true;
         }
     }
 
-    private Report attempt(SortedMap<String, Report.Kind> differences, Preparation preparation) throws IOException {
-        List<StoredTree> sources = Stream.concat(parents.stream(), tree.storedSources().stream()).distinct().toList();
-        List<Long> parentVersions = parents.stream().map(parent -> parent.version).toList();
-        if (!options.dryRun() && !parents.isEmpty()) {
-            archive(parentVersions);
+    private Comparison compareWithLive(Map<Digest, Content> staged) throws IOException {
+        if (dataset.isPart()) {
+            throw new IOException(
+                    Capability.CHILD_VERSIONS.requirement() + ", if a folder tracks only a part of " + dataset.top());
+        } else if (attributes != null && !attributes.isEmpty()) {
+            attributes.warnOfLoss();
         }
+        if (!options.dryRun() && !parents.isEmpty()) {
+            archive(parentVersions());
+        }
+        // The archive is a change of the directory, so the base must be a later version.
         long version = dataset.namespace().readVersion();
-        long directory = dataset.find(version);
-        transfers.listener.phase("listing " + dataset.path(), 0);
+        StoredTree live = listLive(dataset.find(version), version);
+        Publication.keepSkipped(tree, live, dataset);
+        SortedSet<String> lost = findLost(live, true);
+        if (!lost.isEmpty()) {
+            return new Done(new Report(0, differences, lost, 0, 0, 0));
+        }
+        List<StoredTree> sources = sources();
+        PushPlan plan = plan(live, sources, staged);
+        return new Planned(plan, new KnownContents(plan, staged, options.verify() ? List.of() : sources), differences,
+                Lineage.withParents(label(), parentVersions()), null, true);
+    }
+
+    private List<Long> parentVersions() {
+        return labels.stream().map(parent -> parent.label.readVersion()).toList();
+    }
+
+    /** Returns the stored trees whose blobs the push may use. */
+    private List<StoredTree> sources() {
+        return Stream.concat(parents.stream(), tree.storedSources().stream()).distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private StoredTree listLive(long directory, long version) throws IOException {
         StoredTree live = StoredTree.list(dataset.contents(), directory, version, record);
         live.skipSpecial();
-        Publication.keepSkipped(tree, live, dataset);
-        Map<Digest, Content> staged = resumes
-                ? KnownContents.readStaged(dataset, directory, record.patchId, _ -> true)
-                : Map.of();
-        Publication.hashCandidates(tree, Stream.concat(Stream.of(live), sources.stream()).toList(), staged, transfers);
-        SortedSet<String> lost = tree.compareWith(live, transfers);
-        lost.retainAll(options.force() ? Set.of() : unlabelledChanges(live));
-        if (!lost.isEmpty()) {
-            return new Report(0, differences, lost, 0, 0, 0);
-        }
-        if (!options.force()) {
-            requireNoAttachments(live);
-        }
-        tree.load(live, transfers);
-        keepPrivate(live);
-        if (options.verify()) {
-            Publication.verify(tree, live, verified, transfers);
-        }
-        PushPlan plan = new PushPlan(tree, live, record.base, transfers.listener);
-        Publication publication = new Publication(dataset, plan,
-                new KnownContents(plan, staged, options.verify() ? List.of() : sources), differences, transfers);
-        if (options.dryRun()) {
-            return publication.report();
-        }
-        preparation.run(publication.report().bytes());
-        Patch patch = publication.stage(record.patchId,
-                Lineage.withParents(Objects.requireNonNull(options.label()), parentVersions));
-        resumes = true;
-        long committed = publication.publish(patch);
-        published = live;
-        return publication.report().withVersion(committed);
+        return live;
     }
 
-    /** Gives an entry that another branch has removed from the live directory no wider permissions than it has in the parents. */
-    private void keepPrivate(StoredTree live) throws IOException {
+    private SortedSet<String> findLost(StoredTree live, boolean checksAttachments) throws IOException {
+        LiveChanges changes = new LiveChanges(dataset, live, tree, parents, record, transfers);
+        SortedSet<String> lost = options.force() ? new TreeSet<>() : changes.lost();
+        if (lost.isEmpty() && checksAttachments && !options.force()) {
+            changes.requireNoAttachments(options.dryRun());
+        }
+        return lost;
+    }
+
+    private PushPlan plan(StoredTree base, List<StoredTree> sources, Map<Digest, Content> staged) throws IOException {
+        Publication.hashCandidates(tree, Stream.concat(Stream.of(base), sources.stream()).distinct().toList(), staged,
+                transfers);
+        tree.compareWith(base, transfers);
+        tree.load(base, transfers);
+        keepPrivate(base);
+        if (options.verify()) {
+            Publication.verify(tree, base, verified, transfers);
+        }
+        return new PushPlan(tree, base, record.base, transfers.listener);
+    }
+
+    @Override
+    void beforeUpload(StoredTree base, long bytes) throws IOException {
+        preparation.run(bytes);
+    }
+
+    @Override
+    void beforeCommit(Patch patch) {
+        isCommitting = true;
+    }
+
+    @Override
+    void afterCommit(StoredTree listing, Patch patch, long version) {
+        published = listing;
+    }
+
+    /** Gives an entry that the base lacks no wider permissions than it has in the parents. */
+    private void keepPrivate(StoredTree base) throws IOException {
         for (StoredTree parent : parents) {
-            transfers.forEach(tree.paths((path, _) -> parent.items.containsKey(path) && !live.items.containsKey(path)),
-                    path -> {
+            parent.forEachLoaded(
+                    tree.paths((path, _) -> parent.items.containsKey(path) && !base.items.containsKey(path)),
+                    transfers, path -> {
                         int earlier = parent
                                 .withStoredAttributes(path, parent.item(path), parent.stat(path, Stat.Part.XATTRS),
                                         transfers.listener)
@@ -150,85 +251,5 @@ final class VersionPush {
                     "until the next push of another user, the history of " + dataset.path()
                             + " depends on its labels: " + e.getMessage());
         }
-    }
-
-    /** Returns the paths at which the live directory differs from its last label, unless it was rolled back to another one. */
-    private Set<String> unlabelledChanges(StoredTree live) throws IOException {
-        SnapshotInfo last = dataset.versions(live.directory).stream().filter(one -> one.readVersion() <= live.version)
-                .findFirst().orElse(null);
-        if (last == null) {
-            return live.items.keySet();
-        }
-        StoredTree held = parents.stream()
-                .filter(parent -> parent.version == last.readVersion()).findFirst()
-                .orElse(null);
-        held = held == null ? dataset.list(last, record) : held;
-        Set<String> changes = live.compareWith(held, transfers);
-        StoredTree equal = changes.isEmpty()
-                ? held
-                : new LabelSearch(dataset, record, transfers).find(live, changes, Set::isEmpty);
-        Set<String> unlabelled = changedAttributes(live, equal == null ? held : equal);
-        unlabelled.addAll(equal == null ? changes : Set.of());
-        return unlabelled;
-    }
-
-    /**
-     * Returns the entries of other branches whose mode, owner or extended attributes differ from those in a label. The
-     * push removes them from the live directory, although the user has not deleted them.
-     */
-    private Set<String> changedAttributes(StoredTree live, StoredTree label) throws IOException {
-        Set<String> changed = ConcurrentHashMap.newKeySet();
-        transfers.forEach(live.paths((path, item) -> label.items.containsKey(path) && isOfOtherBranch(path, item)),
-                path -> {
-                    Stat now = live.stat(path, Stat.Part.XATTRS);
-                    if (now.entry().attributes().version() > label.version
-                            && !hasSameAttributes(now, label.stat(path, Stat.Part.XATTRS))) {
-                        changed.add(path);
-                    }
-                });
-        return changed;
-    }
-
-    /** Fails if the push would remove another branch's directory with a grant, a quota or another attachment. No label could bring that back. */
-    private void requireNoAttachments(StoredTree live) throws IOException {
-        Map<Long, String> removed = new ConcurrentHashMap<>();
-        transfers.forEach(live.paths((path, item) -> Item.isDirectory(item) && isOfOtherBranch(path, item)),
-                path -> removed.put(live.stat(path).entry().inode(), path));
-        List<Long> directories = List.copyOf(removed.keySet());
-        List<String> attached = new ArrayList<>();
-        try {
-            for (int i = 0; i < directories.size(); i += DirectoryAttachments.MAX_DIRECTORIES) {
-                dataset.namespace().attachments(dataset.mount(), directories.subList(i,
-                        Math.min(directories.size(), i + DirectoryAttachments.MAX_DIRECTORIES))).attached()
-                        .forEach(directory -> attached.add(removed.get(directory)));
-            }
-        } catch (NamespaceException e) {
-            // An earlier server cannot report attachments, and a dry run needs no right to write.
-            if (e.reason() != Reason.UNSUPPORTED && !(e.reason() == Reason.NOT_PERMITTED && options.dryRun())) {
-                throw e;
-            }
-        }
-        if (!attached.isEmpty()) {
-            throw NokvException.invalid("the push would remove directories of another branch from " + dataset.path()
-                    + ", with their grants, quotas or other attached objects: "
-                    + Report.sample(attached.stream().sorted().toList())
-                    + "; attach those to the dataset itself, merge that branch, or pass --force to drop them");
-        }
-    }
-
-    /** Returns whether a live entry is in neither the new version nor its parents, so that the user has not deleted it. */
-    private boolean isOfOtherBranch(String path, Item item) {
-        return lacks(tree, path, item) && parents.stream().allMatch(parent -> lacks(parent, path, item));
-    }
-
-    private static boolean lacks(FileTree files, String path, Item item) {
-        Item found = files.items.get(path);
-        return found == null || found.type() != item.type();
-    }
-
-    private static boolean hasSameAttributes(Stat now, Stat then) {
-        Attributes a = now.entry().attributes();
-        Attributes b = then.entry().attributes();
-        return a.mode() == b.mode() && a.uid() == b.uid() && a.gid() == b.gid() && now.xattrs().equals(then.xattrs());
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.server.versioning;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.project.Environment;
@@ -117,6 +118,16 @@ public final class WorkingCopy implements AutoCloseable {
     }
 
     private LocalTree list(boolean asFile) throws IOException {
+        LocalTree folder = list(path, asFile, state, setting);
+        if (!asFile) {
+            adoptDownload(folder);
+        }
+        return folder;
+    }
+
+    /** Lists a tracked path, and reconciles its state with it. */
+    static LocalTree list(TrackedPath path, boolean asFile, FolderState state, Setting setting) throws IOException {
+        Transfers transfers = setting.transfers;
         LocalTree folder = asFile
                 ? LocalTree.list(path.directory(), path.name(), new IgnoreRules(), setting.exclusions, state,
                         transfers.listener)
@@ -124,9 +135,30 @@ public final class WorkingCopy implements AutoCloseable {
                         state,
                         transfers.listener);
         folder.hasExecutableBits = GitSetup.hasExecutableBits(path);
-        folder.takeExecutableBits(record.base::get);
+        folder.takeExecutableBits(state.record.base::get);
         state.reconcile(folder, transfers);
         return folder;
+    }
+
+    /** Takes the version that the Python package has written to the folder as the base, unless a command has run since. */
+    private void adoptDownload(LocalTree folder) throws IOException {
+        Path file = folder.top.resolve(PythonDownload.FILE);
+        if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        long number = state.isNewerThan(file) ? 0 : PythonDownload.version(file);
+        state.replace(file);
+        SnapshotInfo version = dataset.versions().stream().filter(one -> one.readVersion() == number).findFirst()
+                .orElse(null);
+        if (version != null) {
+            StoredTree tree = dataset.list(version, record);
+            folder.compareWith(tree, transfers);
+            state.setBase(tree.items, number, folder);
+            state.isForeign = false;
+            state.complete();
+            record.hasGaps = false;
+            record.isPartial = false;
+        }
     }
 
     /**
@@ -167,13 +199,26 @@ public final class WorkingCopy implements AutoCloseable {
             return new FolderStatus(isChanged ? whole : new TreeMap<>(),
                     isChanged && state.isForeign ? new TreeMap<>() : whole, List.of());
         }
-        return FolderStatus.of(folder, state.list(recorded.rootInode(), recorded.readVersion(), folder), List.of(),
+        return FolderStatus.of(folder, state.list(dataset.directoryIn(recorded), recorded.readVersion(), folder),
+                List.of(),
                 state,
                 transfers);
     }
 
+    /** Returns the changes from a version to the folder. A null version is an empty tree. */
+    public SortedMap<String, Report.Kind> changesSince(@Nullable SnapshotInfo version) throws IOException {
+        LocalTree folder = list();
+        return Report.between(visiblePart(dataset.listOrEmpty(version, record), folder).items, folder.items);
+    }
+
+    /** Returns the {@link TreeDigest} of a version that the folder has just pulled. */
+    public String digestOf(SnapshotInfo version) throws IOException {
+        return TreeDigest.of(dataset.list(version, record));
+    }
+
     /** Moves the folder to a version. It keeps the user's changes, including deletions, unless the folder has no entries. */
     public Report pull(SnapshotInfo version, Pull.Options options) throws IOException {
+        dataset.requireIn(version);
         if (isFile) {
             requireFile(version);
         }
@@ -181,13 +226,13 @@ public final class WorkingCopy implements AutoCloseable {
             removeOtherType(version, options);
         }
         if (!isFile && !setting.dryRun) {
-            Pull.createFolder(path.data(), dataset, version.rootInode(), version.readVersion());
+            Pull.createFolder(path.data(), dataset, dataset.directoryIn(version), version.readVersion());
         }
         LocalTree folder = hasOtherType() && setting.dryRun ? emptyListing() : list(isFile);
         if (options.policy() != Pull.Policy.MIRROR) {
             recognize(folder, version);
         }
-        return new Pull(folder, state, options, transfers).run(version.rootInode(), version.readVersion());
+        return new Pull(folder, state, options, transfers).run(dataset.directoryIn(version), version.readVersion());
     }
 
     private LocalTree emptyListing() throws IOException {
@@ -259,7 +304,8 @@ public final class WorkingCopy implements AutoCloseable {
             LocalTree folder = list();
             folder.hash((file, item) -> item.hasSizeOf(record.base.get(file)), transfers);
             state.complete();
-            state.save(folder, state.list(version.rootInode(), version.readVersion(), folder), version.rootInode(),
+            state.save(folder, state.list(dataset.directoryIn(version), version.readVersion(), folder),
+                    dataset.directoryIn(version),
                     version.readVersion());
             Files.delete(path.data().resolve(FolderTarget.FILE));
         }
@@ -267,7 +313,8 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** The writer of the pointer to a new version. */
     public interface PointerUpdate {
-        void write(SnapshotInfo version) throws IOException;
+        /** @param digest the version's {@link TreeDigest}, or empty if it is unknown */
+        void write(SnapshotInfo version, String digest) throws IOException;
     }
 
     /**
@@ -289,9 +336,7 @@ public final class WorkingCopy implements AutoCloseable {
             record.isPartial = false;
         }
         folder.warnOfContents(transfers.listener);
-        StoredTree whole = parent == null
-                ? StoredTree.list(dataset.contents(), 0, 0, record)
-                : dataset.list(parent, record);
+        StoredTree whole = dataset.listOrEmpty(parent, record);
         StoredTree visible = visiblePart(whole, folder);
         SortedMap<String, Report.Kind> differences = Report.between(visible.items, folder.items);
         ComposedTree tree = new ComposedTree(folder);
@@ -308,19 +353,52 @@ public final class WorkingCopy implements AutoCloseable {
         if (parent != null && !differences.isEmpty() && !hasOtherType()) {
             requireOwnChanges(folder, visible, differences.keySet(), replacement);
         }
-        VersionPush push = new VersionPush(dataset, tree, parent == null ? List.of() : List.of(whole), record, options,
+        return publish(folder, tree, whole, parent, differences, options, pointer);
+    }
+
+    /**
+     * Publishes the folder as the version that a pointer names, which the database has lost. The new label has no parents,
+     * and the pointer finds it by its digest.
+     */
+    public Pushed revive(Pointer lost, Push.Options options) throws IOException {
+        if (lost.digest().isEmpty() || dataset.isPart()) {
+            throw new IOException("the pointer of " + path.relative() + (dataset.isPart()
+                    ? " names only a part of its version; revive the version from a copy of the whole dataset"
+                    : " has no digest, so nothing proves that these are the files of " + lost.label()));
+        }
+        LocalTree folder = list();
+        folder.hash((_, _) -> true, transfers);
+        if (!TreeDigest.of(folder.items).equals(lost.digest())) {
+            throw new IOException(path.relative() + " does not have exactly the files of " + lost.label()
+                    + "; undo your changes, or revive it from another copy");
+        }
+        transfers.listener.warn(WarningCode.ALTERED_ATTRIBUTES, "the owners, extended attributes and parents of "
+                + lost.label() + " are lost; the new version has only its files");
+        StoredTree empty = dataset.listOrEmpty(null, record);
+        return publish(folder, new ComposedTree(folder), empty, null, Report.between(empty.items, folder.items),
+                options,
+                (_, _) -> {});
+    }
+
+    /** @param whole the listing of {@code parent} */
+    private Pushed publish(LocalTree folder, ComposedTree tree, StoredTree whole, @Nullable SnapshotInfo parent,
+            SortedMap<String, Report.Kind> differences, Push.Options options, PointerUpdate pointer)
+            throws IOException {
+        VersionPush push = new VersionPush(dataset, tree,
+                parent == null ? List.of() : List.of(new VersionPush.Parent(parent, whole)), record, differences,
+                options,
                 transfers);
-        Report report = push.run(differences, bytes -> {
+        Report report = push.preparing(bytes -> {
             // An interrupted push must find its patch again, and should not hash its files again.
             if (!state.isSaved() || bytes >= Push.LONG_UPLOAD_BYTES) {
                 tree.returnDigests();
                 state.save(folder, whole, whole.directory, whole.version);
             }
-        });
+        }).run();
         if (push.published == null) {
             return new Pushed(report, null);
         }
-        SnapshotInfo version = dataset.version(label.name());
+        SnapshotInfo version = dataset.version(push.label().name());
         finish(folder, tree, version, push.published, pointer);
         return new Pushed(report, version);
     }
@@ -393,19 +471,19 @@ public final class WorkingCopy implements AutoCloseable {
     private void finish(LocalTree folder, ComposedTree tree, SnapshotInfo version, StoredTree listing,
             PointerUpdate pointer)
             throws IOException {
-        pointer.write(version);
+        pointer.write(version, TreeDigest.of(listing));
         tree.returnDigests();
         state.setBase(folder.items, version.readVersion(), folder);
         record.hasGaps &= record.isPartial;
         state.complete();
-        state.save(folder, listing, version.rootInode(), version.readVersion());
+        state.save(folder, listing, dataset.directoryIn(version), version.readVersion());
     }
 
     /** Returns the message for the paths at which a live directory has changes that no label holds. It can be used after the dataset is closed. */
     public static UnaryOperator<String> explainUnlabelled(Dataset dataset) {
         // The last push may be of another branch, whose changes the merge must not bring along.
         String base = dataset.versions().stream().findFirst().map(last -> " --base " + last.label()).orElse("");
-        String path = dataset.path().toString();
+        String path = dataset.top().toString();
         return paths -> path + " has changes that no label holds: " + paths + "; keep them with nokv snapshot create "
                 + path + " --fixed --label LABEL, which nokv merge LABEL" + base
                 + " can add to your version, or discard them with --force";

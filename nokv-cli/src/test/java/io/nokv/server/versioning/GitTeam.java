@@ -4,23 +4,45 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.UserShell;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.ChildProcess;
+import io.nokv.testing.HeldPorts;
+import io.nokv.testing.SourceTree;
+import io.nokv.testing.Tools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A server, and Git repositories whose project names it. Their merge driver runs in this JVM, which saves the start of one for each merge. */
 final class GitTeam implements AutoCloseable {
+    /** An action of a test. */
+    interface Step {
+        void run() throws IOException;
+    }
+
+    private static String interpreter = "";
+
     final UserShell admin;
-    final LocalServer server;
     /** The errors of the merge driver. */
     final List<String> driverErrors = new CopyOnWriteArrayList<>();
+    final StringBuffer driverOutput = new StringBuffer();
+    /** The labels of the ancestor, of our side and of theirs in the last failed run of the driver. */
+    volatile List<String> failedMerge = List.of();
+    LocalServer server;
+    private final NokvConfig config = LocalServer.config().withPorts("127.0.0.1", 0, HeldPorts.reserve(), 0);
     private final Path top;
     private final UserShell home;
     private final Thread driver;
@@ -31,7 +53,7 @@ final class GitTeam implements AutoCloseable {
                 "1");
         admin = home.cd("server");
         admin.ok("init");
-        server = LocalServer.start(admin.file("nokv-data"));
+        server = LocalServer.start(admin.file("nokv-data"), config);
         ChildProcess.run(new ProcessBuilder("mkfifo", "request", "response").directory(top.toFile()));
         Path script = Files.writeString(top.resolve("driver"), """
                 #!/bin/sh
@@ -45,10 +67,17 @@ final class GitTeam implements AutoCloseable {
     private void serve() {
         try {
             for (List<String> words = request(); !words.isEmpty(); words = request()) {
-                CapturedRun run = home.cd(words.getFirst()).run(words.subList(1, words.size()).toArray(String[]::new));
+                UserShell repository = home.cd(words.getFirst());
+                List<String> labels = new ArrayList<>();
+                for (String pointer : words.subList(3, 6)) {
+                    labels.add(label(Files.readString(repository.file(pointer))));
+                }
+                CapturedRun run = repository.run(words.subList(1, words.size()).toArray(String[]::new));
                 if (run.code() != 0) {
+                    failedMerge = labels;
                     driverErrors.add(run.err());
                 }
+                driverOutput.append(run.out());
                 Files.writeString(top.resolve("response"), Integer.toString(run.code()));
             }
         } catch (IOException e) {
@@ -85,9 +114,71 @@ final class GitTeam implements AutoCloseable {
         return Folders.read(admin.file("check"));
     }
 
+    /** Returns the label in the text of a pointer, or an empty string. */
+    static String label(String pointer) {
+        return pointer.lines().filter(line -> line.startsWith("label: ")).map(line -> line.substring(7)).findFirst()
+                .orElse("");
+    }
+
+    /** Returns the names of the extended attributes of each file in a label of {@code /datasets/data}. */
+    Map<String, Set<String>> attributesOf(String label) throws IOException {
+        Map<String, Set<String>> names = new TreeMap<>();
+        admin.run("sql", "--format", "csv", "-e",
+                "SELECT path, xattrs FROM files FOR VERSION AS OF '/datasets/data@" + label
+                        + "' WHERE path LIKE '/datasets/data/%'")
+                .expect(0).out().lines().skip(1).forEach(row -> names.put(
+                        row.substring(0, row.indexOf(',')).replace("\"", "").substring("/datasets/data/".length()),
+                        Pattern.compile("user\\.\\w+").matcher(row).results().map(MatchResult::group)
+                                .collect(Collectors.toCollection(TreeSet::new))));
+        return names;
+    }
+
+    /** Runs something between a backup and the loss of the server's disk, and then restores that backup. */
+    void loseAfterBackup(Step lost) throws IOException {
+        Folders.delete(top.resolve("backup"));
+        admin.ok("backup --blobs " + top.resolve("backup"));
+        lost.run();
+        whileStopped(() -> {
+            Folders.delete(admin.directory());
+            home.cd("server").ok("restore " + top.resolve("backup") + " --data ./nokv-data");
+        });
+    }
+
+    void whileStopped(Step step) throws IOException {
+        server.close();
+        try {
+            step.run();
+        } finally {
+            server = LocalServer.start(admin.file("nokv-data"), config);
+        }
+    }
+
+    /** Runs a program with the package of the source tree, and returns its output. */
+    static String python(UserShell shell, String program) throws IOException, InterruptedException {
+        ProcessBuilder python = shell.prepare(new ProcessBuilder(findPython(), "-Bc", "import nokv\n" + program));
+        python.environment().putAll(Map.of("PYTHONPATH", SourceTree.resolve("clients/python/src").toString(),
+                "NOKV_CACHE_DIR", shell.file("../python-cache").toString()));
+        return ChildProcess.run(python);
+    }
+
+    private static synchronized String findPython() throws InterruptedException {
+        for (String candidate : List.of("python3", "/usr/bin/python3")) {
+            try {
+                if (interpreter.isEmpty()) {
+                    ChildProcess.run(new ProcessBuilder(candidate, "-c", "import grpc, google.protobuf, fsspec"));
+                    interpreter = candidate;
+                }
+            } catch (IOException | AssertionError unusable) {
+                System.out.println(candidate + " cannot run the package: " + unusable);
+            }
+        }
+        Tools.require("Python with grpc, protobuf and fsspec", !interpreter.isEmpty());
+        return interpreter;
+    }
+
     @Override
     public void close() throws IOException {
-        try (server) {
+        try (LocalServer _ = server) {
             if (driver.isAlive()) {
                 Files.writeString(top.resolve("request"), "");
             }

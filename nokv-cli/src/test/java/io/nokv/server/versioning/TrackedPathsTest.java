@@ -199,12 +199,13 @@ class TrackedPathsTest {
             Dataset dataset = new Dataset(contents, EntryPath.of(first.dataset()));
             try (WorkingCopy copy = new WorkingCopy(path, false, dataset, new WorkingCopy.Setting(environment,
                     new LocalTree.Exclusions(List.of(), true), new Transfers(1, _ -> {}), false))) {
-                assertThrows(FolderDatabase.Killed.class, () -> copy.push(first.resolve(dataset),
-                        new Push.Options(new CommitLabel("v2", "", ""), false, false, false), true, _ -> {},
-                        version -> {
-                            (writesPointer ? first.to(version) : first).write(path.pointerFile());
-                            throw new FolderDatabase.Killed();
-                        }));
+                assertThrows(FolderDatabase.Killed.class,
+                        () -> copy.push(first.resolve(dataset, new Transfers(1, _ -> {})),
+                                new Push.Options(new CommitLabel("v2", "", ""), false, false, false), true, _ -> {},
+                                (version, digest) -> {
+                                    (writesPointer ? first.to(version, digest) : first).write(path.pointerFile());
+                                    throw new FolderDatabase.Killed();
+                                }));
             }
         }
         assertContains("; 0 bytes", repo.ok("push --label v2").out());

@@ -154,11 +154,11 @@ public final class VersionHistory {
     }
 
     /**
-     * Returns the version from which two others are merged, or null if they are unrelated.
+     * Returns the version from which two others are merged.
      *
-     * @throws IOException if there are several, or it is retired. Another base could bring back removed files
+     * @throws IOException if there is none, if there are several, or if it is retired. Another base could bring back removed files
      */
-    public @Nullable SnapshotInfo mergeBase(SnapshotInfo a, SnapshotInfo b) throws IOException {
+    public SnapshotInfo mergeBase(SnapshotInfo a, SnapshotInfo b) throws IOException {
         NavigableSet<Long> common = ancestry(List.of(a.readVersion()));
         common.retainAll(ancestry(List.of(b.readVersion())));
         String both = a.label() + " and " + b.label();
@@ -167,7 +167,8 @@ public final class VersionHistory {
             if (!nodes.keySet().containsAll(ancestry(List.of(a.readVersion(), b.readVersion())))) {
                 throw new IOException("the history no longer has the common ancestor of " + both + remedy);
             }
-            return null;
+            throw new IOException(both + " have no common ancestor, as after nokv push --revive; merge them in Git, or"
+                    + " name a base with nokv merge LABEL --base BASE");
         }
         long newest = common.last();
         common.removeAll(ancestry(List.of(newest)));

@@ -187,7 +187,7 @@ abstract class FolderCommand implements Callable<Integer> {
         return failure(verb, describe(e));
     }
 
-    private static String describe(Exception e) {
+    static String describe(Exception e) {
         return e.getMessage() + switch (e) {
             case AccessDeniedException _ -> ": permission denied";
             case NoSuchFileException _ -> ": no such file or directory";
@@ -310,8 +310,13 @@ abstract class FolderCommand implements Callable<Integer> {
     /** Returns the local directories in which NoKV stores blobs or the folder's state, the configured secrets, and whether the folder belongs to a project. */
     static LocalTree.Exclusions exclusions(Path folder, Namespace namespace, NamespaceArguments where,
             @Nullable Path state) {
+        return exclusions(folder, namespace.mounts(), where, state);
+    }
+
+    static LocalTree.Exclusions exclusions(Path folder, List<Mount> mounts, NamespaceArguments where,
+            @Nullable Path state) {
         List<Path> own = new ArrayList<>(List.of(DefaultBlobStore.beside(where.dataDirectory())));
-        for (Mount each : namespace.mounts()) {
+        for (Mount each : mounts) {
             String store = each.storage().blobStore();
             if (store.startsWith("/") || store.startsWith("file:")) {
                 own.add(store.startsWith("/") ? Path.of(store) : Path.of(URI.create(store)));

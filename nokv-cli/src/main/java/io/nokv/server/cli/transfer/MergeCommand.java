@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,10 +64,14 @@ public final class MergeCommand implements Callable<Integer> {
 
     private final Terminal terminal;
     private final Environment environment;
+    private final TransferProgress progress;
+    private final Transfers transfers;
 
     public MergeCommand(Terminal terminal) {
         this.terminal = terminal;
         this.environment = terminal.environment();
+        this.progress = new TransferProgress(terminal, "merging");
+        this.transfers = new Transfers(TrackedSession.DEFAULT_THREADS, progress);
     }
 
     @Override
@@ -81,7 +86,8 @@ public final class MergeCommand implements Callable<Integer> {
                 Pointer ours = Pointer.read(path.pointerFile());
                 try (TrackedSession session = session()) {
                     Dataset dataset = session.open(path, ours);
-                    TrackedSession.update(path, ours).write(merge(path, dataset, null, ours, dataset.version(other)));
+                    VersionMerge.Result merged = merge(path, dataset, null, ours, dataset.version(other));
+                    TrackedSession.update(path, ours, null, ours.isFile()).write(merged.version(), merged.digest());
                 }
             }
             return ExitCode.OK;
@@ -153,24 +159,29 @@ public final class MergeCommand implements Callable<Integer> {
                             + " folder; choose one with git checkout --ours or --theirs");
         }
         Dataset dataset = session.open(path, ours);
-        return ours.to(merge(path, dataset, ancestor, ours, theirs.resolve(dataset)));
+        VersionMerge.Result merged = merge(path, dataset, ancestor, ours, theirs.resolve(dataset, transfers));
+        return Stream.of(ours, theirs).filter(side -> side.names(merged.version())).findFirst()
+                .orElse(ours.to(merged.version(), merged.digest()));
     }
 
-    private SnapshotInfo merge(TrackedPath path, Dataset dataset, @Nullable Pointer ancestor, Pointer pointer,
+    private VersionMerge.Result merge(TrackedPath path, Dataset dataset, @Nullable Pointer ancestor, Pointer pointer,
             SnapshotInfo theirs) throws IOException {
-        TransferProgress progress = new TransferProgress(terminal, "merging");
-        VersionMerge merge = new VersionMerge(dataset, new Transfers(TrackedSession.DEFAULT_THREADS, progress));
-        SnapshotInfo ours = pointer.resolve(dataset);
+        VersionMerge merge = new VersionMerge(dataset, transfers);
+        SnapshotInfo ours = pointer.resolve(dataset, transfers);
         VersionMerge.Options options = new VersionMerge.Options(
                 TrackedSession.label(label, "Merge " + theirs.label() + " into " + ours.label()), label != null,
                 winner, force);
-        SnapshotInfo from = base != null ? dataset.version(base) : ancestor == null ? null : ancestor.resolve(dataset);
-        SnapshotInfo merged;
+        SnapshotInfo from = base != null
+                ? dataset.version(base)
+                : ancestor == null ? null : ancestor.resolve(dataset, transfers);
+        VersionMerge.Result merged;
         try (TransferProgress.Display _ = progress.show()) {
             merged = from == null ? merge.fromHistory(ours, theirs, options) : merge.from(from, ours, theirs, options);
         }
-        terminal.out().println("merged " + path.relative() + " as " + dataset.path() + "@" + merged.label()
-                + "; nokv pull updates the files");
+        // The standard output of the driver is Git's, which may be a patch.
+        (driver.isEmpty() ? terminal.out() : terminal.err())
+                .println("merged " + path.relative() + " as " + dataset.path() + "@" + merged.version().label()
+                        + "; nokv pull updates the files");
         return merged;
     }
 }

@@ -11,11 +11,14 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
 import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.GitReferences;
+import io.nokv.server.versioning.Pointer;
 import io.nokv.server.versioning.Report;
+import io.nokv.server.versioning.Transfers;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -105,6 +108,13 @@ public final class PruneCommand implements Callable<Integer> {
         for (Map.Entry<GitReferences.Place, Set<Long>> named : references.datasets.entrySet()) {
             GitReferences.Place place = named.getKey();
             Dataset dataset = mounts.contains(place.mount()) ? session.open(place.mount(), place.dataset()) : null;
+            if (dataset != null) {
+                Set<Long> substitutes = findSubstitutes(session, dataset, references.pointers.stream()
+                        .filter(one -> one.mount().equals(place.mount()) && one.top().equals(place.dataset()))
+                        .toList());
+                named.getValue().addAll(substitutes);
+                references.versions.addAll(substitutes);
+            }
             // A pointer to another database says nothing about the same path in this one.
             if (dataset != null
                     && dataset.versions().stream().anyMatch(one -> named.getValue().contains(one.readVersion()))) {
@@ -117,6 +127,23 @@ public final class PruneCommand implements Callable<Integer> {
                         found.add(new Unneeded(place.dataset(), label, sizes.get(i), held.of(label)));
                     }
                 }
+            }
+        }
+        return found;
+    }
+
+    /** Returns the labels that serve the pointers of a dataset whose own versions are gone. */
+    private Set<Long> findSubstitutes(TrackedSession session, Dataset dataset, List<Pointer> pointers)
+            throws IOException {
+        List<SnapshotInfo> labels = dataset.versions();
+        Transfers transfers = new Transfers(TrackedSession.DEFAULT_THREADS, _ -> {});
+        Set<Long> found = new HashSet<>();
+        for (Pointer pointer : pointers) {
+            SnapshotInfo equal = labels.stream().anyMatch(pointer::names)
+                    ? null
+                    : pointer.find(session.open(pointer), transfers);
+            if (equal != null) {
+                found.add(equal.readVersion());
             }
         }
         return found;

@@ -13,6 +13,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.versioning.CachedPull;
 import io.nokv.server.versioning.Dataset;
 import io.nokv.server.versioning.FolderState;
 import io.nokv.server.versioning.FolderTarget;
@@ -45,7 +46,7 @@ public final class PullCommand extends FolderCommand {
         local, remote
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PATH[@VERSION]", description = "A tracked path, or only @LABEL for the only one. Default: all of them. With DIR, it is a directory in the mount, whose "
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PATH[@VERSION]", description = "A tracked path or a path in one, or only @LABEL for the only one. Default: all of them. With DIR, it is a directory in the mount, whose "
             + "version is a label, a number or a time, or else the latest. End it with / if its last name contains @.")
     private String source = "";
 
@@ -80,30 +81,78 @@ public final class PullCommand extends FolderCommand {
     List<Outcome> transfer(Transfers transfers) throws IOException {
         parseSource();
         List<TrackedPath> tracked = selectTracked(destination != null ? destination : path.isEmpty() ? null : path);
+        if (tracked.isEmpty() && destination == null && !path.isEmpty()) {
+            tracked = List.of(selectPart());
+        }
         if (!tracked.isEmpty()) {
-            return forEachTracked(label == null && only.isEmpty() ? tracked : List.of(TrackedSession.single(tracked)),
-                    destination == null ? null : path, transfers, this::pullTracked);
-        } else if (destination == null && !path.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE,
-                    ControlCharacters.escape(path) + " is not tracked, and the name of the"
-                            + " folder is empty; use . for the working directory");
+            return pullAll(label == null && only.isEmpty() ? tracked : List.of(TrackedSession.single(tracked)),
+                    transfers);
         }
         Report report = pullFolder(transfers);
         return List.of(new Outcome(mount(), path, label, "", report, PullCommand::explainConflicts));
     }
 
-    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy)
-            throws IOException {
+    /** Returns the tracked folder that contains the argument, and restricts the pull to that path. */
+    private TrackedPath selectPart() {
+        Path named = terminal.environment().directory().resolve(path).normalize();
+        TrackedPath around = state == null ? TrackedPath.around(named, terminal.environment()) : null;
+        if (around == null) {
+            throw new CommandFailure(ExitCode.USAGE, ControlCharacters.escape(path)
+                    + " is not tracked; to pull a directory of the mount, also name the local folder, such as .");
+        }
+        Path part = around.data().relativize(named);
+        only = only.isEmpty()
+                ? List.of(part.toString())
+                : only.stream().map(one -> part.resolve(one).toString()).toList();
+        return around;
+    }
+
+    /** Pulls from the server. If it is unavailable, the versions of the pointers may be in the cache. */
+    private List<Outcome> pullAll(List<TrackedPath> paths, Transfers transfers) throws IOException {
+        try {
+            return forEachTracked(paths, destination == null ? null : path, transfers,
+                    (at, pointer, dataset, copy) -> pullTracked(at, pointer, dataset, copy, transfers));
+        } catch (CommandFailure e) {
+            if (e.exitCode() != ExitCode.UNAVAILABLE || label != null || latest || destination != null) {
+                throw e;
+            }
+            List<Outcome> outcomes = new ArrayList<>();
+            for (TrackedPath tracked : paths) {
+                try {
+                    outcomes.add(pullCached(tracked, transfers));
+                } catch (IOException uncached) {
+                    progress.notice("cannot pull " + tracked.relative() + " without the server: " + describe(uncached));
+                    throw e;
+                }
+            }
+            return outcomes;
+        }
+    }
+
+    private Outcome pullCached(TrackedPath tracked, Transfers transfers) throws IOException {
+        Pointer pointer = Pointer.read(tracked.pointerFile());
+        Report report = CachedPull.run(tracked, pointer, new WorkingCopy.Setting(terminal.environment(),
+                exclusions(tracked.data(), List.of(), where, tracked.localDirectory()), transfers, dryRun),
+                options(true, tracked.localDirectory()));
+        progress.notice("the server is unavailable, so " + tracked.relative() + " is pulled from the cache");
+        return new Outcome(pointer.mount(), pointer.dataset(), pointer.label(), prefix(tracked, pointer), report,
+                PullCommand::explainConflicts);
+    }
+
+    private Outcome pullTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy,
+            Transfers transfers) throws IOException {
+        boolean followsPointer = label == null && !latest && destination == null;
         SnapshotInfo version = label != null
                 ? dataset.version(label)
                 : latest || destination != null
                         ? dataset.versions().stream().findFirst()
                                 .orElseThrow(
                                         () -> new IOException(pointer.dataset() + " has no version that you may read"))
-                        : pointer.resolve(dataset);
-        Report report = copy.pull(version, options(pointer.to(version).equals(pointer), tracked.localDirectory()));
+                        : pointer.resolve(dataset, transfers);
+        Report report = copy.pull(version, options(followsPointer || pointer.names(version), tracked.localDirectory()));
         if (!dryRun && only.isEmpty() && report.conflicts().isEmpty()) {
-            TrackedSession.update(tracked, pointer).write(version);
+            TrackedSession.update(tracked, pointer, followsPointer ? version : null, pointer.isFile()).write(version,
+                    followsPointer ? "" : copy.digestOf(version));
         }
         return new Outcome(pointer.mount(), pointer.dataset(), version.label(), prefix(tracked, pointer), report,
                 PullCommand::explainConflicts);

@@ -34,6 +34,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,6 +67,10 @@ public final class PushCommand extends FolderCommand {
     @Option(names = "--replace", description = "Publishes a tracked path as it is, without a prompt, although it is missing, emptied or replaced, or has not pulled its version.")
     private boolean replace;
 
+    @Option(names = "--revive", description = "Publishes the version that a pointer names again, if the database has lost it. The path must have exactly its files. "
+            + "The pointer stays as it is.")
+    private boolean revive;
+
     @Option(names = "--verify", description = "Reads the stored bytes, and uploads the missing or damaged files again. Earlier labels stay damaged.")
     private boolean verify;
 
@@ -81,7 +87,10 @@ public final class PushCommand extends FolderCommand {
         CommitLabel named = TrackedSession.label(label, message);
         List<TrackedPath> tracked = source != null && S3Address.matches(source) ? List.of() : selectTracked(source);
         if (!tracked.isEmpty()) {
-            return forEachTracked(tracked, path, transfers, this::pushTracked);
+            return forEachTracked(tracked, path, transfers,
+                    (at, pointer, dataset, copy) -> pushTracked(at, pointer, dataset, copy, transfers));
+        } else if (revive) {
+            throw new CommandFailure(ExitCode.USAGE, "--revive needs a tracked path");
         } else if (label == null && !dryRun) {
             throw invalidLabel();
         }
@@ -94,21 +103,47 @@ public final class PushCommand extends FolderCommand {
                 "a push needs a label that has no / or @ and is no version number, such as --label v1");
     }
 
-    private Outcome pushTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy)
-            throws IOException {
-        WorkingCopy.Pushed pushed = copy.push(pointer.resolve(dataset),
-                new Push.Options(TrackedSession.label(label, message), force, verify, dryRun), label != null, fact -> {
-                    if (!replace && !dryRun) {
-                        progress.confirm(fact, "Publish it as it is?",
-                                "run nokv pull, which keeps your changes and restores a missing or empty folder, or publish it as it is with --replace");
-                    } else if (!replace) {
-                        progress.warn(WarningCode.STALE_FOLDER, fact + ", so the push needs --replace");
-                    }
-                }, TrackedSession.update(tracked, pointer, copy.isLocalFile()));
+    private Outcome pushTracked(TrackedPath tracked, Pointer pointer, Dataset dataset, WorkingCopy copy,
+            Transfers transfers) throws IOException {
+        WorkingCopy.Pushed pushed;
+        if (revive) {
+            pushed = revive(pointer, dataset, copy, transfers);
+        } else {
+            SnapshotInfo parent = pointer.resolve(dataset, transfers);
+            pushed = copy.push(parent, options(label), label != null, this::confirmReplacement,
+                    TrackedSession.update(tracked, pointer, label == null ? parent : null, copy.isLocalFile()));
+        }
         SnapshotInfo version = pushed.version();
         return new Outcome(pointer.mount(), pointer.dataset(), version == null ? label : version.label(),
                 prefix(tracked, pointer.withType(copy.isLocalFile())), pushed.report(),
                 pushed.report().conflicts().isEmpty() ? paths -> paths : WorkingCopy.explainUnlabelled(dataset));
+    }
+
+    private Push.Options options(@Nullable String name) {
+        return new Push.Options(TrackedSession.label(name, message), force, verify, dryRun);
+    }
+
+    private void confirmReplacement(String fact) {
+        if (!replace && !dryRun) {
+            progress.confirm(fact, "Publish it as it is?",
+                    "run nokv pull, which keeps your changes and restores a missing or empty folder, or publish it as it is with --replace");
+        } else if (!replace) {
+            progress.warn(WarningCode.STALE_FOLDER, fact + ", so the push needs --replace");
+        }
+    }
+
+    /** Publishes a lost version, under its former label if that is free. It changes nothing if the pointer still has a version. */
+    private WorkingCopy.Pushed revive(Pointer pointer, Dataset dataset, WorkingCopy copy, Transfers transfers)
+            throws IOException {
+        SnapshotInfo found = pointer.find(dataset, transfers);
+        if (found != null) {
+            progress.notice("the database has the files of " + pointer.dataset() + "@" + pointer.label()
+                    + ", so nothing is revived");
+            return new WorkingCopy.Pushed(new Report(found.readVersion(), new TreeMap<>(), new TreeSet<>(), 0, 0, 0),
+                    found);
+        }
+        return copy.revive(pointer,
+                options(label == null && dataset.labelled(pointer.label()) == null ? pointer.label() : label));
     }
 
     private Report pushUntracked(Push.Options options, Transfers transfers) throws IOException {

@@ -27,6 +27,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public final class TrackCommand implements Callable<Integer> {
     @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
     private @Nullable String mount;
 
-    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the first version, or of the existing version to start from. Default: one that is made from the time, or "
+    @Option(names = "--label", paramLabel = "LABEL", description = "The name of the first version, or of the existing version to start from, which may be a label of a directory above DATASET. Default: one that is made from the time, or "
             + "the existing one.")
     private @Nullable String label;
 
@@ -94,7 +95,7 @@ public final class TrackCommand implements Callable<Integer> {
             if (target != null) {
                 Dataset dataset = session.open(path, pointer);
                 try (WorkingCopy copy = session.workingCopy(path, false, dataset, transfers, false)) {
-                    copy.convert(pointer.resolve(dataset));
+                    copy.convert(pointer.resolve(dataset, transfers));
                 }
             }
             GitSetup.track(path, terminal.environment(), progress);
@@ -141,7 +142,7 @@ public final class TrackCommand implements Callable<Integer> {
         return path;
     }
 
-    /** Writes the first pointer. */
+    /** Writes the first pointer. It names an existing version of the dataset, or the first one, which this publishes. */
     private Pointer start(TrackedPath path, @Nullable FolderTarget target, CommitLabel first, TrackedSession session)
             throws IOException {
         EntryPath directory = FolderCommand
@@ -152,32 +153,75 @@ public final class TrackCommand implements Callable<Integer> {
         }
         Pointer unversioned = new Pointer(
                 mount != null ? mount : target != null ? target.mount() : where.config().mount(),
-                directory.toString(), Files.isRegularFile(path.data()), first.name(), 0);
+                directory.toString(), Files.isRegularFile(path.data()), first.name(), 0, "", "");
         Dataset dataset = session.open(path, unversioned);
         boolean isConverted = target != null && target.mount().equals(unversioned.mount())
                 && FolderCommand.parse(target.dataset()).equals(directory);
-        if (isConverted || !dataset.isEmpty() || !dataset.versions().isEmpty()) {
-            if (named == null && !isConverted && Files.exists(path.data())) {
-                // Many unrelated folders are called data. A pull would mix the files of both.
-                throw new IOException(directory + " exists already, and may have other data than " + path.relative()
-                        + "; name a new dataset, or this one to share its versions: nokv track " + local + " DATASET");
-            }
-            Pointer pointer = unversioned.to(existingVersion(dataset, isConverted ? target : null, first));
-            Files.createDirectories(path.directory());
-            pointer.write(path.pointerFile());
-            if (!isConverted) {
-                progress.notice("the dataset exists, so nothing was published; nokv status compares it with "
-                        + path.relative());
-            }
-            return pointer;
-        } else if (Files.notExists(path.data())) {
+        SnapshotInfo above = isConverted ? null : findLabelAbove(dataset);
+        if (above == null && !isConverted && dataset.isEmpty() && dataset.versions().isEmpty()) {
+            return publishFirst(path, unversioned, dataset, first, session);
+        } else if (named == null && !isConverted && Files.exists(path.data())) {
+            // Many unrelated folders are called data. A pull would mix the files of both.
+            throw new IOException(directory + " exists already, and may have other data than " + path.relative()
+                    + "; name a new dataset, or this one to share its versions: nokv track " + local + " DATASET");
+        }
+        Pointer pointer;
+        if (above == null) {
+            SnapshotInfo version = existingVersion(dataset, isConverted ? target : null, first);
+            pointer = unversioned.to(version, dataset.digestOf(version));
+        } else {
+            pointer = pointToPart(unversioned, above, session);
+        }
+        Files.createDirectories(path.directory());
+        pointer.write(path.pointerFile());
+        if (!isConverted) {
+            progress.notice(
+                    "the dataset exists, so nothing was published; nokv status compares it with " + path.relative());
+        }
+        return pointer;
+    }
+
+    /** Returns the fixed snapshot that {@code --label} names if it is of a directory above the dataset, or else null. */
+    private @Nullable SnapshotInfo findLabelAbove(Dataset dataset) {
+        SnapshotInfo found = label == null ? null : dataset.labelled(label);
+        SnapshotInfo.Fixed fixed = found == null ? null : found.fixed();
+        return fixed != null && fixed.path().name() != null && dataset.path().startsWith(fixed.path())
+                && !fixed.path().startsWith(dataset.path()) ? found : null;
+    }
+
+    /** Returns a pointer to a directory inside a label. Its pushes publish versions of the label's whole directory. */
+    private Pointer pointToPart(Pointer unversioned, SnapshotInfo version, TrackedSession session) throws IOException {
+        SnapshotInfo.Fixed fixed = Objects.requireNonNull(version.fixed());
+        Pointer part = new Pointer(unversioned.mount(), unversioned.dataset(), unversioned.isFile(), version.label(),
+                version.readVersion(), "", fixed.path().toString());
+        Dataset dataset = session.open(part);
+        dataset.requireIn(version);
+        if (fixed.parents() == null) {
+            confirmTracking(dataset);
+        }
+        return part.to(version, dataset.digestOf(version));
+    }
+
+    private void confirmTracking(Dataset dataset) {
+        if (!accept) {
+            progress.confirm(dataset.top() + " exists. Once it is tracked, its live directory has the last push of any"
+                    + " branch, so programs that read it must read a label instead", "Track it?",
+                    "if they do, pass --accept");
+        }
+    }
+
+    /** Publishes the path as the first version of a missing or empty dataset. */
+    private Pointer publishFirst(TrackedPath path, Pointer unversioned, Dataset dataset, CommitLabel first,
+            TrackedSession session) throws IOException {
+        EntryPath directory = dataset.path();
+        if (Files.notExists(path.data())) {
             throw new IOException("neither " + path.relative() + " nor the dataset " + directory + " exists");
         }
         try (WorkingCopy copy = session.workingCopy(path, unversioned.isFile(), dataset, transfers, false);
                 TransferProgress.Display _ = progress.show()) {
             copy.confirmSymlink(_ -> {});
             Report report = copy.push(null, new Push.Options(first, false, false, false), true, _ -> {},
-                    version -> unversioned.to(version).write(path.pointerFile())).report();
+                    (version, digest) -> unversioned.to(version, digest).write(path.pointerFile())).report();
             if (!report.conflicts().isEmpty()) {
                 throw new IOException("another user has just created " + directory + "; run the command again");
             }
@@ -197,11 +241,7 @@ public final class TrackCommand implements Callable<Integer> {
             throws IOException {
         // This also proves that the project has the folder's database.
         TreeRef recorded = target == null ? null : target.resolve(dataset);
-        if (!accept) {
-            progress.confirm(dataset.path() + " exists. Once it is tracked, its live directory has the last push of any"
-                    + " branch, so programs that read it must read a label instead", "Track it?",
-                    "if they do, pass --accept");
-        }
+        confirmTracking(dataset);
         SnapshotInfo found = dataset.versions().stream().filter(one -> label != null
                 ? one.label().equals(label)
                 : recorded != null && one.readVersion() == recorded.version()).findFirst().orElse(null);

@@ -6,6 +6,7 @@ import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
@@ -133,7 +134,13 @@ final class TrackedSession implements AutoCloseable {
 
     Dataset open(TrackedPath path, Pointer pointer) throws IOException {
         selectDatabase(path.directory());
-        return open(pointer.mount(), pointer.dataset());
+        return open(pointer);
+    }
+
+    /** Opens the dataset of a pointer in the selected database. */
+    Dataset open(Pointer pointer) throws IOException {
+        return new Dataset(open(pointer.mount(), pointer.dataset()).contents(), FolderCommand.parse(pointer.dataset()),
+                FolderCommand.parse(pointer.top()));
     }
 
     Dataset open(String mount, String dataset) throws IOException {
@@ -152,15 +159,16 @@ final class TrackedSession implements AutoCloseable {
                 FolderCommand.exclusions(path.data(), namespace(), where, path.localDirectory()), transfers, dryRun));
     }
 
-    /** Returns the writer of a pointer. It fails if a checkout has changed the file since the command read it. */
-    static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read) {
-        return update(path, read, read.isFile());
-    }
-
-    /** Returns a writer that also sets the type of the pointer. */
-    static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read, boolean isFile) {
-        return version -> {
-            Pointer next = read.to(version).withType(isFile);
+    /**
+     * Returns the writer of a pointer. It fails if a checkout has changed the file since the command read it.
+     *
+     * @param resolved the version that the pointer stands for, or null. The pointer keeps its text for that version
+     */
+    static WorkingCopy.PointerUpdate update(TrackedPath path, Pointer read, @Nullable SnapshotInfo resolved,
+            boolean isFile) {
+        return (version, digest) -> {
+            Pointer next = (version.equals(resolved) || read.names(version) ? read : read.to(version, digest))
+                    .withType(isFile);
             if (!Pointer.read(path.pointerFile()).equals(read)) {
                 throw new IOException(
                         path.pointerFile() + " changed while the command was running; select the version with"

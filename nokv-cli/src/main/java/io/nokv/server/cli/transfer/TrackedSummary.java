@@ -65,12 +65,14 @@ public record TrackedSummary(List<TrackedPath> paths, NamespaceArguments where, 
 
     private FolderStatus compare(Namespace namespace, TrackedPath path, Pointer pointer) throws IOException {
         try (MountContents contents = MountContents.open(namespace, pointer.mount(), ContentOptions.DEFAULT)) {
-            Dataset dataset = new Dataset(contents, FolderCommand.parse(pointer.dataset()));
+            Dataset dataset = new Dataset(contents, FolderCommand.parse(pointer.dataset()),
+                    FolderCommand.parse(pointer.top()));
+            Transfers transfers = new Transfers(THREADS, TransferProgress.quiet(terminal));
             try (WorkingCopy copy = new WorkingCopy(path, pointer.isFile(), dataset,
                     new WorkingCopy.Setting(terminal.environment(),
                             FolderCommand.exclusions(path.data(), namespace, where, path.localDirectory()),
-                            new Transfers(THREADS, TransferProgress.quiet(terminal)), true))) {
-                return copy.status(pointer.resolve(dataset));
+                            transfers, true))) {
+                return copy.status(pointer.resolve(dataset, transfers));
             }
         }
     }
