@@ -13,20 +13,30 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Does random edits, switches, merges, reverts, cherry-picks, rebases and clones in two Git repositories. One tracks a
- * folder, and the other stores the same files in Git itself. After each pull the two trees must be equal, unless a
- * conflict was reported. {@code -Dnokv.seconds=N} continues with further seeds.
+ * folder, and the other stores the same files in Git itself. After each pull the two trees must be equal, and only the
+ * documented conflicts may be added to Git's. Versions also come from SQL and Python, have attributes, and get lost in
+ * restores. {@code -Dnokv.seconds=N} continues with further seeds.
  */
 @Tag(Tier.SYSTEM)
 class GitModelTest {
@@ -43,15 +53,49 @@ class GitModelTest {
                 throw new AssertionError("replay: ./nokv test GitModelTest --seed " + seed + ": " + e, e);
             }
             Folders.delete(top);
+            counts.merge("seeds", 1, Integer::sum);
         }
-        System.out.println(counts);
+        System.out.println("seeds from " + first + ": " + counts);
+    }
 
+    /** The files of a label, and the names of their extended attributes. Each name is set only once in a run. */
+    private record Version(Map<String, String> files, Map<String, Set<String>> attributes) {
+        /** Returns the description of a file without its executable bit. */
+        static String bytes(@Nullable String text) {
+            return text == null ? "" : text.replace("*", "");
+        }
+
+        List<String> pathsOf(String text) {
+            return files.keySet().stream().filter(path -> bytes(files.get(path)).equals(bytes(text))).toList();
+        }
+
+        boolean hasBytes(String text) {
+            return !pathsOf(text).isEmpty();
+        }
+
+        boolean isUnique(String path) {
+            return pathsOf(files.getOrDefault(path, "")).size() == 1;
+        }
+
+        Set<String> attributesOf(String path) {
+            return attributes.getOrDefault(path, Set.of());
+        }
+
+        Set<String> allAttributes() {
+            return attributes.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        }
+    }
+
+    /** A client that publishes a child without one file, and with a new attribute on another. It updates the pointer and the folder. */
+    private interface Publisher {
+        void publish(String parent, String label, String removed, String marked, String attribute)
+                throws IOException, InterruptedException;
     }
 
     private static final class Model {
         private static final List<String> BRANCHES = List.of("main", "left", "right");
         private static final String DATA = "data";
-        private static final List<Integer> START = List.of(0, 20, 0, 21);
+        private static final List<Integer> START = List.of(0, 30, 0, 20, 23, 31, 26);
 
         private final GitTeam team;
         private final Path top;
@@ -72,7 +116,7 @@ class GitModelTest {
             plain = Files.createDirectory(top.resolve("plain"));
         }
 
-        void run() throws IOException {
+        void run() throws IOException, InterruptedException {
             Git.run(plain, "init -q -b main");
             for (int i = 0; i < 8; i++) {
                 write(freePath(), text());
@@ -80,8 +124,8 @@ class GitModelTest {
             tracked.ok("track data");
             both("add -A; commit -q -m first; branch left; branch right");
             for (int step = 0; step < Tier.size(20, 80); step++) {
-                // Every run starts with two branches that differ, and so has a merge of versions.
-                counts.merge(step(step < START.size() ? START.get(step) : random.nextInt(20)), 1, Integer::sum);
+                // Every run starts with two branches that differ, and so has each kind of publication and a merge.
+                counts.merge(step(step < START.size() ? START.get(step) : random.nextInt(27)), 1, Integer::sum);
                 assertEquals(files(plain), files(tracked.directory()));
                 assertEquals("", Git.run(tracked.directory(), "status --porcelain"));
             }
@@ -92,7 +136,7 @@ class GitModelTest {
             }
         }
 
-        private String step(int kind) throws IOException {
+        private String step(int kind) throws IOException, InterruptedException {
             return switch (kind) {
                 case 0, 1, 2, 3, 4, 5 -> {
                     for (int edits = 1 + random.nextInt(3); edits > 0; edits--) {
@@ -101,19 +145,34 @@ class GitModelTest {
                     commit();
                     yield "commit";
                 }
-                case 6, 7, 8, 9, 10, 20 -> {
-                    both("checkout -q " + (kind == 20 ? "left" : pick(BRANCHES)));
+                case 6, 7, 8, 9, 10, 30 -> {
+                    both("checkout -q " + (kind == 30 ? "left" : pick(BRANCHES)));
                     pull();
                     yield "switch";
                 }
                 case 11 -> switchWithChanges();
-                case 12, 13, 14, 21 ->
-                    combine("merge", "merge -q --no-ff --no-commit " + (kind == 21 ? "main" : pick(BRANCHES)));
-                case 15 -> combine("revert", "revert --no-commit " + pick(tags));
-                case 16 -> combine("cherry-pick", "cherry-pick --no-commit " + pick(tags));
-                case 17 -> combine("rebase", "rebase -q --reapply-cherry-picks --empty=keep " + pick(BRANCHES));
+                case 12, 13, 14, 31 -> {
+                    String branch = kind == 31 ? "main" : pick(BRANCHES);
+                    List<String> bases = Git.run(tracked.directory(), "merge-base --all HEAD " + branch).lines()
+                            .toList();
+                    yield combine("merge", "merge -q --no-ff --no-commit " + branch,
+                            bases.size() == 1 ? bases.getFirst() : null, branch);
+                }
+                case 15 -> {
+                    String tag = pick(tags);
+                    yield combine("revert", "revert --no-commit " + tag, tag, tag + "^");
+                }
+                case 16 -> {
+                    String tag = pick(tags);
+                    yield combine("cherry-pick", "cherry-pick --no-commit " + tag, tag + "^", tag);
+                }
+                case 17 ->
+                    combine("rebase", "rebase -q --reapply-cherry-picks --empty=keep " + pick(BRANCHES), null, "");
                 case 18 -> cloneBoth();
-                default -> prune();
+                case 19 -> prune();
+                case 20, 21, 22 -> publishBySql();
+                case 23, 24, 25 -> publishByPython();
+                default -> restore();
             };
         }
 
@@ -184,12 +243,103 @@ class GitModelTest {
 
         private void commit() throws IOException {
             Map<String, String> before = files(tracked.directory());
+            Version parent = versionAt("HEAD");
             CapturedRun push = tracked.run("push");
             if (push.code() != 0) {
                 assertContains("has none of the files", push.err());
                 tracked.ok("push --replace");
             }
             assertEquals(before, files(tracked.directory()));
+            tag();
+            Version child = versionAt("HEAD");
+            child.files.forEach((path, text) -> {
+                if (text.equals(parent.files.get(path)) && parent.isUnique(path) && child.isUnique(path)) {
+                    assertEquals(parent.attributes.get(path), child.attributes.get(path), path);
+                } else if (!parent.files.containsKey(path) && !parent.hasBytes(text)
+                        && parent.files.keySet().stream().allMatch(child.files::containsKey)) {
+                    assertEquals(Set.of(), child.attributes.get(path), path);
+                }
+            });
+            assertTrue(parent.allAttributes().containsAll(child.allAttributes()),
+                    "a push has taken attributes from another branch");
+        }
+
+        /** Returns the version of a commit. */
+        private Version versionAt(String revision) throws IOException {
+            String label = GitTeam.label(Git.run(tracked.directory(), "show " + revision + ":data.nokv"));
+            return new Version(team.filesOf(label), team.attributesOf(label));
+        }
+
+        /** Removes one file, and gives another a new attribute, in a draft of this branch's version. */
+        private String publishBySql() throws IOException {
+            return publishEdits("SQL", (parent, label, removed, marked, attribute) -> {
+                tracked.sql("SELECT * FROM CREATE_DRAFT('/datasets/data', '/" + label + "', '" + parent + "')");
+                tracked.sql("DELETE FROM files WHERE path = '/" + label + "/" + removed + "'");
+                tracked.sql("UPDATE files SET xattrs = xattrs || '{\"" + attribute + "\": \"1\"}' WHERE path = '/"
+                        + label + "/" + marked + "'");
+                tracked.sql("BEGIN; SELECT * FROM MERGE_DRAFT('/" + label
+                        + "'); SELECT * FROM LABEL_COMMIT('/datasets/data', '" + label + "'); COMMIT");
+                tracked.sql("SELECT * FROM DROP_DRAFT('/" + label + "')");
+                tracked.ok("pull @" + label);
+            });
+        }
+
+        private String publishByPython() throws IOException {
+            boolean isFolder = random.nextBoolean();
+            return publishEdits(isFolder ? "Python, folder" : "Python, edits",
+                    (_, label, removed, marked, attribute) -> {
+                        GitTeam.python(tracked,
+                                """
+                                        version = nokv.Version.of_pointer("data.nokv")
+                                        edits = {"%s": None}
+                                        if %s:
+                                            (version.download("../python", force=True) / edits.popitem()[0]).unlink()
+                                            version = version.publish("../python")
+                                        version.publish_edits(edits, xattrs={"%s": {"%s": b"1"}}, label="%s", pointer="data.nokv")
+                                        """
+                                        .formatted(removed, isFolder ? "True" : "False", marked, attribute, label));
+                        tracked.ok("pull");
+                    });
+        }
+
+        private String publishEdits(String name, Publisher publisher) throws IOException {
+            Version parent = versionAt("HEAD");
+            List<String> paths = new ArrayList<>(parent.files.keySet());
+            if (paths.size() < 3) {
+                write(freePath(), text());
+                commit();
+                return "commit";
+            }
+            String removed = paths.remove(random.nextInt(paths.size()));
+            String marked = pick(paths);
+            String attribute = "user.a" + serial++;
+            try {
+                publisher.publish(GitTeam.label(Files.readString(tracked.file("data.nokv"))), "v" + serial++, removed,
+                        marked, attribute);
+            } catch (InterruptedException e) {
+                throw new IOException(e);
+            }
+            Files.delete(plain.resolve(DATA).resolve(removed));
+            tag();
+            parent.attributes.remove(removed);
+            Objects.requireNonNull(parent.attributes.get(marked)).add(attribute);
+            assertEquals(parent.attributes, versionAt("HEAD").attributes);
+            return name;
+        }
+
+        /** Loses the version of a new commit, and revives it. */
+        private String restore() throws IOException {
+            team.loseAfterBackup(() -> {
+                write("new" + serial++, text());
+                commit();
+            });
+            tracked.fails(1, "--revive", "pull");
+            tracked.ok("push --revive");
+            pull();
+            return "restore";
+        }
+
+        private void tag() throws IOException {
             tags.add("c" + serial++);
             both("add -A; commit -q --allow-empty -m " + tags.getLast() + "; tag " + tags.getLast());
         }
@@ -208,8 +358,15 @@ class GitModelTest {
             return "switch with changes";
         }
 
-        /** Runs a command that merges trees, and undoes it in both repositories if either reports a conflict. */
-        private String combine(String name, String command) throws IOException {
+        /**
+         * Runs a command that merges trees, and undoes it in both repositories if either reports a conflict.
+         *
+         * @param base the commit from which it takes the changes up to {@code theirs}; null if there are several
+         */
+        private String combine(String name, String command, @Nullable String base, String theirs) throws IOException {
+            List<Version> sides = base == null
+                    ? List.of()
+                    : List.of(versionAt(base), versionAt("HEAD"), versionAt(theirs));
             both("tag -f before");
             team.driverErrors.clear();
             boolean isTrackedClean = Git.succeeds(tracked.directory(), command);
@@ -218,7 +375,13 @@ class GitModelTest {
             assertTrue(isTrackedClean || !team.driverErrors.isEmpty(), command);
             if (isTrackedClean && isPlainClean) {
                 both("commit -q --allow-empty -m " + name + serial++);
+                if (!sides.isEmpty()) {
+                    checkAttributes(sides.get(0), sides.get(1), sides.get(2), versionAt("HEAD"));
+                }
             } else {
+                if (isPlainClean) {
+                    checkConflicts();
+                }
                 for (Path repository : List.of(tracked.directory(), plain)) {
                     Git.succeeds(repository, "rebase --abort");
                 }
@@ -226,6 +389,86 @@ class GitModelTest {
             }
             pull();
             return name + (isTrackedClean ? "" : ", conflict") + (isPlainClean ? "" : ", conflict in Git");
+        }
+
+        /** Follows each file whose bytes are unique through a merge. */
+        private void checkAttributes(Version base, Version ours, Version theirs, Version result) {
+            result.files.forEach((path, text) -> {
+                List<Version> having = Stream.of(base, ours, theirs).filter(side -> side.hasBytes(text)).toList();
+                boolean isNew = having.size() == 1
+                        && Stream.of(base, ours, theirs).filter(side -> side.files.containsKey(path)).count() == 1;
+                if ((having.size() == 3 || isNew) && result.isUnique(path)
+                        && having.stream().allMatch(side -> side.pathsOf(text).equals(List.of(path)))) {
+                    Set<String> expected = new HashSet<>(ours.attributesOf(path));
+                    theirs.attributesOf(path).stream().filter(name -> !base.attributesOf(path).contains(name))
+                            .forEach(expected::add);
+                    base.attributesOf(path).stream().filter(name -> !theirs.attributesOf(path).contains(name))
+                            .forEach(expected::remove);
+                    // A file that one side has moved here also has the attributes that the other has set at its old path.
+                    assertTrue(
+                            isNew
+                                    ? result.attributesOf(path).containsAll(expected) || base.files.keySet().stream()
+                                            .anyMatch(old -> !result.files.containsKey(old))
+                                    : expected.equals(result.attributesOf(path)),
+                            () -> path + " has " + result.attributesOf(path) + " instead of " + expected);
+                    counts.merge("merged attributes", expected.size(), Integer::sum);
+                }
+            });
+        }
+
+        /** Fails unless the manual has a rule for each conflict of the driver, which Git has not reported. */
+        private void checkConflicts() throws IOException {
+            List<Map<String, String>> trees = new ArrayList<>();
+            for (String label : team.failedMerge) {
+                trees.add(team.filesOf(label));
+            }
+            String error = team.driverErrors.getLast();
+            Matcher listed = Pattern.compile("conflict at (.*); choose").matcher(error);
+            assertTrue(listed.find(), error);
+            for (String conflict : listed.group(1).split(", ", -1)) {
+                String path = conflict.replaceFirst(" \\(moved to .*| and \\d+ more.*", "");
+                // Allowed: conflicts-of-moves
+                String rule = findRule(path.equals(".") ? "" : path, trees.get(0), trees.subList(1, 3));
+                assertFalse(rule.isEmpty(),
+                        () -> "Git has no such conflict: " + error + trees.stream().map(Model::shorten).toList());
+                counts.merge("conflict by the rule for " + rule, 1, Integer::sum);
+            }
+        }
+
+        private static String shorten(Map<String, String> files) {
+            return "\n" + files.toString().replaceAll("(=\\w{4})\\w+", "$1");
+        }
+
+        private static String findRule(String path, Map<String, String> base, List<Map<String, String>> sides) {
+            Predicate<String> isBelow = file -> path.isEmpty() || file.startsWith(path + "/");
+            List<String> old = base.keySet().stream().filter(isBelow.or(path::equals)).toList();
+            for (int i = 0; i < 2; i++) {
+                Map<String, String> one = sides.get(i);
+                Map<String, String> other = sides.get(1 - i);
+                if (old.stream().anyMatch(
+                        file -> isMoved(file, base, one) && !Objects.equals(base.get(file), other.get(file)))) {
+                    return "a moved file that the other side has changed, moved or removed";
+                } else if (one.keySet().stream().noneMatch(isBelow.or(path::equals))
+                        && other.keySet().stream().anyMatch(isBelow.and(file -> !base.containsKey(file)))) {
+                    return "a new file in a directory that the other side has moved or removed";
+                }
+            }
+            return !old.isEmpty()
+                    && sides.stream().allMatch(
+                            side -> side.keySet().stream().anyMatch(isBelow.and(file -> !base.containsKey(file))))
+                    && old.stream().anyMatch(file -> sides.stream().noneMatch(side -> side.containsKey(file)))
+                            ? "a directory that both sides have rewritten"
+                            : "";
+        }
+
+        /** Returns whether a file has left its path, and a new one has its bytes or its name. */
+        private static boolean isMoved(String file, Map<String, String> base, Map<String, String> side) {
+            String bytes = Version.bytes(base.get(file));
+            return !bytes.equals(Version.bytes(side.get(file))) && side.keySet().stream()
+                    .anyMatch(other -> !other.equals(file)
+                            && !Version.bytes(side.get(other)).equals(Version.bytes(base.get(other)))
+                            && (bytes.equals(Version.bytes(side.get(other)))
+                                    || RelativePaths.name(other).equals(RelativePaths.name(file))));
         }
 
         /** Continues in fresh clones. A CI cache may restore the data of another commit there. */
