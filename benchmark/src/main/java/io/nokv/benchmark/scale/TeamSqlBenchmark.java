@@ -28,8 +28,8 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares three nodes with synchronously replicated PostgreSQL, for one client of a user who has only grants. */
-@Command(name = "sql", mixinStandardHelpOptions = true, sortOptions = false, description = "Statements, claims and reports of an ordinary user at each of three nodes, beside PostgreSQL with two standbys, at round trips of 0 and 1 ms.")
+/** Compares clusters with synchronously replicated PostgreSQL, for one client of a user who has only grants. */
+@Command(name = "sql", mixinStandardHelpOptions = true, sortOptions = false, description = "Statements, claims and reports of an ordinary user at each of three nodes, and queries while one server grows to five stores, beside PostgreSQL with two standbys, at round trips of 0 and 1 ms.")
 final class TeamSqlBenchmark implements Callable<Integer> {
     private static final int NODES = 3;
     private static final String USER = "ada";
@@ -49,10 +49,22 @@ final class TeamSqlBenchmark implements Callable<Integer> {
             GRANT SELECT, INSERT, UPDATE ON samples, jobs, results TO ada
             """.formatted(TeamWork.JOBS);
 
-    @Option(names = "--warm-up", description = "Seconds before the first measurement; a quarter as many follow the splits (default: ${DEFAULT-VALUE}).")
+    /** The independent parts of the benchmark. */
+    enum Part {
+        /** Short statements and small reports at each of three nodes. */
+        STATEMENTS,
+        /** Queries over a large, deep tree on one server, three stores, five stores and a gateway node. */
+        SHARDS
+    }
+
+    @Option(names = "--parts", split = ",", description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
+    private List<Part> parts = List.of(Part.values());
+    @Option(names = "--files", description = "The files, and the rows of the table, in the part SHARDS (default: ${DEFAULT-VALUE}).")
+    private int files = 400_000;
+    @Option(names = "--warm-up", description = "Seconds before the first measurement; a quarter as many follow the splits. In SHARDS, each query warms up for a sixtieth as long on each deployment (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds = 240;
 
-    @Option(names = "--millis", description = "The duration of each measurement, which is divided among five rounds (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--millis", description = "The duration of each measurement, which is divided among five rounds; SHARDS takes four times as long (default: ${DEFAULT-VALUE}).")
     private int millis = 250;
 
     @Option(names = "--dir", description = "Holds the databases; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
@@ -63,6 +75,17 @@ final class TeamSqlBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException {
+        if (parts.contains(Part.STATEMENTS)) {
+            compareStatements();
+        }
+        if (parts.contains(Part.SHARDS)) {
+            new ShardedQueries(files, directory, Duration.ofSeconds(warmUpSeconds).dividedBy(60),
+                    Duration.ofMillis(4L * millis)).run();
+        }
+        return 0;
+    }
+
+    private void compareStatements() throws IOException, SQLException {
         List<String> javaOptions = new ArrayList<>(network.javaOptions());
         javaOptions.add("-Xmx2g");
         try (network;
@@ -83,10 +106,9 @@ final class TeamSqlBenchmark implements Callable<Integer> {
                 compare(cluster, peer, warmUpSeconds / 4);
             }
         }
-        return 0;
     }
 
-    private static void execute(Connection connection, String lines) throws SQLException {
+    static void execute(Connection connection, String lines) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String sql : lines.lines().toList()) {
                 statement.execute(sql);

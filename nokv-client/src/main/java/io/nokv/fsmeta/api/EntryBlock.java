@@ -342,6 +342,11 @@ public final class EntryBlock {
         }
     }
 
+    /** Writes one value of a text field. */
+    public void setText(Field field, int i, String text) {
+        numbers(field)[i] = encode(text);
+    }
+
     private int encode(String text) {
         dictionary = dictionary == null ? new TextDictionary() : dictionary;
         return dictionary.encode(text);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads at one version: every answer belongs to the same state. Safe for one thread at a time. */
@@ -94,6 +95,11 @@ public interface NamespaceView extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "pathsOf");
     }
 
+    /** Works like {@link #pathsOf} for directories that the caller knows to exist. Their paths may come from a cache without any read. */
+    default Map<Long, byte[]> pathsOfExisting(String mount, Collection<Long> directories) {
+        return pathsOf(mount, directories);
+    }
+
     /**
      * Entries of the whole mount in (parent, name) order, within the bounds. {@code attributes} false: only inode and type
      * are filled, everything else is 0 (cheaper for directories and hard links).
@@ -128,6 +134,28 @@ public interface NamespaceView extends AutoCloseable {
      */
     default Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields) {
         throw NamespaceException.notImplemented(this, "scanBelow");
+    }
+
+    /**
+     * Returns a way to run {@link #scanBelow} in the regions, one level at a time, or null if the caller should scan this view itself. The view of each
+     * part supports only one call of {@link #scanBlocks}, which returns that part whatever its range is, and which must be read to its end.
+     *
+     * @param filter returns those of some ascending directories that the scan may enter, in the same order
+     */
+    default RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter) {
+        return null;
+    }
+
+    /**
+     * Resolves paths of directories through the server's cache of ancestors, without following symlinks. It reads the uncached names of all paths
+     * together, one level at a time.
+     *
+     * @param verifies whether all results must be verified. Otherwise, an entry that the caller finds in a directory proves its result
+     * @param filter returns those of some ascending directories that a path may enter or end at, in the same order; null for all
+     */
+    default List<DirectoryPath.Resolved> resolveDirectories(String mount, List<DirectoryPath> paths, boolean verifies,
+            UnaryOperator<long[]> filter) {
+        throw NamespaceException.notImplemented(this, "resolveDirectories");
     }
 
     /**
@@ -177,6 +205,21 @@ public interface NamespaceView extends AutoCloseable {
     /** Returns whether the rows are in the regions of a cluster. */
     default boolean hasRegions() {
         return false;
+    }
+
+    /** Returns whether this is a node of a cluster that lacks some regions of a mount. */
+    default boolean hasRemoteRegions(String mount) {
+        return false;
+    }
+
+    /**
+     * Returns a way to scan some rows of a permanent table in the regions, or null if the caller should read them itself. In the view of each part,
+     * {@link TableReader#scan} returns only that part.
+     *
+     * @param ranges ascending and disjoint
+     */
+    default RegionScans rowsInRegions(String mount, StoredTable table, List<RegionScans.RowKeys> ranges) {
+        return null;
     }
 
     /** Returns whether the rows are in the PostgreSQL store, where each uncached read is a round trip. */

@@ -22,6 +22,10 @@ public interface RegionScans {
     /** Inode numbers, both ends included. For entries and counts they are the numbers of the directories. */
     record Range(long from, long to) {}
 
+    /** Keys of a permanent table's rows, from {@code from} (inclusive) to {@code to} (exclusive; null: no end). */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record RowKeys(byte[] from, byte @Nullable [] to) {}
+
     /** The outcome for a part of the table. */
     sealed interface Part {}
 
@@ -44,7 +48,7 @@ public interface RegionScans {
     }
 
     /**
-     * Returns the parts in key order. Together they cover every row once.
+     * Returns the parts in the order in which a local scan reads their rows. Together they cover every row once.
      *
      * @param request returns the request of the next call; any thread may call it
      * @param eager whether the caller will read all parts, so that many regions should start at once

@@ -22,6 +22,8 @@ public enum FormatFeature {
     ATTRIBUTE_EDITS(9, "a patch that sets owners or extended attributes"),
     /** An earlier release would take the event for damaged. */
     LABEL_EVENTS(9, "an event for a new label"),
+    /** An earlier release would reject these calls, and the fragments of trees and tables. */
+    NODE_BATCHES(9, "a call for several regions of a node"),
     ;
 
     private final int format;

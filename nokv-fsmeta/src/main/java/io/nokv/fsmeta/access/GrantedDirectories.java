@@ -45,6 +45,17 @@ final class GrantedDirectories {
         return members().test(directory);
     }
 
+    /** Works like {@link #contains} for a directory that is known to exist, whose parent may come from the server's cache. */
+    boolean containsExisting(long directory) {
+        unverified = 0;
+        return members().test(directory);
+    }
+
+    /** Returns whether the test of a directory needs no read. */
+    boolean isKnown(long directory) {
+        return isRoot.test(directory) || (members != null && memo.get(directory) != null);
+    }
+
     /** Records a subdirectory of an open member, so that its test needs no read. */
     void add(long directory) {
         members();

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
@@ -24,6 +25,7 @@ import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.User;
@@ -38,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 
 /** Reads at one version for one user, by his rights of now and not of then. Safe for one thread at a time. */
 class GuardedView<V extends NamespaceView> implements NamespaceView {
@@ -206,7 +209,11 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     public List<Entry> namesOf(String mount, List<Long> inodes) {
         SubtreeView part = part(mount);
         List<Entry> names = all.namesOf(mount, inodes);
-        return part == null ? names : names.stream().filter(name -> part.lists(name.parent())).toList();
+        if (part == null) {
+            return names;
+        }
+        part.prepareParents(names);
+        return names.stream().filter(name -> part.lists(name.parent())).toList();
     }
 
     @Override
@@ -224,7 +231,43 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories) {
         SubtreeView part = part(mount);
-        return all.pathsOf(mount, part == null ? directories : directories.stream().filter(part::has).toList());
+        return part == null ? all.pathsOf(mount, directories) : part.visiblePaths(all.pathsOf(mount, directories));
+    }
+
+    @Override
+    public Map<Long, byte[]> pathsOfExisting(String mount, Collection<Long> directories) {
+        SubtreeView part = part(mount);
+        Map<Long, byte[]> paths = all.pathsOfExisting(mount, directories);
+        return part == null ? paths : part.visiblePaths(paths);
+    }
+
+    @Override
+    public List<DirectoryPath.Resolved> resolveDirectories(String mount, List<DirectoryPath> paths, boolean verifies,
+            UnaryOperator<long[]> filter) {
+        SubtreeView part = part(mount);
+        return part == null
+                ? all.resolveDirectories(mount, paths, verifies, filter)
+                : part.resolveDirectories(paths, verifies, filter);
+    }
+
+    @Override
+    public RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter) {
+        SubtreeView part = part(mount);
+        return part == null
+                ? all.treeInRegions(mount, directories, filter)
+                : blocks(part).belowInRegions(directories, filter);
+    }
+
+    @Override
+    public RegionScans rowsInRegions(String mount, StoredTable table, List<RegionScans.RowKeys> ranges) {
+        RegionScans scans = all.rowsInRegions(mount, table, ranges);
+        return scans != null && (tables(mount).privileges(table) & StoredTable.SELECT) != 0 ? scans : null;
+    }
+
+    @Override
+    public boolean hasRemoteRegions(String mount) {
+        Rights.requireRead(kept.user(), mount);
+        return all.hasRemoteRegions(mount);
     }
 
     @Override

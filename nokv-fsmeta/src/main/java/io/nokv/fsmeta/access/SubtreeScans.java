@@ -56,7 +56,7 @@ final class SubtreeScans {
     /** Returns the directories that a scan of the visible entries enters. */
     private long[] findListable() {
         LongStream.Builder found = LongStream.builder();
-        try (Rows<EntryBlock> blocks = new LevelScan(all, mount, roots(), Set.of(),
+        try (Rows<EntryBlock> blocks = LevelScan.ofBlocks(all, mount, roots(), Set.of(),
                 level -> {
                     long[] listable = part.retainListable(level);
                     Arrays.stream(listable).forEach(found);

@@ -6,6 +6,7 @@ import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Ancestors;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -37,6 +38,8 @@ import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,6 +50,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -174,6 +178,65 @@ final class SubtreeView {
         return has(directory) && ((isRoot(directory) || !Inodes.mayBeDirectory(directory))
                 ? isListable(directory)
                 : isExistingListable(directory));
+    }
+
+    /** Returns the visible ones among the paths of existing directories. Reading the paths has cached the ancestors that the checks need. */
+    Map<Long, byte[]> visiblePaths(Map<Long, byte[]> found) {
+        preparePermissions(found.keySet());
+        Map<Long, byte[]> paths = new HashMap<>(found);
+        paths.keySet().removeIf(directory -> !visible.containsExisting(directory));
+        return paths;
+    }
+
+    /** Decides together whether the directories of some entries are visible, where single checks would each take round trips. */
+    void prepareParents(List<Entry> entries) {
+        List<Long> unknown = all.hasRegions()
+                ? entries.stream().filter(Objects::nonNull).map(Entry::parent).distinct()
+                        .filter(parent -> !visible.isKnown(parent)).toList()
+                : List.of();
+        if (!unknown.isEmpty()) {
+            var _ = visiblePaths(all.pathsOfExisting(mount, unknown));
+        }
+    }
+
+    /** Reads the permissions of some existing directories and their ancestors in one batch, in a cluster. */
+    private void preparePermissions(Collection<Long> directories) {
+        if (modes == null || !all.hasRegions()) {
+            return;
+        }
+        Set<Long> needed = new HashSet<>();
+        for (long directory : directories) {
+            long at = directory;
+            while (at != 0 && !granted.contains(at) && !visible.isKnown(at) && needed.add(at)) {
+                at = all.parentOfExisting(mount, at);
+            }
+        }
+        long[] sorted = needed.stream().mapToLong(Long::longValue).sorted().toArray();
+        long[] permitted = retainListable(sorted);
+        for (long directory : sorted) {
+            listable.put(directory, Arrays.binarySearch(permitted, directory) >= 0);
+        }
+    }
+
+    /** Implements {@link NamespaceView#resolveDirectories}. A path must start at a visible directory, and lead only through listable ones. */
+    List<DirectoryPath.Resolved> resolveDirectories(List<DirectoryPath> paths, boolean verifies,
+            UnaryOperator<long[]> filter) {
+        UnaryOperator<long[]> mayEnter = modes == null
+                ? filter
+                : level -> filter == null ? retainListable(level) : filter.apply(retainListable(level));
+        List<DirectoryPath.Resolved> found = all.resolveDirectories(mount,
+                paths.stream().map(path -> has(path.start()) ? path : new DirectoryPath(0, List.of())).toList(),
+                verifies, mayEnter);
+        for (DirectoryPath.Resolved directory : found) {
+            // The lookups in it then need no further check.
+            if (directory.inode() != 0) {
+                listed(directory.inode());
+                if (modes != null) {
+                    listable.put(directory.inode(), true);
+                }
+            }
+        }
+        return found;
     }
 
     /** Records that a listable directory has this subdirectory. */
@@ -440,6 +503,7 @@ final class SubtreeView {
 
     /** Returns the results of a lookup of some keys, with null for the hidden ones. */
     List<Entry> withoutHidden(List<EntryKey> keys, List<Entry> results) {
+        prepareParents(results);
         List<Entry> found = new ArrayList<>(results);
         for (int i = 0; i < found.size(); i++) {
             if (found.get(i) != null && !lists(keys.get(i).parent())) {

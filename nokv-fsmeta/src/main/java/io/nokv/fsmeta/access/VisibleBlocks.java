@@ -2,15 +2,16 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
-import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.read.LevelScan;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +22,31 @@ import org.jspecify.annotations.Nullable;
  * @param check runs before each block, and fails if the user has lost read access
  */
 record VisibleBlocks(NamespaceView all, SubtreeView part, Runnable check) {
-    private static final long DIRECTORY = FileType.DIRECTORY.code();
-
     /** Implements {@link NamespaceView#scanBelow}. */
     Rows<EntryBlock> below(Collection<Long> roots, Set<Field> fields) {
-        return guarded(new LevelScan(all, part.mount(), roots.stream().filter(part::has).toList(), fields,
+        return guarded(LevelScan.ofBlocks(all, part.mount(), roots.stream().filter(part::has).toList(), fields,
                 part::retainListable), false);
+    }
+
+    /** Implements {@link NamespaceView#treeInRegions}. The regions receive only visible directories, and hide the bounds of their blocks. */
+    @Nullable
+    RegionScans belowInRegions(Collection<Long> roots, UnaryOperator<long[]> filter) {
+        RegionScans scans = all.treeInRegions(part.mount(), roots.stream().filter(part::has).toList(),
+                level -> filter.apply(part.retainListable(level)));
+        return scans == null ? null : (request, eager, tick) -> new Rows<>() {
+            private final Rows<RegionScans.Part> parts = scans.run(request, eager, tick);
+
+            @Override
+            public RegionScans.@Nullable Part next() {
+                check.run();
+                return parts.next();
+            }
+
+            @Override
+            public void close() {
+                parts.close();
+            }
+        };
     }
 
     /** Implements {@link NamespaceView#scanDirectories}. */
@@ -69,7 +89,7 @@ record VisibleBlocks(NamespaceView all, SubtreeView part, Runnable check) {
                     // The bounds are those of a cached page, which can include hidden directories.
                     block.hideBounds();
                     if (notesSubdirectories) {
-                        noteSubdirectories(block);
+                        LevelScan.forEachSubdirectory(block, part::listed);
                     }
                 }
                 return block;
@@ -80,14 +100,5 @@ record VisibleBlocks(NamespaceView all, SubtreeView part, Runnable check) {
                 blocks.close();
             }
         };
-    }
-
-    private void noteSubdirectories(EntryBlock block) {
-        long[] types = block.numbers(Field.TYPE);
-        for (int i = 0; i < block.count(); i++) {
-            if (types[i] == DIRECTORY) {
-                part.listed(block.number(Field.INODE, i));
-            }
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.BlobUse;
 import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
@@ -25,9 +26,11 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.fsmeta.api.XattrIndex;
@@ -47,6 +50,7 @@ import io.nokv.fsmeta.exec.index.MountIndexes;
 import io.nokv.fsmeta.exec.index.XattrIndexScan;
 import io.nokv.fsmeta.exec.read.DirectoryCounts;
 import io.nokv.fsmeta.exec.read.DirectoryPaths;
+import io.nokv.fsmeta.exec.read.DirectoryResolver;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.InodeScan;
@@ -83,7 +87,7 @@ class ExecutorView implements NamespaceView {
     final ViewSources sources;
     private final View view;
     private final Retention retention;
-    private final ColumnReader columns;
+    final ColumnReader columns;
     /** The statement that has opened this view; null for a transaction. */
     private final @Nullable StatementScope statement;
     private RemoteReads charged;
@@ -262,7 +266,14 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final Map<Long, byte[]> pathsOf(String mount, Collection<Long> directories) {
-        return call(() -> DirectoryPaths.of(reads(mount), directories));
+        return call(
+                () -> DirectoryPaths.of(reads(mount), sources.directories(), sources.ancestors(), directories, false));
+    }
+
+    @Override
+    public final Map<Long, byte[]> pathsOfExisting(String mount, Collection<Long> directories) {
+        return call(
+                () -> DirectoryPaths.of(reads(mount), sources.directories(), sources.ancestors(), directories, true));
     }
 
     @Override
@@ -271,7 +282,7 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
-    public final Rows<EntryBlock> scanBlocks(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
+    public Rows<EntryBlock> scanBlocks(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
         return call(() -> columns.scan(reads(mount), range, fields));
     }
 
@@ -295,7 +306,31 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final Rows<EntryBlock> scanBelow(String mount, Collection<Long> directories, Set<EntryBlock.Field> fields) {
-        return call(() -> new LevelScan(this, mount, directories, fields, UnaryOperator.identity()));
+        return call(() -> LevelScan.ofBlocks(this, mount, directories, fields, UnaryOperator.identity()));
+    }
+
+    @Override
+    public final RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter) {
+        return hasRegions() ? call(() -> TreeFragments.of(reads(mount), directories, filter)) : null;
+    }
+
+    @Override
+    public final RegionScans rowsInRegions(String mount, StoredTable table, List<RegionScans.RowKeys> ranges) {
+        return hasRegions()
+                ? call(() -> RowFragments.of(sources.mounts().reads(view, mount), table, ranges))
+                : null;
+    }
+
+    @Override
+    public final boolean hasRemoteRegions(String mount) {
+        return hasRegions() && call(() -> reads(mount).remote() != null);
+    }
+
+    @Override
+    public final List<DirectoryPath.Resolved> resolveDirectories(String mount, List<DirectoryPath> paths,
+            boolean verifies, UnaryOperator<long[]> filter) {
+        return call(() -> new DirectoryResolver(reads(mount), withoutTrash().reads(mount), sources.directories(),
+                verifies, filter).resolve(paths));
     }
 
     @Override
@@ -308,7 +343,14 @@ class ExecutorView implements NamespaceView {
     public final LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth,
             Set<EntryBlock.Field> fields) {
         NamespaceReads reads = call(() -> TreeReadAhead.of(reads(mount), maxDepth));
-        return directory -> call(() -> columns.scan(reads, EntryRange.of(directory), fields));
+        int[] listings = {0};
+        return directory -> call(() -> {
+            // The listing of a single directory needs only its own region.
+            if (++listings[0] == 2) {
+                ColumnReader.prepareReplicas(reads);
+            }
+            return columns.scan(reads, EntryRange.of(directory), fields);
+        });
     }
 
     @Override

@@ -21,7 +21,7 @@ public final class NodeColumns {
      */
     public static FragmentHandler fragmentHandler(RegionScans.Program program,
             Supplier<@Nullable NamespaceExecutor> owner) {
-        return TableFragments.handler(program, () -> {
+        return FragmentCalls.handler(program, () -> {
             NamespaceExecutor executor = owner.get();
             return executor == null ? null : executor.parts.columns;
         });

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -16,9 +15,7 @@ import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.FragmentHandler;
-import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,16 +24,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of a scan that runs in the regions. The caller sends what a region cannot find out cheaply: the mount's number, and which of the region's
+ * Both ends of a scan of a built-in table that runs in the regions. The caller sends what a region cannot find out cheaply: which of the region's
  * directories are in the trash.
  *
  * <pre>
- * request = varint:mount bytes:name u8:table u8:trash [varint:first varint:end varint:count varint:delta*] program
+ * request = header u8:trash [varint:first varint:end varint:count varint:delta*] program
  * </pre>
  */
 public final class TableFragments implements RegionScans {
-    /** A transaction with more uncommitted data reads the rows itself, because each call would carry all of it. */
-    private static final int MAX_WRITE_BYTES = 1 << 20;
     /** For so few directories, following their ancestors is cheaper than listing the trash. */
     private static final int FEW_DIRECTORIES = 16;
     /** By their numbers in a request. */
@@ -46,33 +41,27 @@ public final class TableFragments implements RegionScans {
     private static final int TRASH_LISTED = 2;
 
     private final NamespaceReads reads;
-    private final RemoteReads.Fragments remote;
+    private final FragmentCalls calls;
     private final Table table;
     private final List<Span> spans;
-    private final byte[] writes;
     private final boolean listsTrash;
 
-    private TableFragments(NamespaceReads reads, RemoteReads.Fragments remote, Table table, List<Span> spans,
-            byte[] writes,
+    private TableFragments(NamespaceReads reads, FragmentCalls calls, Table table, List<Span> spans,
             boolean listsTrash) {
         this.reads = reads;
-        this.remote = remote;
+        this.calls = calls;
         this.table = table;
         this.spans = spans;
-        this.writes = writes;
         this.listsTrash = listsTrash;
     }
 
     /** Implements {@link NamespaceView#inRegions} for the reads of tables. */
     static @Nullable RegionScans of(NamespaceReads reads, Table table, List<Range> ranges) {
-        RemoteReads.Fragments remote = reads.view.regions();
         List<Span> spans = spans(reads.mount, ranges);
-        byte[] writes = remote != null && reads.view.remote().isRemote(spans)
-                ? reads.view.uncommitted(MAX_WRITE_BYTES)
-                : null;
-        return remote == null || writes == null
+        FragmentCalls calls = FragmentCalls.of(reads, TABLES.indexOf(table), spans);
+        return calls == null
                 ? null
-                : new TableFragments(reads, remote, table, spans, writes,
+                : new TableFragments(reads, calls, table, spans,
                         ranges.size() > FEW_DIRECTORIES
                                 || ranges.stream().anyMatch(range -> range.from() != range.to()));
     }
@@ -93,40 +82,20 @@ public final class TableFragments implements RegionScans {
     @Override
     public Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
         boolean hasTrash = !reads.hidden(true).equals(NamespaceReads.NONE);
-        long[] trashed = hasTrash && listsTrash ? translated(() -> reads.trashed().toSortedArray()) : null;
-        RemoteReads.Results results = remote.fragments(spans, writes, span -> {
-            ByteWriter out = new ByteWriter().varint(reads.mount)
-                    .bytes(reads.mountName.getBytes(StandardCharsets.UTF_8))
-                    .u8(TABLES.indexOf(table))
-                    .u8(!hasTrash ? NO_TRASH : trashed == null ? TRASH_UNLISTED : TRASH_LISTED);
+        long[] trashed = hasTrash && listsTrash ? listTrash() : null;
+        return calls.run(spans, (span, out) -> {
+            out.u8(!hasTrash ? NO_TRASH : trashed == null ? TRASH_UNLISTED : TRASH_LISTED);
             if (trashed != null) {
                 writeTrashed(out, trashed, span);
             }
-            return out.raw(request.get()).finish();
-        }, eager);
-        return new Rows<>() {
-            @Override
-            public @Nullable Part next() {
-                RemoteReads.Result result = translated(() -> results.next(tick));
-                if (result == null) {
-                    return null;
-                }
-                return result.bytes() != null
-                        ? new Computed(result.bytes())
-                        : new Declined(new TableSlice(reads.view, reads.mount, reads.mountName, table,
-                                new SpanView(reads.view, result.spans()), reads::hidden, null));
-            }
-
-            @Override
-            public void close() {
-                results.close();
-            }
-        };
+            out.raw(request.get());
+        }, eager, tick, result -> result, declined -> new TableSlice(reads.view, reads.mount, reads.mountName, table,
+                new SpanView(reads.view, declined), reads::hidden, null));
     }
 
-    private static <T extends @Nullable Object> T translated(Supplier<T> read) {
+    private long[] listTrash() {
         try {
-            return read.get();
+            return reads.trashed().toSortedArray();
         } catch (NokvException e) {
             throw NamespaceException.of(e);
         }
@@ -134,10 +103,8 @@ public final class TableFragments implements RegionScans {
 
     /** Writes the range of groups that overlap {@code span}, and the trashed directories in it. */
     private void writeTrashed(ByteWriter out, long[] trashed, Span span) {
-        long first = Inodes.firstGroup(
-                group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group + 1), span.from()) > 0);
-        long end = Inodes
-                .firstGroup(group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group), span.to()) >= 0);
+        long first = Keys.firstGroupReaching(reads.mount, span.from());
+        long end = Keys.firstGroupFrom(reads.mount, span.to());
         int from = indexOf(trashed, first);
         int to = indexOf(trashed, end);
         out.varint(first).varint(end).varint(to - from);
@@ -155,20 +122,16 @@ public final class TableFragments implements RegionScans {
         return found < 0 ? -found - 1 : found;
     }
 
-    /** Returns the handler with which a node runs {@code program} for the scans of other nodes. */
-    static FragmentHandler handler(Program program, Supplier<@Nullable ColumnCache> columns) {
-        return (view, spans, request) -> {
-            ByteReader in = new ByteReader(request);
-            long mount = in.varint();
-            String name = new String(in.bytes(), StandardCharsets.UTF_8);
-            Table table = TABLES.get(in.varint(TABLES.size() - 1));
-            LongPredicate hidden = readTrashed(in, new NamespaceReads(view, mount, name));
-            SpanView rows = new SpanView(view, spans);
-            try (TableSlice slice = new TableSlice(view, mount, name, table, rows, _ -> hidden, columns.get())) {
-                byte[] bytes = program.run(slice, in.rest(), rows::stopWhen);
-                return bytes == null ? null : new FragmentHandler.Output(bytes, rows.resume());
-            }
-        };
+    /** Runs a program on a region's share of the table with a number. Returns null to decline. */
+    static FragmentHandler.@Nullable Output serve(NamespaceReads reads, int table, List<Span> spans, ByteReader in,
+            Program program, @Nullable ColumnCache columns) {
+        LongPredicate hidden = readTrashed(in, reads);
+        SpanView rows = new SpanView(reads.view, spans);
+        try (TableSlice slice = new TableSlice(reads.view, reads.mount, reads.mountName, TABLES.get(table), rows,
+                _ -> hidden, columns)) {
+            byte[] bytes = program.run(slice, in.rest(), rows::stopWhen);
+            return bytes == null ? null : new FragmentHandler.Output(bytes, rows.resume());
+        }
     }
 
     private static LongPredicate readTrashed(ByteReader in, NamespaceReads reads) {

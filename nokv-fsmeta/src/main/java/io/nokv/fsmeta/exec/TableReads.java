@@ -15,19 +15,21 @@ import java.util.function.LongPredicate;
 final class TableReads extends NamespaceReads {
     /** Null when the trash is empty. */
     private final LongPredicate trash;
+    private Memo<Boolean> places = Memo.none();
 
     /** @param knowledge null when the view sees moves that are not committed */
     TableReads(View view, long mount, String mountName, TrashKnowledge knowledge) {
         super(view, mount, mountName);
-        if (knowledge == null) {
-            this.trash = TrashKnowledge.isEmptyNow(this)
-                    ? null
-                    : ancestors().atOrBelow(Inodes::isTrash, Memo.ofBooleans());
-        } else {
-            this.trash = knowledge.isEmpty(this)
-                    ? null
-                    : ancestors().atOrBelow(Inodes::isTrash, knowledge.places(this));
+        boolean isEmpty = knowledge == null ? TrashKnowledge.isEmptyNow(this) : knowledge.isEmpty(this);
+        if (!isEmpty) {
+            places = knowledge == null ? Memo.ofBooleans() : knowledge.places(this);
         }
+        this.trash = isEmpty ? null : ancestors().atOrBelow(Inodes::isTrash, places);
+    }
+
+    @Override
+    public void reachedFromRoot(long directory) {
+        places.put(directory, false);
     }
 
     @Override

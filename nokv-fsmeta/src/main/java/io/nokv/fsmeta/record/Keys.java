@@ -60,6 +60,16 @@ public final class Keys {
         return start(mount).toBytes();
     }
 
+    /** Returns the first group of a mount whose keys are all at or above {@code key}. */
+    public static long firstGroupFrom(long mount, byte[] key) {
+        return Inodes.firstGroup(group -> Bytes.ORDER.compare(groupPrefix(mount, group), key) >= 0);
+    }
+
+    /** Returns the first group of a mount that can have a key at or above {@code key}. */
+    public static long firstGroupReaching(long mount, byte[] key) {
+        return Inodes.firstGroup(group -> Bytes.ORDER.compare(groupPrefix(mount, group + 1), key) > 0);
+    }
+
     /** Returns the prefix of the rows of all mounts. */
     public static byte[] namespacePrefix() {
         return MAGIC.clone();

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.regions.Boundary;
@@ -14,7 +15,9 @@ import io.nokv.fsmeta.txn.LocalStamp;
 import io.nokv.fsmeta.txn.LogFilter;
 import io.nokv.fsmeta.txn.Peers;
 import io.nokv.fsmeta.txn.RegionCalls;
+import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.RowErasure;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
@@ -22,15 +25,22 @@ import io.nokv.kv.cluster.ChangeWaiter;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Engine;
+import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The store of a cluster, as one of its nodes uses it. Closing it leaves the node's store open. Thread-safe. */
 public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
+    /** The kind of fragment that only notifies a leader of a load. */
+    private static final int WARMING_KIND = 17;
+
     private final ClusterKv kv;
     private final boolean readOnly;
     private final CatalogCache catalog;
+    private final List<Consumer<KeyRange>> leadershipListeners = new CopyOnWriteArrayList<>();
     private final @Nullable Engine engine;
 
     /** @param readOnly whether every change is READ_ONLY, as on the ports for reads */
@@ -145,13 +155,40 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
 
     @Override
     public void whenLeading(LeadershipListener listener) {
-        if (!readOnly) {
-            kv.whenLeading(from -> {
-                KeyPosition position = KeyPosition.of(new Boundary(from));
-                if (position.mount() > Keys.SYSTEM_MOUNT && position.group() > Keys.MOUNT_GROUP) {
-                    listener.leads(position.mount(), VersionedKey.beginningOf(from));
+        addLeadershipListener(range -> {
+            KeyPosition position = KeyPosition.of(new Boundary(range.from()));
+            if (position.mount() > Keys.SYSTEM_MOUNT && position.group() > Keys.MOUNT_GROUP) {
+                listener.leads(position.mount(), VersionedKey.beginningOf(range.from()));
+            }
+        });
+    }
+
+    @Override
+    public void whenWarmingIsDue(Consumer<Span> listener) {
+        addLeadershipListener(range -> listener.accept(ClusterView.spanOfRegion(range)));
+        ClusterView.serve(kv, WARMING_KIND, (_, spans, _) -> {
+            spans.forEach(listener);
+            return new FragmentHandler.Output(Bytes.EMPTY, null);
+        });
+    }
+
+    @Override
+    public void requestWarming(Span span) {
+        RemoteReads.Fragments regions = Objects.requireNonNull(latest().regions());
+        if (regions.runsAllKinds()) {
+            try (RemoteReads.Results results = regions.fragments(WARMING_KIND, span, Bytes.EMPTY)) {
+                RemoteReads.Result result = results.next(kv::requireOpen);
+                while (result != null) {
+                    result = results.next(kv::requireOpen);
                 }
-            });
+            }
+        }
+    }
+
+    private void addLeadershipListener(Consumer<KeyRange> listener) {
+        if (!readOnly) {
+            leadershipListeners.add(listener);
+            kv.whenLeading(range -> leadershipListeners.forEach(each -> each.accept(range)));
         }
     }
 

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.FragmentHandler;
@@ -14,6 +15,7 @@ import io.nokv.kv.client.RowReader;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.cluster.FragmentCursor;
 import io.nokv.kv.cluster.RegionFragments;
+import io.nokv.kv.layout.VersionedKey;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.function.Function;
@@ -85,6 +87,28 @@ final class ClusterView extends PrefetchingView implements RemoteReads.Fragments
     @Override
     public Results fragments(int kind, Span span, byte[] request) {
         return fragments(kind, List.of(span), Bytes.EMPTY, _ -> request, true);
+    }
+
+    @Override
+    public boolean runsAllKinds() {
+        return kv.fragments().hasBatches();
+    }
+
+    @Override
+    public @Nullable Span regionAround(byte[] key) {
+        Route route = kv.route(key);
+        return route == null ? null : spanOfRegion(route.region().range());
+    }
+
+    /** Returns the user keys of a region, whose range has keys of the engine. */
+    static Span spanOfRegion(KeyRange range) {
+        KeyRange keys = VersionedKey.userRange(range);
+        return new Span(keys.from(), keys.to() == null ? Keys.mountPrefix(Long.MAX_VALUE) : keys.to());
+    }
+
+    @Override
+    public void prepareReplicas(Span span) {
+        kv.fragments().prepareReplicas(new KeyRange(span.from(), span.to()), new Timestamp(version()));
     }
 
     private Results fragments(int kind, List<Span> spans, byte[] writes, Function<Span, byte[]> request,

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.txn;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The additional operations that a process needs when other processes run transactions on the same store. Thread-safe. */
@@ -13,6 +14,15 @@ public interface Peers extends Leadership {
 
     /** Sets the listener for new leaderships, in place of the previous one. A store without regions never calls it. */
     default void whenLeading(LeadershipListener listener) {}
+
+    /**
+     * Sets the listener that receives the keys whose rows this node should cache: those of a region that it begins to lead, and its share of each
+     * {@link #requestWarming}. It must not wait.
+     */
+    default void whenWarmingIsDue(Consumer<Span> listener) {}
+
+    /** Notifies the leaders of some keys that a load has ended. */
+    default void requestWarming(Span span) {}
 
     /** A request for {@code count} consecutive numbers, at least {@code floor}, from the counter of {@code key}. */
     @SuppressWarnings("ArrayRecordComponent")

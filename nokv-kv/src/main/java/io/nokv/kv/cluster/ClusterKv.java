@@ -75,7 +75,7 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
     private volatile @Nullable Recent recent;
     /** The latest version at the first check of the marks. Older commits may lack topics that were added later. */
     private volatile Timestamp marksSince = Timestamp.ZERO;
-    private volatile Consumer<byte[]> leadershipListener = _ -> {};
+    private volatile Consumer<KeyRange> leadershipListener = _ -> {};
     private volatile boolean closed;
 
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas,
@@ -356,7 +356,10 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
 
     @Override
     public KeyCursor changedKeys(byte[] from, byte @Nullable [] to, Timestamp after, Timestamp last) {
-        requireIssued(last);
+        requireOpen();
+        if (!fragments.hasSeen(last)) {
+            requireIssued(last);
+        }
         return new ClusterChangedKeys(regions, reads, new KeyRange(from, to), after, last);
     }
 
@@ -415,13 +418,13 @@ public final class ClusterKv implements TransactionalStore, FormatGate {
         return route != null && regions.leads(route);
     }
 
-    /** Sets the listener that receives the start of each region, as a key of the engine, when this node begins to lead it. It must not wait. */
-    public void whenLeading(Consumer<byte[]> listener) {
+    /** Sets the listener that receives the range of each region, as keys of the engine, when this node begins to lead it. It must not wait. */
+    public void whenLeading(Consumer<KeyRange> listener) {
         leadershipListener = listener;
     }
 
-    void leadershipBegan(byte[] from) {
-        leadershipListener.accept(from);
+    void leadershipBegan(KeyRange range) {
+        leadershipListener.accept(range);
     }
 
     /** Returns the first of {@code count} numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. */

@@ -69,6 +69,6 @@ final class ClusterReader implements RowReader {
 
     @Override
     public Rows scan(byte[] from, byte @Nullable [] to, boolean reverse) {
-        return new ClusterScan(regions, reads, new KeyRange(from, to), reverse, at, received != null);
+        return new ClusterScan(regions, reads, new KeyRange(from, to), reverse, at, received);
     }
 }

@@ -24,19 +24,23 @@ final class ClusterScan implements RowReader.Rows {
     private final RegionReads reads;
     private final boolean reverse;
     private final Timestamp at;
-    private final boolean ofStatement;
+    /** Null unless a statement reads. */
+    private final @Nullable ReceivedRows received;
     /** What lies beyond the open part; null if nothing does. */
     private @Nullable KeyRange rest;
     private RowReader.Rows part = new PageRows(List.of());
     private boolean triesReplica = true;
+    /** The first region of the scan, and whether the replicas of the others have been prepared. */
+    private long firstRegion;
+    private boolean isPrepared;
     private int pageBytes = FIRST_PAGE_BYTES;
     /** The region and the last page of a leader that has more rows; null otherwise. */
     private @Nullable Route unfinished;
     private RegionReads.@Nullable Page page;
 
     ClusterScan(Regions regions, RegionReads reads, KeyRange range, boolean reverse, Timestamp at,
-            boolean ofStatement) {
-        this.ofStatement = ofStatement;
+            @Nullable ReceivedRows received) {
+        this.received = received;
         this.regions = regions;
         this.reads = reads;
         this.reverse = reverse;
@@ -57,6 +61,11 @@ final class ClusterScan implements RowReader.Rows {
                     ? lastRoute(wanted, patience)
                     : regions.router().locate(Regions.place(wanted.from()), patience);
             KeyRange range = wanted.intersect(VersionedKey.userRange(route.region().range()));
+            firstRegion = firstRegion == 0 ? route.region().id() : firstRegion;
+            if (!isPrepared && route.region().id() != firstRegion) {
+                isPrepared = true;
+                reads.prepareReplicas(wanted, at);
+            }
             try {
                 KeyRange done = open(route, range, patience);
                 KeyRange beyond = reverse
@@ -92,10 +101,8 @@ final class ClusterScan implements RowReader.Rows {
             part = local.scan(range.from(), range.to(), reverse);
             return range;
         }
-        RegionReads.Page next = reads.page(route, range, reverse, at, pageBytes, ofStatement, patience);
+        RegionReads.Page next = fetch(route, range, patience);
         part = new PageRows(next.rows());
-        ReadMeter.current().read(route.region().id(), next.rows().stream().mapToLong(RegionReads.KeyedRow::bytes).sum(),
-                false);
         if (!next.more()) {
             return range;
         }
@@ -108,9 +115,23 @@ final class ClusterScan implements RowReader.Rows {
         return reverse ? new KeyRange(key, range.to()) : new KeyRange(range.from(), Bytes.successor(key));
     }
 
+    private RegionReads.Page fetch(Route route, KeyRange range, Patience patience) {
+        ReceivedRows cache = page == null && !reverse ? received : null;
+        RegionReads.Page next = cache == null ? null : cache.firstPage(range);
+        if (next == null) {
+            next = reads.page(route, range, reverse, at, pageBytes, received != null, patience);
+            ReadMeter.current().read(route.region().id(),
+                    next.rows().stream().mapToLong(RegionReads.KeyedRow::bytes).sum(), false);
+            if (cache != null) {
+                cache.putFirstPage(range, next);
+            }
+        }
+        return next;
+    }
+
     /** Returns a reader of this node's rows, or null if the leader should read the first page. */
     private @Nullable RowReader firstReader(Route route, KeyRange range) {
-        if (ofStatement && !regions.router().isLocal(route)) {
+        if (received != null && !regions.router().isLocal(route)) {
             if (reads.hasDeletedRun(range)) {
                 return null;
             }

@@ -1,6 +1,7 @@
 package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.format.FormatGate;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
@@ -158,7 +159,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.space = new ClusterSpace(engine.diskReserve(), rpc, routes, host, ports);
         this.spaceRecovery = new SpaceRecovery(engine, ports, this::needsSpace, this::collectGarbage);
         this.claims = new Claims(regions, rpc, host, counters);
-        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters),
+        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters,
+                () -> host.isActive(FormatFeature.NODE_BATCHES)),
                 catchUp, commits, staging.staging(),
                 log, filteredLog,
                 garbage, claims,
@@ -292,7 +294,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         routes.learn(new Route(region.region(), host.id(), region.term()));
         AutoCloseable root = region.isRoot() ? leadRoot(region) : () -> {};
         timestamps.marks().notifyListeners();
-        kv.leadershipBegan(region.region().range().from());
+        kv.leadershipBegan(region.region().range());
         return () -> {
             claims.retire(region);
             timestamps.marks().notifyListeners();

@@ -1,5 +1,7 @@
 package io.nokv.kv.cluster;
 
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.route.Route;
@@ -10,21 +12,32 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.raft.region.KeyRange;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs computations where the rows are. A <i>fragment</i> is one such computation over key ranges at one version. Each region runs its share, on this
- * node if it has a replica and otherwise on the leader. A handler can read the whole cluster, so its result does not depend on where it runs.
+ * Runs computations where the rows are. A <i>fragment</i> is one such computation over key ranges at one version. Each region runs its share, on its
+ * leader or on this node's replica. A handler can read the whole cluster, so its result does not depend on where it runs.
  * Thread-safe.
  */
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 public final class RegionFragments {
     /** The timeout of one call. A dead leader is noticed much earlier; this covers a store that first has to load the handler's classes. */
     private static final long CALL_NANOS = 90_000_000_000L;
+    /** A call for several regions starts no further one once its requests or its results have this size, or after this time. */
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final long BATCH_NANOS = 500_000_000L;
+    private static final int BATCH_THREADS = 4;
 
     /** The code that computes one kind of fragment. It must have no side effects, because a call may be repeated. */
     public interface Handler {
@@ -57,26 +70,55 @@ public final class RegionFragments {
     public record Fragment(int kind, Timestamp at, List<KeyRange> ranges, Function<KeyRange, byte[]> request,
             boolean eager) {}
 
+    /** The ranges of a fragment within one region. */
+    record Share(Route route, List<KeyRange> ranges) {}
+
+    /**
+     * The outcome for one region of a call for several.
+     *
+     * @param output null if the region has failed, or if the call has ended before it
+     * @param hasFailed whether only a call for this region alone can recover, or report the cause
+     */
+    record Outcome(@Nullable Output output, boolean hasFailed) {
+        static final Outcome SKIPPED = new Outcome(null, false);
+        static final Outcome FAILED = new Outcome(null, true);
+    }
+
     private record Request(int kind, Timestamp at, List<KeyRange> ranges, byte[] body) {}
 
-    private static final Call<Request, Output> RUN = new Call<>(42, "run fragment", new Codec<>((out, request) -> {
+    private record RegionRequest(RegionVersion region, Request request) {}
+
+    private static final Codec<Request> REQUEST = new Codec<>((out, request) -> {
         Wire.RANGE.list().write(out.u8(request.kind).u64(request.at.value()), request.ranges);
         out.bytes(request.body);
-    }, in -> new Request(in.u8(), Wire.TIMESTAMP.read(in), Wire.RANGE.list().read(in), in.bytes())),
-            new Codec<>((out, output) -> {
-                Codec.BYTES.writeNullable(out, output.bytes);
-                Codec.BYTES.writeNullable(out, output.resume);
-            }, in -> new Output(Codec.BYTES.readNullable(in), Codec.BYTES.readNullable(in))));
+    }, in -> new Request(in.u8(), Wire.TIMESTAMP.read(in), Wire.RANGE.list().read(in), in.bytes()));
+    private static final Codec<Output> OUTPUT = new Codec<>((out, output) -> {
+        Codec.BYTES.writeNullable(out, output.bytes);
+        Codec.BYTES.writeNullable(out, output.resume);
+    }, in -> new Output(Codec.BYTES.readNullable(in), Codec.BYTES.readNullable(in)));
+    private static final Call<Request, Output> RUN = new Call<>(42, "run fragment", REQUEST, OUTPUT);
+    private static final Call<List<RegionRequest>, List<Outcome>> RUN_ALL = new Call<>(43, "run fragments",
+            new Codec<RegionRequest>((out, one) -> {
+                RegionVersion.CODEC.write(out, one.region);
+                REQUEST.write(out, one.request);
+            }, in -> new RegionRequest(RegionVersion.CODEC.read(in), REQUEST.read(in))).list(),
+            new Codec<Outcome>((out, outcome) -> {
+                OUTPUT.writeNullable(out, outcome.output);
+                Codec.BOOLEAN.write(out, outcome.hasFailed);
+            }, in -> new Outcome(OUTPUT.readNullable(in), Codec.BOOLEAN.read(in))).list());
 
     private final Regions regions;
     private final RegionReads reads;
     private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
+    private final AtomicLong newestVersion = new AtomicLong();
     private final Router.Endpoint<Request, Output> run;
+    private final Router.Endpoint<List<RegionRequest>, List<Outcome>> runAll;
 
     RegionFragments(Regions regions, RegionReads reads) {
         this.regions = regions;
         this.reads = reads;
         this.run = regions.endpoint(RUN, (_, request) -> runHere(request));
+        this.runAll = regions.router().endpoint(RUN_ALL, (_, _, requests) -> runHere(requests, regions::leads));
     }
 
     /** Sets the handler of a kind of fragment on this node. A node without a handler declines. */
@@ -95,7 +137,7 @@ public final class RegionFragments {
             KeyRange rest = range;
             while (rest != null && !rest.isEmpty()) {
                 Route route = regions.router().routes().get(Regions.place(rest.from()));
-                if (route == null || !isLocal(route)) {
+                if (route == null || !hasReplica(route)) {
                     return true;
                 }
                 byte[] end = VersionedKey.userRange(route.region().range()).to();
@@ -105,37 +147,133 @@ public final class RegionFragments {
         return false;
     }
 
-    boolean isLocal(Route route) {
+    /** Returns whether the regions of one node can share a call. */
+    public boolean hasBatches() {
+        return reads.hasNodeBatches();
+    }
+
+    /** Makes this node's replicas of {@code range} readable at {@code at} with one round of calls, as far as their leaders respond at once. */
+    public void prepareReplicas(KeyRange range, Timestamp at) {
+        reads.prepareReplicas(range, at);
+    }
+
+    boolean hasReplica(Route route) {
         return reads.hasReplica(route);
     }
 
-    /** Runs a fragment once for {@code ranges}, which are within the region of {@code route}. */
-    Output call(Route route, boolean isLocal, Fragment fragment, List<KeyRange> ranges) {
-        Request request = new Request(fragment.kind, fragment.at, ranges,
+    private static Request request(Fragment fragment, List<KeyRange> ranges) {
+        return new Request(fragment.kind, fragment.at, ranges,
                 fragment.request.apply(new KeyRange(ranges.getFirst().from(), ranges.getLast().to())));
-        if (isLocal) {
-            return runHere(request);
-        }
-        reads.countRemoteRead();
-        return run.once(route, request, regions.patience(CALL_NANOS));
     }
 
-    /** Runs the handler as long work, which yields to point reads and commits. */
-    private Output runHere(Request request) {
-        Handler handler = handlers.get(request.kind);
-        if (handler == null) {
-            return Output.DECLINED;
+    /** Runs a fragment once for one region. */
+    Output call(Share share, boolean readsReplica, Fragment fragment) {
+        Request request = request(fragment, share.ranges);
+        if (readsReplica) {
+            return runHere(request);
         }
+        countCall(share.route);
+        return run.once(share.route, request, regions.patience(CALL_NANOS));
+    }
+
+    private void countCall(Route route) {
+        if (!regions.router().isLocal(route)) {
+            reads.countRemoteRead();
+        }
+    }
+
+    /**
+     * Runs a fragment once for several regions, and returns an outcome for each. The first one is never skipped.
+     *
+     * @param readsReplicas whether to run it on this node's replicas; otherwise all regions have the same leader
+     */
+    List<Outcome> callAll(List<Share> shares, boolean readsReplicas, Fragment fragment) {
+        List<RegionRequest> requests = new ArrayList<>();
+        for (long bytes = 0; requests.size() < shares.size() && bytes < BATCH_BYTES;) {
+            Share share = shares.get(requests.size());
+            requests.add(new RegionRequest(RegionVersion.of(share.route), request(fragment, share.ranges)));
+            bytes += requests.getLast().request.body.length;
+        }
+        List<Outcome> outcomes = new ArrayList<>(shares.size());
+        try {
+            if (readsReplicas) {
+                reads.prepareReplicas(shares.stream().map(Share::route).toList(), fragment.at);
+                outcomes.addAll(runHere(requests, _ -> true));
+            } else {
+                countCall(shares.getFirst().route);
+                outcomes.addAll(runAll.once(shares.getFirst().route, requests, regions.patience(CALL_NANOS)));
+            }
+        } catch (NokvException e) {
+            if (!Router.isTransient(e)) {
+                throw e;
+            }
+            outcomes.addAll(Collections.nCopies(shares.size(), Outcome.FAILED));
+        }
+        outcomes.addAll(Collections.nCopies(shares.size() - outcomes.size(), Outcome.SKIPPED));
+        return outcomes;
+    }
+
+    private List<Outcome> runHere(List<RegionRequest> requests, Predicate<RegionVersion> isServed) {
+        Clock clock = regions.ports().clock();
+        long startNanos = clock.monotonicNanos();
+        Outcome[] outcomes = new Outcome[requests.size()];
+        AtomicInteger next = new AtomicInteger();
+        AtomicLong bytes = new AtomicLong();
+        Supplier<Boolean> work = () -> {
+            for (int i = next.getAndIncrement(); i < outcomes.length; i = next.getAndIncrement()) {
+                outcomes[i] = i > 0
+                        && (bytes.get() >= BATCH_BYTES || clock.monotonicNanos() - startNanos >= BATCH_NANOS)
+                                ? Outcome.SKIPPED
+                                : attempt(requests.get(i), isServed, bytes);
+            }
+            return true;
+        };
+        Stream.generate(() -> startLong(work)).limit(Math.min(outcomes.length, BATCH_THREADS)).toList()
+                .forEach(Promise::await);
+        return List.of(outcomes);
+    }
+
+    private Outcome attempt(RegionRequest one, Predicate<RegionVersion> isServed, AtomicLong resultBytes) {
+        try {
+            if (!isServed.test(one.region)) {
+                return Outcome.FAILED;
+            }
+            Output output = handle(one.request);
+            resultBytes.addAndGet(output.bytes == null ? 0 : output.bytes.length);
+            return new Outcome(output, false);
+        } catch (NokvException _) {
+            return Outcome.FAILED;
+        }
+    }
+
+    private Output runHere(Request request) {
+        return startLong(() -> handle(request)).await();
+    }
+
+    /** Returns whether the sender of a fragment has read at this version or a later one, so that the root has issued it. */
+    boolean hasSeen(Timestamp version) {
+        return version.value() <= newestVersion.get();
+    }
+
+    private Output handle(Request request) {
+        newestVersion.accumulateAndGet(request.at.value(), Math::max);
+        Handler handler = handlers.get(request.kind);
+        return handler == null
+                ? Output.DECLINED
+                : handler.run(new ClusterReader(regions, reads, request.at), request.ranges, request.body);
+    }
+
+    /** Starts long work, which yields to point reads and commits. */
+    private <T> Promise<T> startLong(Supplier<T> work) {
         Scheduler scheduler = regions.ports().scheduler();
-        Promise<Output> output = scheduler.promise();
+        Promise<T> result = scheduler.promise();
         scheduler.executeLong("fragment", () -> {
             try {
-                output.complete(
-                        handler.run(new ClusterReader(regions, reads, request.at), request.ranges, request.body));
+                result.complete(work.get());
             } catch (RuntimeException | Error e) {
-                output.fail(e);
+                result.fail(e);
             }
         });
-        return output.await();
+        return result;
     }
 }

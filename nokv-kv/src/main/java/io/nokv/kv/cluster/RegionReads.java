@@ -22,6 +22,7 @@ import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one region at a version: here if this node leads it or its replica has the version, else at the leader. Thread-safe. */
@@ -89,13 +90,17 @@ final class RegionReads {
     private final Replicas replicas;
     private final ReplicaCatchUp catchUp;
     private final KvCounters counters;
+    private final BooleanSupplier hasNodeBatches;
+    private final ReplicaPositions positions;
     private final Router.Endpoint<Get, Got> get;
     private final Router.Endpoint<Scan, Page> scan;
     private final Router.Endpoint<Changed, List<byte[]>> changed;
 
     RegionReads(Regions regions, LockResolver resolver, Replicas replicas, ReplicaCatchUp catchUp,
-            KvCounters counters) {
+            KvCounters counters, BooleanSupplier hasNodeBatches) {
         this.regions = regions;
+        this.hasNodeBatches = hasNodeBatches;
+        this.positions = new ReplicaPositions(regions, resolver, replicas, counters);
         this.resolver = resolver;
         this.replicas = replicas;
         this.catchUp = catchUp;
@@ -186,15 +191,16 @@ final class RegionReads {
     /** Returns a reader of the local replica that needs no leader, or null. */
     @Nullable
     SnapshotReader resolvedReader(@Nullable Route route, Timestamp at) {
-        if (route == null) {
-            return null;
-        }
-        SnapshotReader reader = replicas.resolvedReader(route.region(), at);
-        reader = reader != null ? reader : catchUp.reader(route.region(), at);
+        SnapshotReader reader = route == null ? null : replicaReader(route, at);
         if (reader != null) {
             counters.replicaReads.increment();
         }
         return reader;
+    }
+
+    private @Nullable SnapshotReader replicaReader(Route route, Timestamp at) {
+        SnapshotReader reader = replicas.resolvedReader(route.region(), at);
+        return reader != null ? reader : catchUp.reader(route.region(), at);
     }
 
     void countRemoteRead() {
@@ -204,6 +210,38 @@ final class RegionReads {
     /** Returns whether this node has a replica of the region. */
     boolean hasReplica(Route route) {
         return replicas.has(route.region());
+    }
+
+    /** Returns whether the regions of one node can share a call. */
+    boolean hasNodeBatches() {
+        return hasNodeBatches.getAsBoolean();
+    }
+
+    /** Works like {@link #prepareReplicas(List, Timestamp)} for the first regions of a range, by the cached routes. */
+    void prepareReplicas(KeyRange range, Timestamp at) {
+        List<Route> routes = new ArrayList<>();
+        byte[] from = range.from();
+        while (from != null && range.contains(from) && routes.size() < ReplicaPositions.MAX_REGIONS) {
+            Route route = regions.router().routes().get(Regions.place(from));
+            if (route == null) {
+                break;
+            }
+            routes.add(route);
+            from = VersionedKey.userRange(route.region().range()).to();
+        }
+        prepareReplicas(routes, at);
+    }
+
+    /** Makes this node's replicas of some regions readable at {@code at} in one round, if that saves a round trip. */
+    void prepareReplicas(List<Route> routes, Timestamp at) {
+        List<Route> behind = routes.size() < 2 || !hasNodeBatches()
+                ? List.of()
+                : routes.stream().filter(route -> route.leader() != 0 && !regions.router().isLocal(route)
+                        && hasReplica(route) && replicaReader(route, at) == null
+                        && !replicas.isReported(route.region(), at)).toList();
+        if (behind.size() > 1) {
+            positions.fetch(behind, at);
+        }
     }
 
     /** Waits until a statement can read the local replica at {@code at}, unless a call to the leader is probably faster. */

@@ -74,12 +74,23 @@ final class Regions {
         return region != null && !region.isClosed();
     }
 
-    private LedRegion led(long id, long version) {
-        LedRegion region = led.apply(id);
-        if (region == null || region.isClosed() || region.region().epoch().version() != version) {
+    /** Returns whether this node leads a region with exactly this range. */
+    boolean leads(RegionVersion wanted) {
+        return ledOrNull(wanted.id(), wanted.version()) != null;
+    }
+
+    /** Returns a region that this node leads. Throws OVERLOADED if it does not, or if the range has changed. */
+    LedRegion led(long id, long version) {
+        LedRegion region = ledOrNull(id, version);
+        if (region == null) {
             throw Router.notLeader(id);
         }
         return region;
+    }
+
+    private @Nullable LedRegion ledOrNull(long id, long version) {
+        LedRegion region = led.apply(id);
+        return region == null || region.isClosed() || region.region().epoch().version() != version ? null : region;
     }
 
     /** Divides {@code items}, which are in key order, by the cached routes. */

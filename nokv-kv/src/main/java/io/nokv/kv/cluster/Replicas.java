@@ -113,6 +113,13 @@ final class Replicas {
         return deletedRuns;
     }
 
+    /** Returns whether the leader has reported a position for {@code at}, which the replica may not have reached yet. */
+    boolean isReported(RegionDescriptor region, Timestamp at) {
+        Positions known = positions.get(region.id());
+        return known != null && known.reported.version == region.epoch().version()
+                && !at.isAfter(known.reported.position.resolved());
+    }
+
     /** Waits briefly until the replica has everything up to {@code at}, if the leader has reported a position for that version. */
     void awaitReported(RegionDescriptor region, Timestamp at) {
         Positions known = positions.get(region.id());

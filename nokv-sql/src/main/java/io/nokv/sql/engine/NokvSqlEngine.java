@@ -24,6 +24,7 @@ import io.nokv.sql.exec.region.FragmentRunner;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
+import io.nokv.sql.relation.ShippedRelations;
 import io.nokv.sql.relation.StoredRelations;
 import io.nokv.sql.session.Session;
 import io.nokv.sql.type.Dialect;
@@ -196,19 +197,18 @@ public final class NokvSqlEngine implements SqlEngine {
 
     /** Returns the program that runs the fragments of other nodes' statements on this node. */
     public RegionScans.Program fragmentRunner() {
-        return new FragmentRunner(text -> planForFragment(text).fragments(), ports, memory);
+        return new FragmentRunner((text, relations) -> planForFragment(text, relations).fragments(), ports, memory);
     }
 
     /** Plans alone until a plan exists. The first fragments arrive together, and a dedicated store has no warm-up. */
-    private PlannedStatement planForFragment(StatementFragments.Text text) {
+    private PlannedStatement planForFragment(StatementFragments.Text text, byte[] relations) {
         boolean cold = !hasPlannedFragment;
         if (cold) {
             coldPlanner.lock();
         }
         try {
             PlannedStatement plan = plan(text.sql(), text.declared(), text.dialect(), TempDefinitions.NONE,
-                    StoredRelations.NONE,
-                    () -> closed).plan();
+                    ShippedRelations.decode(relations), () -> closed).plan();
             hasPlannedFragment = true;
             return plan;
         } finally {

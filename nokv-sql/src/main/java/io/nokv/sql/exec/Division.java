@@ -39,9 +39,15 @@ public final class Division<T> implements AutoCloseable {
      */
     public static <T> Optional<T> gather(Operator input, ReadRequest.Form form, Execution x, T own, Supplier<T> another,
             Work<T> work) {
+        return gather(input, form, null, x, own, another, work);
+    }
+
+    /** Works like the method without {@code pushdown}, which is an offer to the scan of the input, or null. */
+    public static <T> Optional<T> gather(Operator input, ReadRequest.Form form, Pushdown pushdown, Execution x, T own,
+            Supplier<T> another, Work<T> work) {
         List<Division<T>> rest = new ArrayList<>(0);
         ReadRequest request = new ReadRequest(form,
-                x.isDivisible() ? parts -> rest.add(new Division<>(x, parts, another.get(), work)) : null);
+                x.isDivisible() ? parts -> rest.add(new Division<>(x, parts, another.get(), work)) : null, pushdown);
         try (Cursor cursor = input.open(x, request)) {
             try {
                 work.gather(0, cursor, x, own);

@@ -198,6 +198,11 @@ public final class Execution implements Frame, AutoCloseable {
         }
     }
 
+    /** Returns whether {@link #open} is giving an input to some scan. */
+    public boolean hasSlice() {
+        return slice != null;
+    }
+
     /** Returns the input that {@link #open} gives to {@code scan}, or null. */
     public ScanExtent.Slice slice(Fragment.Scan scan) {
         return scan == slicedScan ? slice : null;

@@ -18,12 +18,27 @@ import org.jspecify.annotations.Nullable;
  * @param measured the operators within {@code rows} that EXPLAIN ANALYZE counts
  * @param reduces whether it can return much less than the scan reads
  * @param eager whether its consumer reads all of it
+ * @param selectsEntries whether its results are entries from which the caller's scan builds the rows, instead of rows of its last operator
  */
 public record Fragment(StatementFragments statement, int number, long digest, Scan scan, Operator rows,
         List<MeasuredOperator> measured,
-        boolean reduces, boolean eager) {
+        boolean reduces, boolean eager, boolean selectsEntries) {
     /** The scan at the bottom of a fragment. It reads the slice that {@link Execution#slice} gives it, if there is one. */
     public interface Scan extends StreamingOperator {
+        /** Returns whether the scan may accept a {@link Pushdown} after it has returned rows. */
+        default boolean acceptsLate() {
+            return false;
+        }
+    }
+
+    /** A scan of entries whose rows may need more than a region has, such as paths. */
+    public interface EntryScan extends Scan {
+        /** Opens the entries of the slice as batches whose rows are the results of a fragment that {@linkplain #selectsEntries selects entries}. */
+        BatchCursor openEntries(Execution x);
+    }
+
+    /** A scan of key ranges of a built-in table. */
+    public interface RangeScan extends Scan {
         /** Returns whether the scan evaluates conditions beyond its bounds. */
         boolean filters();
 
@@ -40,9 +55,16 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
         Rows<DirectoryCount> totals(Execution x, NamespaceView view, String mount);
     }
 
-    public static Fragment of(StatementFragments statement, Scan scan, String description) {
-        return statement.add(number -> new Fragment(statement, number, digest(0, description), scan, scan, List.of(),
-                scan.filters(), false));
+    /** Returns the fragment of a scan alone. */
+    public static Fragment of(StatementFragments statement, Scan scan, boolean filters, String description) {
+        return statement.add(number -> new Fragment(statement, number, digest(statement.digest(), description), scan,
+                scan, List.of(), filters, false, false));
+    }
+
+    /** Returns a fragment of the same scan that selects the entries which {@code selection} returns. */
+    public Fragment selecting(Operator selection, String description) {
+        return statement.add(next -> new Fragment(statement, next, digest(digest, description), scan, selection,
+                List.of(), true, true, true));
     }
 
     /**
@@ -51,13 +73,14 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
      * @param input the operator that this fragment belongs to
      * @param step reads {@code input}
      * @param isBlocking whether {@code step} reads all of its input and returns less
+     * @param filters whether {@code step} may leave out most rows
      */
-    public Fragment then(Operator input, Operator step, String description, boolean isBlocking) {
+    public Fragment then(Operator input, Operator step, String description, boolean isBlocking, boolean filters) {
         List<MeasuredOperator> below = input instanceof MeasuredOperator counted
                 ? Stream.concat(measured.stream(), Stream.of(counted)).toList()
                 : measured;
         return statement.add(next -> new Fragment(statement, next, digest(digest, description), scan, step, below,
-                reduces || isBlocking, isBlocking));
+                reduces || isBlocking || filters, isBlocking, false));
     }
 
     private static long digest(long below, String description) {

@@ -172,7 +172,8 @@ public final class MeasuredOperator implements StreamingOperator {
     @Override
     public Cursor open(Execution execution, ReadRequest request) {
         Meter meter = new Meter(execution);
-        Cursor input = meter.step(() -> measured.open(execution, new ReadRequest(request.form(), null)));
+        Cursor input = meter
+                .step(() -> measured.open(execution, new ReadRequest(request.form(), null, request.pushdown())));
         return input instanceof BatchCursor batches
                 ? new CountedBatches(meter, batches)
                 : new CountedRows(meter, input);

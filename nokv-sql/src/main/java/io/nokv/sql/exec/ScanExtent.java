@@ -25,6 +25,11 @@ public record ScanExtent(String mount, List<Longs> inodes, List<Names> names, En
     /** The input of a scan in place of its own view and bounds. Only a scan whose view {@code isWhole} may be divided between threads. */
     public record Slice(NamespaceView view, List<ScanExtent> extents, boolean isWhole) {}
 
+    /** Returns the extent of a scan whose view alone selects the rows. */
+    public static ScanExtent ofView(String mount) {
+        return new ScanExtent(mount, List.of(), List.of(), EntryEdge.Window.ALL, Names.ALL);
+    }
+
     public List<RegionScans.Range> ranges() {
         return window.clip(inodes).stream().map(range -> new RegionScans.Range(range.from(), range.to())).toList();
     }

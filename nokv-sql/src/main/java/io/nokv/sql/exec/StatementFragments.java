@@ -1,5 +1,6 @@
 package io.nokv.sql.exec;
 
+import com.google.common.hash.Hashing;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.sql.api.Column;
@@ -7,7 +8,7 @@ import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * fragment with the same number and digest. Immutable once the statement is planned.
  */
 public final class StatementFragments {
-    /** The input of the planner. */
+    /** The input of the planner, apart from the stored relations. */
     public record Text(String sql, List<Column.Type> declared, Dialect dialect) {
         public void write(ByteWriter out) {
             ValueCodec.writeText(out, sql);
@@ -36,13 +37,19 @@ public final class StatementFragments {
     private static final ScopedValue<StatementFragments> PLANNED = ScopedValue.newInstance();
 
     private final Text text;
-    private final BooleanSupplier isSelfContained;
+    private final Supplier<byte @Nullable []> relationSource;
     private final List<Fragment> fragments = new ArrayList<>(0);
+    private byte @Nullable [] relations;
+    private boolean hasRelations;
+    private boolean hasLimit;
 
-    /** @param isSelfContained whether a store can plan the text, which it cannot with the views and temporary tables of a session */
-    public StatementFragments(Text text, BooleanSupplier isSelfContained) {
+    /**
+     * @param relations returns the encoded definitions of the views and permanent tables that the statement names, once all names are resolved. They
+     *     are empty if there are none, and null if a store cannot plan the text, as with temporary tables
+     */
+    public StatementFragments(Text text, Supplier<byte @Nullable []> relations) {
         this.text = text;
-        this.isSelfContained = isSelfContained;
+        this.relationSource = relations;
     }
 
     /** Runs {@code planning}, and collects the fragments that it creates. */
@@ -52,7 +59,36 @@ public final class StatementFragments {
 
     /** Returns the collection of the statement that the calling thread plans, or null if its fragments are not collected. */
     public static @Nullable StatementFragments planned() {
-        return PLANNED.isBound() && PLANNED.get().isSelfContained.getAsBoolean() ? PLANNED.get() : null;
+        return PLANNED.isBound() && PLANNED.get().isSelfContained() ? PLANNED.get() : null;
+    }
+
+    private boolean isSelfContained() {
+        if (!hasRelations) {
+            hasRelations = true;
+            relations = relationSource.get();
+        }
+        return relations != null;
+    }
+
+    /** Returns the encoded definitions with which a store plans the text. */
+    public byte[] relations() {
+        return Objects.requireNonNull(relations);
+    }
+
+    /** Returns the start of each fragment's digest. A store that plans the text without the definitions thus finds no fragment. */
+    long digest() {
+        return relations().length == 0 ? 0 : Hashing.farmHashFingerprint64().hashBytes(relations()).asLong();
+    }
+
+    /** Records that the statement which the calling thread plans may stop reading a scan early. */
+    public static void noteLimit() {
+        if (PLANNED.isBound()) {
+            PLANNED.get().hasLimit = true;
+        }
+    }
+
+    public boolean hasLimit() {
+        return hasLimit;
     }
 
     public Text text() {

@@ -130,7 +130,8 @@ public final class SqlPlanner {
         try {
             OneStatement statement = new OneStatement(sql, declared, relations, cancelled, memory);
             StatementFragments fragments = new StatementFragments(
-                    new StatementFragments.Text(sql, declared, Dialect.exact(grammar.types())), relations::areBuiltIn);
+                    new StatementFragments.Text(sql, declared, Dialect.exact(grammar.types())),
+                    relations::encodeForFragments);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
                     .with(fragments, statement.locks || statement.claims, statement.claims, statement.publishes,

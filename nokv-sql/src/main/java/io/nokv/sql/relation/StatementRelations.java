@@ -91,6 +91,7 @@ public final class StatementRelations implements RelationResolver {
     private int expanded;
     private int samples;
     private boolean usesTemporary;
+    private boolean usesSequence;
     private boolean setsSequence;
     private final BitSet versionParameters = new BitSet();
     private final ParameterUses parameterUses = new ParameterUses();
@@ -209,8 +210,19 @@ public final class StatementRelations implements RelationResolver {
         return names.stream();
     }
 
-    public boolean areBuiltIn() {
-        return !usesTemporary && decoded.isEmpty() && usedViews().isEmpty();
+    /** Returns the {@link ShippedRelations} of the names so far, or null if another node cannot resolve them in the same way. */
+    public byte @Nullable [] encodeForFragments() {
+        if (usesTemporary || usesSequence || tables.entrySet().stream()
+                .anyMatch(use -> use.getKey().version() != null && use.getValue().table() != null)) {
+            return null;
+        }
+        Map<String, StoredTable> found = new HashMap<>();
+        tables.forEach((reference, use) -> {
+            if (use.table() != null) {
+                found.put(reference.name(), use.table().table());
+            }
+        });
+        return ShippedRelations.encode(stored, found, usedViews(), accepted);
     }
 
     /** Returns the temporary tables, and the permanent ones that have been resolved so far. */
@@ -538,6 +550,7 @@ public final class StatementRelations implements RelationResolver {
                 ? table.kind() == TableDefinition.Kind.SEQUENCE
                 : view == null && name.mayBeStored() && !Catalog.has(Catalog.SCHEMA, name.name())
                         && stored.hasSequence(name.name())) {
+            usesSequence = true;
             return expand(SequenceFunctions.asView(name.name()), scope.depth + 1,
                     written.getParserPosition());
         }

@@ -216,6 +216,7 @@ final class ReportRightsModelTest {
                         .copyOf(RandomRights.visible(all, new Rights(Set.of(NamespaceUnderTest.ROOT), false)).keySet());
                 String path = paths.isEmpty() ? "/" : paths.get(random.nextInt(paths.size()));
                 compareReports(session, asOf, visible, path.substring(0, path.lastIndexOf('/') + 1));
+                compareLookups(session, asOf, visible, paths);
                 int count = rights.compare(all, ofUser);
                 if (asOf.isEmpty()) {
                     compareDuringChanges(session, user, all, Rights.of(ofUser));
@@ -265,6 +266,23 @@ final class ReportRightsModelTest {
                 expect(visible.values().stream().map(entry -> entry.parent() + "|" + entry.name().escaped()), session,
                         "SELECT parent, name FROM entries" + asOf);
             }
+        }
+
+        /** Looks up visible, hidden and missing paths: one at a time, in a list, and by a join. */
+        private void compareLookups(SqlSession session, String asOf, Map<String, Entry> visible, List<String> all) {
+            List<String> paths = all.isEmpty()
+                    ? List.of("/missing")
+                    : random.ints(8, 0, all.size()).mapToObj(i -> all.get(i) + (i % 5 == 0 ? "/missing" : ""))
+                            .distinct().toList();
+            expect(Stream.of(paths.getFirst()).filter(visible::containsKey), session,
+                    "SELECT path FROM files" + asOf + " WHERE path = ?", paths.getFirst());
+            expect(paths.stream().filter(visible::containsKey), session,
+                    "SELECT path FROM files" + asOf + " WHERE path IN (?" + ", ?".repeat(paths.size() - 1) + ")",
+                    paths.toArray());
+            expect(paths.stream().filter(visible::containsKey), session,
+                    "SELECT f.path FROM (VALUES (?::text)" + ", (?::text)".repeat(paths.size() - 1)
+                            + ") v(path) JOIN files" + asOf + " f ON f.path = v.path",
+                    paths.toArray());
         }
 
         private static long size(Map.Entry<String, Entry> file) {

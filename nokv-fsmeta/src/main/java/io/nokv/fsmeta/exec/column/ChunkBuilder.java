@@ -25,6 +25,7 @@ final class ChunkBuilder implements AutoCloseable {
     private final int wanted;
     private final long to;
     private final boolean isReplacement;
+    private final boolean endsRegion;
     private final BlockScan scan;
     private final PageBuffer buffer;
     private final List<CachedPage> pages = new ArrayList<>();
@@ -41,9 +42,11 @@ final class ChunkBuilder implements AutoCloseable {
      * @param committed reads that hide nothing and see no uncommitted write
      * @param wanted the {@linkplain FieldMasks mask} of the fields that the reader needs
      * @param replaced the chunk that covers this range now
+     * @param endsRegion whether the groups from {@code to} on may be stored by another node
      */
     ChunkBuilder(ColumnCache cache, NamespaceReads committed, long from, long to, int wanted,
-            @Nullable Chunk replaced) {
+            @Nullable Chunk replaced, boolean endsRegion) {
+        this.endsRegion = endsRegion;
         this.cache = cache;
         this.mount = cache.of(committed.mount);
         this.version = committed.view.version();
@@ -104,7 +107,7 @@ final class ChunkBuilder implements AutoCloseable {
         // A small last chunk is cached only if it closes a gap. Otherwise short scans and new directories would fragment the cache.
         fits &= to == ColumnScan.END
                 ? !isSmall && buffer.rows() > 0
-                : !isSmall || isReplacement || isFollowedByChunk();
+                : !isSmall || isReplacement || endsRegion || isFollowedByChunk();
         ColumnPage page = buffer.rows() == 0 ? null : finishPage();
         finishChunk(to == ColumnScan.END ? past : to);
         chunkFrom = to;

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.LocalStamp;
+import io.nokv.fsmeta.txn.Peers;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -61,6 +62,8 @@ public final class ColumnCache implements AutoCloseable {
     private volatile long sweptNanos;
     private @Nullable ColumnPersistence persistence;
     private @Nullable ColumnWarmer warmer;
+    /** Null on a single server. */
+    private @Nullable RegionWarmer regionWarmer;
     private final MemoryLoan loan;
 
     private ColumnCache(TxnRunner runner, Ports ports, ExecutorOptions options, boolean hasFiles) {
@@ -91,6 +94,10 @@ public final class ColumnCache implements AutoCloseable {
             cache.persistence = ColumnPersistence.start(cache, cache.files, stamp);
             cache.warmer.start();
         }
+        if (runner.peers() instanceof Peers peers) {
+            cache.regionWarmer = new RegionWarmer(cache, peers);
+            cache.regionWarmer.start();
+        }
         return cache;
     }
 
@@ -117,6 +124,9 @@ public final class ColumnCache implements AutoCloseable {
     /** Waits for the filling that is due. */
     public void awaitFilled() {
         Objects.requireNonNull(warmer).await();
+        if (regionWarmer != null) {
+            regionWarmer.await();
+        }
     }
 
     boolean servesVersion(long version) {
@@ -323,6 +333,9 @@ public final class ColumnCache implements AutoCloseable {
     @Override
     public void close() {
         Objects.requireNonNull(warmer).close();
+        if (regionWarmer != null) {
+            regionWarmer.close();
+        }
         if (persistence != null) {
             warmer.saveUnfinished(Objects.requireNonNull(files));
             persistence.close();

@@ -14,7 +14,10 @@ import io.nokv.fsmeta.exec.read.ScanMemory;
 import io.nokv.fsmeta.exec.read.SpanView;
 import io.nokv.fsmeta.exec.read.StoredDirectories;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -78,28 +81,57 @@ public final class ColumnReader {
         if (scanned instanceof SpanView spans) {
             return new SpanScan(from, reads, spans, range, fields, spare);
         }
-        return ColumnCache.isLocal(reads.view, reads.mount, ColumnScan.firstGroup(range), ColumnScan.endGroup(range))
-                ? new ColumnScan(from, reads, range, fields, spare)
-                : null;
+        long first = ColumnScan.firstGroup(range);
+        long end = ColumnScan.endGroup(range);
+        if (!ColumnCache.isLocal(reads.view, reads.mount, first, end)) {
+            return null;
+        }
+        prepareReplicas(reads, first, end);
+        return new ColumnScan(from, reads, range, fields, spare);
+    }
+
+    /** Makes this node's replicas of a mount readable in one round, before a reader visits directories that can be in any region. */
+    public static void prepareReplicas(NamespaceReads reads) {
+        prepareReplicas(reads, Inodes.ROOT_GROUP, ColumnScan.END);
+    }
+
+    private static void prepareReplicas(NamespaceReads reads, long from, long to) {
+        RemoteReads.Fragments regions = reads.view.regions();
+        if (regions != null) {
+            regions.prepareReplicas(new Span(Keys.groupPrefix(reads.mount, from), Keys.groupPrefix(reads.mount, to)));
+        }
     }
 
     /** Implements {@link io.nokv.fsmeta.api.NamespaceView#scanDirectories}. */
     public Rows<EntryBlock> scan(NamespaceReads reads, long[] directories, Set<Field> fields) {
         long[] groups = groupsOf(directories);
-        ColumnCache usable = groups.length > 0 && groups[groups.length - 1] < ColumnScan.END && reads.remote() == null
-                ? cacheFor(reads)
-                : null;
+        if (groups.length == 0 || reads.remote() != null) {
+            return new StoredDirectories(reads, groups, 0, groups.length, fields, spare);
+        }
+        prepareReplicas(reads);
+        return scanLocal(reads, groups, ColumnScan.END, fields);
+    }
+
+    /**
+     * Scans directories that this node stores.
+     *
+     * @param groups ascending, and at least one
+     * @param localEnd the group up to which the scan may cache further directories
+     */
+    public Rows<EntryBlock> scanLocal(NamespaceReads reads, long[] groups, long localEnd, Set<Field> fields) {
+        long last = groups[groups.length - 1];
+        ColumnCache usable = last < ColumnScan.END ? cacheFor(reads) : null;
         if (usable == null) {
             return new StoredDirectories(reads, groups, 0, groups.length, fields, spare);
         }
         // The scan may build pages.
         WaitFree.requireWaitingThread();
         markUsed(usable, reads, fields);
-        return new DirectoryScan(usable, reads, groups, fields, spare);
+        return new DirectoryScan(usable, reads, groups, Math.clamp(localEnd, last + 1, ColumnScan.END), fields, spare);
     }
 
     /** Returns the distinct groups of the directories among some ascending inode numbers. */
-    private static long[] groupsOf(long[] inodes) {
+    public static long[] groupsOf(long[] inodes) {
         long[] groups = new long[inodes.length];
         int count = 0;
         for (long inode : inodes) {

@@ -208,7 +208,8 @@ final class ColumnScan implements Rows<EntryBlock> {
     private void startBuilding(long from, long to, @Nullable Chunk replaced) {
         buildEnd = Math.min(end, to);
         NamespaceReads committed = new NamespaceReads(cache.runner.viewAt(version), reads.mount, reads.mountName);
-        builder = new ChunkBuilder(cache, hiding(committed, NamespaceReads.NONE), from, to, mask, replaced);
+        builder = new ChunkBuilder(cache, hiding(committed, NamespaceReads.NONE), from, to, mask, replaced,
+                to == end && maxBuiltRows != Long.MAX_VALUE);
     }
 
     private void continueIn(Chunk current) {

@@ -12,6 +12,9 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.ScanMemory;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.Peers;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.View;
 import java.lang.System.Logger.Level;
 import java.util.EnumSet;
@@ -33,7 +36,7 @@ final class ColumnWarmer {
     private static final int MIN_TRANSACTION_ENTRIES = 32;
     /** Fewer new entries are scanned quickly without the cache. */
     private static final int MIN_PAGES = 16;
-    private static final long QUIET_NANOS = 2_000_000_000L;
+    static final long QUIET_NANOS = 2_000_000_000L;
     /** A marker is named after the mount's number, and contains its name. */
     private static final Pattern MARKER = Pattern.compile("fill-([0-9]{1,18})");
     /** The pages of one step, which reads one version. */
@@ -159,6 +162,9 @@ final class ColumnWarmer {
                     // A large transaction is still being converted to row versions.
                     return false;
                 }
+                if (growth.position == 0 && cache.runner.peers() instanceof Peers peers) {
+                    peers.requestWarming(Span.ofPrefix(Keys.mountPrefix(mount)));
+                }
                 growth.position = step(new NamespaceReads(view, mount, growth.mountName), growth.position);
             } catch (NokvException | NamespaceException e) {
                 LOG.log(Level.DEBUG, "cannot fill the column cache in the background; the next scan fills it", e);
@@ -175,9 +181,14 @@ final class ColumnWarmer {
         if (!cache.canGrow() || !ColumnCache.isLocal(reads.view, reads.mount, Inodes.ROOT_GROUP, ColumnScan.END)) {
             return ColumnScan.END;
         }
+        return fillStep(cache, reads, from, ColumnScan.END);
+    }
+
+    /** Caches a few pages of some groups that this node stores, and returns the group at which to continue. */
+    static long fillStep(ColumnCache cache, NamespaceReads reads, long from, long to) {
         try (ColumnScan scan = new ColumnScan(cache, ColumnScan.hiding(reads, NamespaceReads.NONE),
-                new EntryRange(Inodes.directory(from), null, 0, null), FieldMasks.fields(REPORT_FIELDS),
-                new ScanMemory.Spare())) {
+                new EntryRange(Inodes.directory(from), null, Inodes.directory(to), null),
+                FieldMasks.fields(REPORT_FIELDS), new ScanMemory.Spare())) {
             return scan.fill((long) PAGES_PER_STEP * cache.pageRows);
         }
     }

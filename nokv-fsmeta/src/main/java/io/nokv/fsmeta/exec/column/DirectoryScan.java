@@ -32,6 +32,8 @@ final class DirectoryScan implements Rows<EntryBlock> {
     private final MountChunks mount;
     private final NamespaceReads reads;
     private final long[] groups;
+    /** The end of the groups that this node stores. */
+    private final long localEnd;
     private final Set<Field> fields;
     private final int mask;
     private final ScanMemory.Spare spare;
@@ -53,7 +55,9 @@ final class DirectoryScan implements Rows<EntryBlock> {
     private int nextChanged;
 
     /** @param groups ascending, and at least one */
-    DirectoryScan(ColumnCache cache, NamespaceReads reads, long[] groups, Set<Field> fields, ScanMemory.Spare spare) {
+    DirectoryScan(ColumnCache cache, NamespaceReads reads, long[] groups, long localEnd, Set<Field> fields,
+            ScanMemory.Spare spare) {
+        this.localEnd = localEnd;
         this.cache = cache;
         this.mount = cache.of(reads.mount);
         this.reads = reads;
@@ -113,7 +117,7 @@ final class DirectoryScan implements Rows<EntryBlock> {
     private void enter(@Nullable Chunk found) {
         chunk = null;
         if (found == null || found.from > groups[at]) {
-            enterGap(found == null ? ColumnScan.END : found.from);
+            enterGap(found == null ? localEnd : Math.min(localEnd, found.from));
             return;
         }
         if (!hasPolled && !pollWrites()) {
@@ -180,7 +184,8 @@ final class DirectoryScan implements Rows<EntryBlock> {
     private void startBuilding(long from, long to, @Nullable Chunk replaced) {
         buildStart = at;
         NamespaceReads committed = new NamespaceReads(cache.runner.viewAt(version), reads.mount, reads.mountName);
-        builder = new ChunkBuilder(cache, ColumnScan.hiding(committed, NamespaceReads.NONE), from, to, mask, replaced);
+        builder = new ChunkBuilder(cache, ColumnScan.hiding(committed, NamespaceReads.NONE), from, to, mask, replaced,
+                to == localEnd);
     }
 
     /** Builds one page. It can stop after a chunk, or in a large directory that is not wanted. */

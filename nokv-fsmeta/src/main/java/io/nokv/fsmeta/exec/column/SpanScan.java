@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.column;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
@@ -9,7 +8,6 @@ import io.nokv.fsmeta.exec.read.BlockScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.ScanMemory;
 import io.nokv.fsmeta.exec.read.SpanView;
-import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Span;
 import java.util.EnumSet;
@@ -67,18 +65,14 @@ final class SpanScan implements Rows<EntryBlock> {
     private Rows<EntryBlock> open() {
         long from = position;
         Span span = spans.firstEndingAfter(Keys.groupPrefix(reads.mount, from));
-        long firstWhole = span == null ? end : Inodes.firstGroup(group -> compare(group, span.from()) >= 0);
-        long endWhole = span == null ? end : Inodes.firstGroup(group -> compare(group + 1, span.to()) > 0);
+        long firstWhole = span == null ? end : Keys.firstGroupFrom(reads.mount, span.from());
+        long endWhole = span == null ? end : Keys.firstGroupReaching(reads.mount, span.to());
         boolean isWhole = firstWhole <= from && from < endWhole;
         position = Math.min(end, isWhole ? endWhole : Math.max(from + 1, firstWhole));
         EntryRange range = ColumnScan.narrowed(hints, from, position);
         return isWhole
                 ? new ColumnScan(cache, reads, range, fields, spare)
                 : new BlockScan(reads, range, fields, spare);
-    }
-
-    private int compare(long group, byte[] key) {
-        return Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group), key);
     }
 
     @Override

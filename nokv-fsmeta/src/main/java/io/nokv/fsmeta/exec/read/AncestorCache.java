@@ -96,6 +96,13 @@ public final class AncestorCache {
         return memo(Fact.PARENT, reads).get(directory) != null || reads.inode(directory) != null;
     }
 
+    /** Caches the parent of a directory at the version of {@code reads}, unless the reading transaction has changed the directory. */
+    void offerParent(NamespaceReads reads, long directory, long parent) {
+        if (!(reads.view instanceof Txn txn && txn.written(Keys.inode(reads.mount, directory)) != null)) {
+            memo(Fact.PARENT, reads).put(directory, parent);
+        }
+    }
+
     /** Returns the parent of a directory that exists, or 0 for a root. It sees the moves of the reading transaction. */
     public long parentOf(NamespaceReads reads, long directory) {
         if (reads.view instanceof Txn txn && txn.written(Keys.inode(reads.mount, directory)) != null) {

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.exec.read.NameTable.Entry;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.support.Topic;
@@ -97,7 +98,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
         return cached != null && isCurrent(mount, cached.value(), cached, version) ? cached.value() : 0;
     }
 
-    private boolean isCurrent(long mount, long directory, Entry cached, long version) {
+    final boolean isCurrent(long mount, long directory, Entry cached, long version) {
         CommitLog log = runner.commitLog();
         return cached.from() <= version && (version <= cached.readAt()
                 || (log.lastChange(Topic.ofPathComponent(mount, directory)) <= cached.readAt()
@@ -118,7 +119,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
     }
 
     /** Returns whether the reader has moved a directory or changed its permissions. Both write its I row. */
-    private static boolean isChangedBy(NamespaceReads reads, long directory) {
+    static boolean isChangedBy(NamespaceReads reads, long directory) {
         Txn txn = writer(reads);
         return txn != null && txn.written(Keys.inode(reads.mount, directory)) != null;
     }
@@ -191,6 +192,15 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
             offerHint(mount, found);
         }
     }
+
+    /** Returns the parent and name of a directory that exists outside the trash, or null if they are not cached. */
+    @Nullable
+    EntryKey placeOf(NamespaceReads reads, long directory) {
+        return null;
+    }
+
+    /** Offers the parent and name of a directory, from its inode row of version {@code rowVersion}. */
+    void offerPlace(NamespaceReads reads, long directory, EntryKey place, long rowVersion) {}
 
     /** Offers an entry that a later lookup cannot rely on. */
     abstract void offerHint(long mount, Found found);

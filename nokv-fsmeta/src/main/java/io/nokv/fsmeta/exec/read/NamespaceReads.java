@@ -83,6 +83,9 @@ public class NamespaceReads {
         return remote != null && remote.isRemote(List.of(Span.ofPrefix(Keys.mountPrefix(mount)))) ? remote : null;
     }
 
+    /** Notes that a path leads from the mount's root to a directory, so that no later check for the trash reads its ancestors. */
+    public void reachedFromRoot(long directory) {}
+
     /** Returns the view in which a table scans the rows of a kind. */
     public View scanned(RowKind kind) {
         return view;

@@ -55,16 +55,6 @@ public final class RowPrefetch {
         return new SiblingFiles(reads, reads.view.remote() == null ? inodes : List.of());
     }
 
-    /** Fetches the rows that the paths of several directories need. */
-    static void paths(NamespaceReads reads, List<Long> directories) {
-        RemoteReads remote = directories.size() > 1 ? reads.remote() : null;
-        if (remote != null) {
-            RowPrefetch prefetch = new RowPrefetch(reads);
-            prefetch.directories.addAll(directories);
-            prefetch.fetchAncestors(remote);
-        }
-    }
-
     public RowPrefetch(NamespaceReads reads) {
         this.reads = reads;
     }

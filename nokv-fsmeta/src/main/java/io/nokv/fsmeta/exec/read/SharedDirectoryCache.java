@@ -1,9 +1,11 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory cache of a store with several servers, where an announcement or a read can cost a round trip. Thread-safe.
@@ -25,8 +28,41 @@ import java.util.List;
  * reads its other components in one batch.
  */
 public final class SharedDirectoryCache extends DirectoryCache {
+    /** The places of directories take this fraction of the memory, and at least {@link #MIN_PLACE_BYTES}. */
+    private static final int PLACE_SHARE = 16;
+    private static final long MIN_PLACE_BYTES = 1 << 19;
+    /** The heap size of a key and a place, without the name's bytes. */
+    private static final int PLACE_BYTES = 160;
+
+    private record Key(long mount, long directory) {}
+
+    /** @param validity has the versions at which the place is known to hold */
+    private record Place(EntryKey place, NameTable.Entry validity) {}
+
+    /** The way up, from which the paths of results are built. */
+    private final BoundedCache<Key, Place> places;
+
     public SharedDirectoryCache(TxnRunner runner, long limitBytes, long maxLoanBytes) {
-        super(runner, limitBytes, maxLoanBytes);
+        super(runner, limitBytes - limitBytes / PLACE_SHARE, maxLoanBytes);
+        this.places = new BoundedCache<>(Math.max(limitBytes / PLACE_SHARE, MIN_PLACE_BYTES),
+                (_, cached) -> PLACE_BYTES + cached.place.name().length());
+    }
+
+    @Override
+    @Nullable
+    EntryKey placeOf(NamespaceReads reads, long directory) {
+        Place cached = isChangedBy(reads, directory) ? null : places.get(new Key(reads.mount, directory));
+        return cached != null && isCurrent(reads.mount, directory, cached.validity, reads.view.version())
+                ? cached.place
+                : null;
+    }
+
+    @Override
+    void offerPlace(NamespaceReads reads, long directory, EntryKey place, long rowVersion) {
+        if (rowVersion != 0 && !isChangedBy(reads, directory)) {
+            places.put(new Key(reads.mount, directory),
+                    new Place(place, new NameTable.Entry(directory, rowVersion, reads.view.version())));
+        }
     }
 
     @Override

@@ -56,6 +56,12 @@ public class StoredTableReader implements TableReader {
         this.requireOpen = requireOpen;
     }
 
+    /** Returns a reader that supports only {@link #scan}, and therefore needs no other version. */
+    @SuppressWarnings("NullAway") // Scans do not use the runner.
+    public static TableReader ofScans(View view, long mount, Runnable requireOpen) {
+        return new StoredTableReader(null, view, mount, requireOpen);
+    }
+
     /** Runs {@code action} while the view is open, and translates the failures of the store. */
     final <T extends @Nullable Object> T call(Supplier<T> action) {
         requireOpen.run();

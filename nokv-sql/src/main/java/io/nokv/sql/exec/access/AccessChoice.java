@@ -4,6 +4,7 @@ import io.nokv.base.system.WaitFree;
 import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.StreamingOperator;
@@ -13,6 +14,7 @@ import io.nokv.sql.exec.tree.FileCounts;
 import io.nokv.sql.exec.tree.SwitchingWalk;
 import io.nokv.sql.exec.tree.TreeScan;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +66,27 @@ public final class AccessChoice implements StreamingOperator {
     }
 
     @Override
+    public @Nullable Fragment fragment() {
+        Operator scanned = scanned();
+        return scanned == null ? null : scanned.fragment();
+    }
+
+    /** Returns the plan that scans, and may therefore run in the regions, or null. */
+    private @Nullable Operator scanned() {
+        return switch (candidate) {
+            case Candidate.MountScan _ -> candidateRows;
+            case Candidate.ProbedIndex _,Candidate.StreamedIndex _ -> fallback;
+            case Candidate.Lookup _,Candidate.Totals _ -> null;
+        };
+    }
+
+    @Override
     public Cursor open(Execution x, ReadRequest request) {
+        Fragment fragment = x.hasSlice() ? fragment() : null;
+        if (fragment != null && x.slice(fragment.scan()) != null) {
+            // The statement's node has made the choice.
+            return Objects.requireNonNull(scanned()).open(x, request);
+        }
         if (!(candidate instanceof Candidate.Lookup)
                 && !(candidate instanceof Candidate.MountScan && request.form() == ReadRequest.Form.ORDERED_ROWS)) {
             x.cancellation().leaveEventLoop();
@@ -109,12 +131,14 @@ public final class AccessChoice implements StreamingOperator {
         return path.isEnabled(x) == hasOther ? Bias.NONE : hasOther ? Bias.AGAINST : Bias.FOR;
     }
 
-    /** Returns the rule by which an ordered walk switches to a scan while it runs. */
-    public static SwitchingWalk.Rule switchRule(Execution x) {
+    /** Returns the rule by which an ordered walk switches to a scan while it runs. {@code preferred} replaces the usual one, unless a setting decides. */
+    public static SwitchingWalk.Rule switchRule(Execution x, SwitchingWalk.@Nullable Rule preferred) {
         long minVisited = x.longScan();
         return switch (bias(AccessPath.SCAN, List.of(AccessPath.WALK), x)) {
             case AGAINST -> (_, _) -> false;
-            case NONE -> (visited, matched) -> visited >= minVisited && matched * ENTRIES_PER_MATCH < visited;
+            case NONE -> preferred != null
+                    ? preferred
+                    : (visited, matched) -> visited >= minVisited && matched * ENTRIES_PER_MATCH < visited;
             case FOR -> (_, _) -> true;
         };
     }

@@ -6,6 +6,7 @@ import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.Pushdown;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowKey;
 import io.nokv.sql.exec.RowOrder;
@@ -192,7 +193,14 @@ public final class Aggregate implements Operator {
 
     @Override
     public Cursor open(Execution x) {
-        return sorted ? stream(input.open(x), false, x) : results(() -> collect(x), x);
+        return open(x, (Pushdown) null);
+    }
+
+    /** @param pushdown offers a fragment that returns {@link #partials} to the scan of the input; null for none */
+    public Cursor open(Execution x, Pushdown pushdown) {
+        return sorted
+                ? stream(input.open(x, ReadRequest.ORDERED.with(pushdown)), pushdown, x)
+                : results(() -> collect(x, pushdown), x);
     }
 
     boolean takesEntries() {
@@ -211,28 +219,23 @@ public final class Aggregate implements Operator {
         return mergeable;
     }
 
-    /** Reads the whole input, and returns its groups as rows for {@link #combine}. */
+    /** Reads the whole input, and returns its groups as rows that the aggregate of another node merges. */
     public Cursor partials(Execution x) {
         long before = x.budget().used();
-        List<Object[]> rows = collect(x).stream().map(Group::partial).toList();
+        List<Object[]> rows = collect(x, null).stream().map(Group::partial).toList();
         x.budget().release(x.budget().used() - before);
         return Cursor.of(rows);
     }
 
-    /** Returns the result for the {@link #partials} of consecutive parts of the input. */
-    public Cursor combine(Cursor partials, Execution x) {
-        return sorted ? stream(partials, true, x) : results(() -> {
-            Gathered all = new Gathered();
-            try (partials) {
-                for (Object[] row = partials.next(); row != null; row = partials.next()) {
-                    int set = (Integer) row[0];
-                    RowKey key = new RowKey((Object[]) row[1]);
-                    Group same = all.tables.get(set).find(key);
-                    (same == null ? all.add(key, set, x) : same).merge(row, x.budget());
-                }
+    private void addPartials(Cursor partials, Gathered into, Execution x) {
+        try (partials) {
+            for (Object[] row = partials.next(); row != null; row = partials.next()) {
+                int set = (Integer) row[0];
+                RowKey key = new RowKey((Object[]) row[1]);
+                Group same = into.tables.get(set).find(key);
+                (same == null ? into.add(key, set, x) : same).merge(row, x.budget());
             }
-            return all.tables.stream().flatMap(table -> table.groups().stream()).toList();
-        }, x);
+        }
     }
 
     private boolean isIn(Object[] row, RowKey key) {
@@ -263,11 +266,11 @@ public final class Aggregate implements Operator {
         };
     }
 
-    private List<Group> collect(Execution x) {
+    private List<Group> collect(Execution x, Pushdown pushdown) {
         Gathered gathered = new Gathered();
         Optional<Gathered> others = Optional.empty();
         if (mergeable) {
-            others = Division.gather(input, inputForm(), x, gathered, Gathered::new, this::gather);
+            others = Division.gather(input, inputForm(), pushdown, x, gathered, Gathered::new, this::gather);
         } else {
             try (Cursor cursor = input.open(x)) {
                 gather(0, cursor, x, gathered);
@@ -275,6 +278,9 @@ public final class Aggregate implements Operator {
         }
         gathered.settle(x);
         others.ifPresent(each -> merge(each, gathered, x));
+        if (pushdown != null) {
+            addPartials(pushdown.results(), gathered, x);
+        }
         List<Group> all = new ArrayList<>();
         for (GroupTable<Group> table : gathered.tables) {
             List<Group> groups = new ArrayList<>(table.groups());
@@ -473,8 +479,10 @@ public final class Aggregate implements Operator {
         }
     }
 
-    private Cursor stream(Cursor cursor, boolean arePartials, Execution x) {
+    private Cursor stream(Cursor rows, Pushdown pushdown, Execution x) {
         return new Cursor() {
+            private Cursor cursor = rows;
+            private boolean arePartials;
             private Group current;
             private boolean ended;
 
@@ -483,6 +491,12 @@ public final class Aggregate implements Operator {
                 while (!ended) {
                     x.tick();
                     Object[] row = cursor.next();
+                    if (row == null && pushdown != null && !arePartials) {
+                        arePartials = true;
+                        cursor.close();
+                        cursor = pushdown.results();
+                        continue;
+                    }
                     if (row == null) {
                         ended = true;
                         return current == null ? null : current.result(x);

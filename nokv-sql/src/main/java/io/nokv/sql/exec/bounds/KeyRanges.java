@@ -284,4 +284,20 @@ public final class KeyRanges {
         }
         return from != null && to != null && from.compareTo(to) >= 0 ? null : new Names(from, to, null);
     }
+
+    /** Returns the names in a part of a path, which is empty or starts with a slash. Returns null if no entry can have one of them. */
+    public static List<FileName> namesShownAs(String path, int from, int to) {
+        List<FileName> names = new ArrayList<>();
+        for (int slash = from; slash < to;) {
+            int next = path.indexOf('/', slash + 1, to);
+            int end = next < 0 ? to : next;
+            FileName name = nameShownAs(path.substring(slash + 1, end));
+            if (name == null) {
+                return null;
+            }
+            names.add(name);
+            slash = end;
+        }
+        return names;
+    }
 }

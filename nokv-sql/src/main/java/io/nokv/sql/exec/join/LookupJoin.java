@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  */
 public final class LookupJoin {
     private static final int LEFT_ROWS_PER_BATCH = 256;
-    /** The first round is small, so that a limit above does not pay for a whole batch. */
+    /** The first round is small, so that a limit above does not pay for a whole batch. In a cluster, a second round costs more. */
     private static final int FIRST_BATCH = 16;
 
     private final NamespaceTable table;
@@ -98,7 +98,7 @@ public final class LookupJoin {
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();
             private final ArrayDeque<Fetched> fetched = new ArrayDeque<>();
-            private int batch = FIRST_BATCH;
+            private int batch = view.hasRegions() ? LEFT_ROWS_PER_BATCH : FIRST_BATCH;
             private boolean ended;
 
             @Override

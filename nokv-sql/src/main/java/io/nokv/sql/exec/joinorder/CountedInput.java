@@ -26,6 +26,9 @@ public final class CountedInput implements InputSize {
     /** The sample of a table that has counters and no filter serves only to estimate distinct values. */
     private static final int UNFILTERED_SAMPLE_ROWS = 64;
 
+    /** In a cluster, the first rows of a large table cost round trips for each level of its tree. Only a costly join pays for them. */
+    private static final int MIN_CLUSTER_LIMIT = 1_024;
+
     /** A source of the number of rows that does not read them. */
     @FunctionalInterface
     public interface Counters {
@@ -76,7 +79,8 @@ public final class CountedInput implements InputSize {
 
     @Override
     public boolean measure(long limit) {
-        if (count >= 0 || limit <= measured) {
+        if (count >= 0 || limit <= measured
+                || (plan.isLarge && limit < MIN_CLUSTER_LIMIT && x.views().current().hasRegions())) {
             return false;
         }
         int sampleRows = plan.isLarge && plan.filter == null ? UNFILTERED_SAMPLE_ROWS : Samples.MAX_ROWS;

@@ -113,7 +113,16 @@ final class JoinSearch {
                 && first.isUnique(a.field()) != second.isUnique(b.field())) {
             return (first.isUnique(a.field()) ? first : second).total();
         }
-        return Math.max(ofA == null ? 1 : ofA.distinct(a.field()), ofB == null ? 1 : ofB.distinct(b.field()));
+        return ofA == null || (ofB != null && ofB.total() > ofA.total())
+                ? largerDistinct(ofB, b, ofA, a)
+                : largerDistinct(ofA, a, ofB, b);
+    }
+
+    /** Returns the greater number of values of two sides. It samples the smaller input only if that has enough rows to matter. */
+    private static double largerDistinct(@Nullable InputSize larger, JoinCondition.Side ofLarger,
+            @Nullable InputSize smaller, JoinCondition.Side ofSmaller) {
+        double values = larger == null ? 1 : larger.distinct(ofLarger.field());
+        return Math.max(values, smaller == null || smaller.total() <= values ? 1 : smaller.distinct(ofSmaller.field()));
     }
 
     /** Returns the most values of several equalities together. Between two tables, they are assumed to refer to the smaller one. */

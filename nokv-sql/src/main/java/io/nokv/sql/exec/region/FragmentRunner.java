@@ -23,9 +23,9 @@ import java.lang.reflect.Proxy;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * request = text varint:number u64:digest mount user zone u8:postgres u64:now u64:statementTime u8:postgresMode u8:re2 parameters extent varint:pageBytes
+ *           [relations]
  * result  = (varint:rows varint:nanos)* row*
  * </pre>
  */
@@ -47,18 +48,25 @@ public final class FragmentRunner implements RegionScans.Program {
     private static final int MAX_RESULT_BYTES = 16 << 20;
     private static final int STEPS_PER_CLOCK_READ = 16;
 
-    /** A fragment has no session and must not read more than its scan, because no rights are checked here. These objects fail on any use. */
+    /** A fragment has no session and must not read more than its scan, because no rights are checked here. These objects fail on any use, except that the view
+     * reports its kind of store. */
     private static final LocalNamespace NO_NAMESPACE = unavailable(LocalNamespace.class);
-    private static final NamespaceView NO_VIEW = unavailable(NamespaceView.class);
+    private static final NamespaceView NO_VIEW = (NamespaceView) Proxy.newProxyInstance(
+            FragmentRunner.class.getClassLoader(), new Class<?>[]{NamespaceView.class},
+            (_, method, _) -> method.getName().equals("hasRegions") ? Boolean.TRUE : needsSession());
     private static final ObjectNames NO_NAMES = unavailable(ObjectNames.class);
     @SuppressWarnings("unchecked")
     private static final Map<String, String> NO_SETTINGS = unavailable(Map.class);
 
-    private final Function<StatementFragments.Text, StatementFragments> planner;
+    /** The values of one request. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Call(Object[] session, Object[] parameters, ScanExtent extent, int pageBytes) {}
+
+    private final BiFunction<StatementFragments.Text, byte[], StatementFragments> planner;
     private final Ports ports;
     private final MemoryPool memory;
 
-    public FragmentRunner(Function<StatementFragments.Text, StatementFragments> planner, Ports ports,
+    public FragmentRunner(BiFunction<StatementFragments.Text, byte[], StatementFragments> planner, Ports ports,
             MemoryPool memory) {
         this.planner = planner;
         this.ports = ports;
@@ -91,10 +99,10 @@ public final class FragmentRunner implements RegionScans.Program {
     }
 
     /** Returns the request of one call. */
-    static byte[] forCall(byte[] request, ScanExtent extent, int pageBytes) {
+    static byte[] forCall(Fragment fragment, byte[] request, ScanExtent extent, int pageBytes) {
         ByteWriter out = new ByteWriter(request.length + 64).raw(request);
         extent.write(out);
-        return out.varint(pageBytes).finish();
+        return out.varint(pageBytes).raw(fragment.statement().relations()).finish();
     }
 
     /** Returns the rows of a result, and adds its counts to those of the measured operators. */
@@ -116,9 +124,13 @@ public final class FragmentRunner implements RegionScans.Program {
     public byte @Nullable [] run(NamespaceView view, byte[] request, Consumer<BooleanSupplier> stopWhen) {
         try {
             ByteReader in = new ByteReader(request);
-            Fragment fragment = planner.apply(StatementFragments.Text.read(in)).find(in.varint(Integer.MAX_VALUE),
-                    in.u64());
-            return fragment == null ? null : run(fragment, view, in, stopWhen);
+            StatementFragments.Text text = StatementFragments.Text.read(in);
+            int number = in.varint(Integer.MAX_VALUE);
+            long digest = in.u64();
+            Call call = new Call(ValueCodec.readRow(in), ValueCodec.readRow(in), ScanExtent.read(in),
+                    in.varint(MAX_RESULT_BYTES));
+            Fragment fragment = planner.apply(text, in.rest()).find(number, digest);
+            return fragment == null ? null : run(fragment, view, call, stopWhen);
         } catch (RuntimeException | StackOverflowError e) {
             if (e instanceof NamespaceException && e.getCause() instanceof NokvException below
                     && below.code().retryable()) {
@@ -131,20 +143,20 @@ public final class FragmentRunner implements RegionScans.Program {
         }
     }
 
-    private byte @Nullable [] run(Fragment fragment, NamespaceView view, ByteReader in,
+    private byte @Nullable [] run(Fragment fragment, NamespaceView view, Call call,
             Consumer<BooleanSupplier> stopWhen) {
-        Object[] session = ValueCodec.readRow(in);
+        Object[] session = call.session;
         Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
                 ZoneId.of((String) session[2]), (Boolean) session[3], (Boolean) session[6],
                 () -> (Boolean) session[7],
                 TIMEOUT_NANOS, memory, EffectScope.AUTOCOMMIT, Integer.MAX_VALUE, FragmentRunner::needsSession,
                 NO_SETTINGS, FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
-        try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
+        try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, call.parameters,
                 OuterSlots.NONE)) {
             x.adopt((Long) session[4], (Long) session[5]);
-            ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(ScanExtent.read(in)), false);
+            ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(call.extent), false);
             ByteWriter rows = new ByteWriter();
-            stopWhen.accept(isFull(x, rows, in.varint(MAX_RESULT_BYTES)));
+            stopWhen.accept(isFull(x, rows, call.pageBytes));
             try (Cursor cursor = x.open(fragment.rows(), ReadRequest.ORDERED, fragment.scan(), slice)) {
                 for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
                     ValueCodec.writeRow(rows, row);

@@ -3,6 +3,7 @@ package io.nokv.sql.exec.scan;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.Slice;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
 import io.nokv.sql.api.SqlFailure;
@@ -13,12 +14,14 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.Pushdown;
 import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.StagedFilter;
 import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.bounds.IndexBounds;
 import io.nokv.sql.exec.bounds.PathRange;
+import io.nokv.sql.exec.region.FragmentResults;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.table.RowCodec;
@@ -45,6 +48,12 @@ public final class StoredScan implements StreamingOperator, TableRead {
 
     /** The keys of a range are rarely spread evenly, so two threads share it in many parts. */
     private static final int PARTS = 64;
+    /**
+     * A scan reads so many bytes itself before it runs a fragment in the regions, which would first have to plan the statement. They fit into the first
+     * page that a leader sends, if each key has at most {@link #KEY_BYTES}.
+     */
+    private static final int BYTES_BEFORE_PUSHDOWN = 14 << 10;
+    private static final int KEY_BYTES = 24;
 
     /** A wide row counts as several for the limits on short work. */
     private static final int BYTES_PER_TICK = 4 << 10;
@@ -142,6 +151,11 @@ public final class StoredScan implements StreamingOperator, TableRead {
         return rows(x, Set.of()).divisible(request);
     }
 
+    /** Opens the rows that the view of a fragment's part shows. */
+    Cursor openPart(Execution x, NamespaceView part) {
+        return new Rows(x, new Ranges(x, part.tables(mount), List.of(PathRange.ALL), false), Set.of(), List.of());
+    }
+
     /** Opens the scan without the rows that have certain keys. */
     Rows rows(Execution x, Set<ByteBuffer> skipped) {
         IndexBounds.Keys keys = bounds.keys(x);
@@ -151,7 +165,7 @@ public final class StoredScan implements StreamingOperator, TableRead {
         TableReader reader = reader(x);
         boolean backward = order.startsBackward();
         TableReader.Cursor entries;
-        PathRange divisible = null;
+        List<PathRange> inKeyOrder = List.of();
         if (!order.isUniform()) {
             entries = new MixedOrderCursor(new IndexEntries(x, reader), ranges, order);
         } else if (keys.points() == uniqueColumns) {
@@ -159,10 +173,10 @@ public final class StoredScan implements StreamingOperator, TableRead {
         } else {
             entries = new Ranges(x, reader, ranges, backward);
             // Another thread could take a time that is not over yet for a later version.
-            divisible = isPrimary() && ranges.size() == 1 && !backward && asOf == null ? ranges.getFirst() : null;
+            inKeyOrder = isPrimary() && !backward && asOf == null ? ranges : List.of();
         }
         return new Rows(x, isPrimary() ? entries : new Lookups(x, reader, stored.rowSpace(), entries, true), skipped,
-                divisible);
+                inKeyOrder);
     }
 
     private SqlFailure damagedIndex() {
@@ -208,25 +222,28 @@ public final class StoredScan implements StreamingOperator, TableRead {
         private final TableReader.Cursor entries;
         private final Set<ByteBuffer> skipped;
         private final RowMemory.Slot slot;
-        private final @Nullable PathRange range;
+        private final List<PathRange> ranges;
+        private @Nullable Pushdown pushdown;
         private @Nullable Consumer<List<Operator>> whenLong;
         private final RowCodec.Decoder decoder = codec.new Decoder();
         private final Slice value = new Slice();
         private long count;
+        private long bytes;
         private boolean ended;
 
-        /** @param range the keys of the scan; null if it cannot be divided between threads */
-        private Rows(Execution x, TableReader.Cursor entries, Set<ByteBuffer> skipped, @Nullable PathRange range) {
+        /** @param ranges the keys of the scan; empty if no other thread or node can read its rest */
+        private Rows(Execution x, TableReader.Cursor entries, Set<ByteBuffer> skipped, List<PathRange> ranges) {
             this.x = x;
             this.entries = entries;
             this.skipped = skipped;
             this.slot = x.rowMemory().newSlot();
-            this.range = range;
+            this.ranges = ranges;
         }
 
-        /** Lets the consumer divide the rest of the scan if it proves long. */
+        /** Lets the consumer divide the rest of the scan, or run it in the regions, if it proves long. */
         Cursor divisible(ReadRequest request) {
-            whenLong = request.parts();
+            whenLong = ranges.size() == 1 ? request.parts() : null;
+            pushdown = ranges.isEmpty() ? null : request.pushdown();
             return this;
         }
 
@@ -281,10 +298,8 @@ public final class StoredScan implements StreamingOperator, TableRead {
                 }
             } while (!skipped.isEmpty() && skipped.contains(ByteBuffer.wrap(entries.key())));
             x.tick();
-            if (whenLong != null && range != null && count++ >= x.longScan()) {
+            if ((pushdown != null || whenLong != null) && handsOver(count++)) {
                 ended = true;
-                whenLong.accept(
-                        parts(reader(x), entries.key(), range.to()).stream().map(part -> part(part, skipped)).toList());
                 return false;
             }
             entries.lendValue(value);
@@ -292,9 +307,47 @@ public final class StoredScan implements StreamingOperator, TableRead {
             if (length >= BYTES_PER_TICK) {
                 x.tick(length / BYTES_PER_TICK);
             }
+            bytes += KEY_BYTES + length;
             slot.set(2L * length);
             decoder.start(value.array(), value.from(), value.to());
             return true;
+        }
+
+        /** Returns whether the regions or further threads have taken over the scan from the current row on. */
+        private boolean handsOver(long rowsRead) {
+            if (pushdown != null && (bytes >= BYTES_BEFORE_PUSHDOWN || rowsRead >= x.longScan())) {
+                Pushdown offer = pushdown;
+                pushdown = null;
+                NamespaceView view = x.views().tables(null, x);
+                Cursor results = FragmentResults.of(offer.fragment(), x, view, mount,
+                        view.rowsInRegions(mount, stored, remainingKeys()));
+                if (results != null) {
+                    x.cancellation().leaveEventLoop();
+                    offer.handOver(results);
+                    return true;
+                }
+            }
+            if (whenLong == null || rowsRead < x.longScan()) {
+                return false;
+            }
+            whenLong.accept(parts(reader(x), entries.key(), ranges.getFirst().to()).stream()
+                    .map(part -> part(part, skipped)).toList());
+            return true;
+        }
+
+        /** Returns the keys from the current row on, without the skipped ones. */
+        private List<RegionScans.RowKeys> remainingKeys() {
+            List<PathRange> between = new ArrayList<>();
+            byte[] from = entries.key();
+            for (byte[] key : skipped.stream().map(ByteBuffer::array).sorted(Bytes.ORDER).toList()) {
+                if (Bytes.ORDER.compare(key, from) > 0) {
+                    between.add(new PathRange(from, key));
+                }
+                from = Bytes.ORDER.compare(key, from) >= 0 ? Bytes.successor(key) : from;
+            }
+            between.add(new PathRange(from, null));
+            return PathRange.intersection(ranges, between).stream()
+                    .map(range -> new RegionScans.RowKeys(range.from(), range.to())).toList();
         }
 
         @Override
@@ -329,7 +382,7 @@ public final class StoredScan implements StreamingOperator, TableRead {
     }
 
     private Operator part(PathRange range, Set<ByteBuffer> skipped) {
-        return x -> new Rows(x, new Ranges(x, reader(x), List.of(range), false), skipped, null);
+        return x -> new Rows(x, new Ranges(x, reader(x), List.of(range), false), skipped, List.of());
     }
 
     /** The entries of the index in several ranges. */
@@ -478,10 +531,16 @@ public final class StoredScan implements StreamingOperator, TableRead {
                 bytes += value == null ? 0 : value.length;
             }
             slot.set(bytes);
-            long wanted = x.views().current().hasExternalStore() ? MAX_BATCH : 2L * batch;
+            long wanted = !exhausted && batch < MAX_BATCH && isRemote() ? MAX_BATCH : 2L * batch;
             batch = Math.clamp(Math.min(wanted, BATCH_BYTES * batch / bytes), 1, MAX_BATCH);
             position = 0;
             return !values.isEmpty();
+        }
+
+        /** Returns whether each batch probably takes a round trip. */
+        private boolean isRemote() {
+            NamespaceView view = x.views().current();
+            return view.hasExternalStore() || (view.hasRegions() && view.hasRemoteRegions(mount));
         }
 
         @Override

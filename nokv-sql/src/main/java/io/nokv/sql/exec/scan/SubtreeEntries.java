@@ -7,7 +7,6 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
@@ -18,15 +17,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan of the entries below one directory, in place of a walk. It tests the ancestry on the columns: an entry is wanted if the scan has met its
+ * A reader of the entries below one directory. It tests the ancestry on the columns: an entry is wanted if the scan has met its
  * parent as a wanted entry. It reads ranges of directories, which grow while most of their entries are wanted and otherwise shrink to one directory.
  * Its cost therefore depends on the subtree and not on the mount.
  */
-public final class SubtreeEntries implements BatchCursor {
+final class SubtreeEntries implements TreeBatches.Reader {
     private static final long DIRECTORY = FileType.DIRECTORY.code();
     /** The difference between the numbers of consecutive directories. */
     private static final long STEP = 1L << Identifiers.INODE_SEQUENCE_BITS;
@@ -36,21 +34,18 @@ public final class SubtreeEntries implements BatchCursor {
     private static final int DIRECTORY_BYTES = 2 * Long.BYTES;
 
     private final Execution x;
-    private final MountEntries.Tree tree;
-    private final MountEntries.Plan plan;
+    private final ScannedTree tree;
     private final List<Condition> conditions;
     private final Set<Field> fields = EnumSet.of(Field.PARENT, Field.INODE, Field.TYPE);
     /** A sweep with too many remaining directories leaves new ones to another, which runs first. */
     private final Deque<Sweep> sweeps = new ArrayDeque<>();
     private final int maxRemaining;
     private final EntryRows rows = new EntryRows();
-    private int at;
     private long chargedBytes;
 
-    public SubtreeEntries(Execution x, MountEntries.Tree tree, MountEntries.Plan plan, long directory) {
+    SubtreeEntries(Execution x, ScannedTree tree, TreeBatches.Plan plan, long directory) {
         this.x = x;
         this.tree = tree;
-        this.plan = plan;
         this.conditions = BlockConditions.bind(plan.conditions(), x, tree.mount());
         this.maxRemaining = 3 * x.longScan();
         fields.addAll(plan.reader().needed());
@@ -61,16 +56,7 @@ public final class SubtreeEntries implements BatchCursor {
     }
 
     @Override
-    public Object @Nullable [] next() {
-        if (at == rows.count() && nextBatch(null) == null) {
-            return null;
-        }
-        x.tick();
-        return plan.rows().row(x, tree, rows.block(), rows.places()[at++]);
-    }
-
-    @Override
-    public @Nullable EntryRows nextBatch(@Nullable Predicate<EntryBlock> unwanted) {
+    public @Nullable EntryRows next(@Nullable Predicate<EntryBlock> unwanted) {
         while (!sweeps.isEmpty()) {
             Sweep sweep = sweeps.element();
             EntryBlock block = sweep.nextBlock();
@@ -85,12 +71,10 @@ public final class SubtreeEntries implements BatchCursor {
             if (rows.count() > 0 && (unwanted == null || !unwanted.test(block))) {
                 rows.narrow(conditions);
                 if (rows.count() > 0) {
-                    at = 0;
                     return rows;
                 }
             }
         }
-        close();
         return null;
     }
 
@@ -104,14 +88,7 @@ public final class SubtreeEntries implements BatchCursor {
     }
 
     @Override
-    public Supplier<Object[]> rowAt(int place) {
-        EntryBlock entry = rows.block().copyOf(place);
-        return () -> plan.rows().row(x, tree, entry, 0);
-    }
-
-    @Override
     public void close() {
-        at = rows.count();
         sweeps.forEach(Sweep::closeScan);
         sweeps.clear();
         x.budget().release(chargedBytes);

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * Reads a table within bounds, in key order. A table keyed by mount is read mount by mount, in the order of their names;
  * a mount that does not exist has no rows.
  */
-public final class TableScan implements Fragment.Scan {
+public final class TableScan implements Fragment.RangeScan {
     /** Into which the rest of a scan is divided: more than threads, so that all end at about the same time. */
     private static final int PARTS = 16;
     /** Among the key's columns: when it is bounded, entries may be looked up one by one. */

@@ -14,6 +14,7 @@ import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.expr.Expr;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -107,15 +108,36 @@ public final class Sort implements Operator {
         }
     }
 
+    /** Returns whether entries can be compared by the first key before they become rows. */
+    public boolean ranksEntries() {
+        return firstKey != null;
+    }
+
+    /** Reads and closes a cursor, and returns the rows of its entries that may be among the first {@code count}, in the cursor's order. */
+    public Cursor candidates(BatchCursor cursor, int count, Execution x) {
+        List<Object[]> rows = new ArrayList<>();
+        long used = x.budget().used();
+        try (cursor) {
+            select(cursor, new Best(count, TopCandidates.newThreshold()).candidates, x, row -> {
+                x.budget().charge(MemoryBudget.weight(row));
+                rows.add(row);
+            });
+        }
+        x.budget().release(x.budget().used() - used);
+        return Cursor.of(rows);
+    }
+
     /** Makes rows of the entries that may be among the best. */
     private void addEntries(BatchCursor cursor, Best best, Execution x) {
-        long[] cells = {};
-        boolean descending = order.keys().getFirst().descending();
-        TopCandidates candidates = best.candidates;
-        Consumer<Object[]> keep = row -> {
+        select(cursor, best.candidates, x, row -> {
             x.tick();
             best.add(row, x.budget());
-        };
+        });
+    }
+
+    private void select(BatchCursor cursor, TopCandidates candidates, Execution x, Consumer<Object[]> keep) {
+        long[] cells = {};
+        boolean descending = order.keys().getFirst().descending();
         Predicate<EntryBlock> unwanted = block -> candidates.excludes(firstKey.bound(block, descending));
         for (EntryRows rows = cursor.nextBatch(unwanted); rows != null; rows = cursor.nextBatch(unwanted)) {
             int count = rows.count();

@@ -10,7 +10,7 @@ import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.scan.CountSource;
-import io.nokv.sql.exec.scan.MountEntries;
+import io.nokv.sql.exec.scan.ScannedTree;
 import io.nokv.sql.exec.scan.SourceCursor;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Rows (mount, parent, entries, bytes) that add up to the rows of {@code files} or SUBTREE below one directory, without reading these rows. */
 public final class FileCounts implements Operator {
-    private final Function<Execution, @Nullable List<MountEntries.Tree>> roots;
+    private final Function<Execution, @Nullable List<ScannedTree>> roots;
     private final Expr prefix;
     private final boolean bytes;
 
@@ -29,7 +29,7 @@ public final class FileCounts implements Operator {
      * @param prefix returns the text with which all paths start, or null if the condition on the path is no prefix
      * @param bytes whether the query needs the sizes
      */
-    FileCounts(Function<Execution, @Nullable List<MountEntries.Tree>> roots, Expr prefix, boolean bytes) {
+    FileCounts(Function<Execution, @Nullable List<ScannedTree>> roots, Expr prefix, boolean bytes) {
         this.roots = roots;
         this.prefix = prefix;
         this.bytes = bytes;
@@ -40,7 +40,7 @@ public final class FileCounts implements Operator {
         return new FileCounts(x -> {
             NamespaceView view = x.views().tables(asOf, x);
             return KeyRanges.mounts(mounts, x, view).stream()
-                    .map(mount -> MountEntries.Tree.of(view, mount)).toList();
+                    .map(mount -> ScannedTree.of(view, mount)).toList();
         }, prefix, bytes);
     }
 
@@ -49,7 +49,7 @@ public final class FileCounts implements Operator {
         if (!(prefix.eval(null, x) instanceof String text && text.endsWith("/"))) {
             return false;
         }
-        List<MountEntries.Tree> all = roots.apply(x);
+        List<ScannedTree> all = roots.apply(x);
         return all != null
                 && all.stream().allMatch(root -> root.coversDirectory(text) && !root.view().checksModes(root.mount()));
     }
@@ -62,7 +62,7 @@ public final class FileCounts implements Operator {
                 .<Operator>map(root -> _ -> countsBelow(x, root, text)).toList()).open(x);
     }
 
-    private Cursor countsBelow(Execution x, MountEntries.Tree root, String text) {
+    private Cursor countsBelow(Execution x, ScannedTree root, String text) {
         NamespaceView view = root.view();
         String mount = root.mount();
         List<Long> directories = ScanRoots.of(root, text, x).outermost();

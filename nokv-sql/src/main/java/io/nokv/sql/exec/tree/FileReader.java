@@ -1,28 +1,28 @@
 package io.nokv.sql.exec.tree;
 
 import io.nokv.base.memory.BoundedCache;
+import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock.Field;
-import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.bounds.KeyRanges;
-import io.nokv.sql.expr.TextOrder;
+import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.limit.RowMemory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +55,6 @@ public final class FileReader {
     private final RowMemory.Slot xattrMemory;
     private final RowMemory.Slot pathMemory;
     private final RowMemory.Slot inodeMemory;
-    private boolean hasLookedUp;
 
     private FileReader(NamespaceView view, String mount, RowMemory memory) {
         this.xattrMemory = memory.newSlot();
@@ -123,12 +122,24 @@ public final class FileReader {
 
     /** Returns the rows of entries that the view has returned. It reads the paths of their directories together. */
     List<FileRow> rowsOf(List<Entry> entries) {
-        List<Long> unknown = entries.stream().map(Entry::parent).distinct()
-                .filter(parent -> parent != Namespace.ROOT_INODE && paths.get(parent) == null).toList();
-        if (unknown.size() > 1) {
-            view.pathsOf(mount, unknown).forEach((directory, path) -> paths.put(directory, NameEscapes.escape(path)));
-        }
+        loadPaths(entries.stream().map(Entry::parent).toList());
         return entries.stream().map(this::rowOf).toList();
+    }
+
+    /** Returns the function that reads paths ahead for the reader of an operator. */
+    static TreeBatches.PathLoader pathLoader(Object owner) {
+        return (x, tree, directories) -> of(owner, x, tree.view(), tree.mount()).loadPaths(directories);
+    }
+
+    /** Caches the paths of some existing directories. A cluster has their ancestors in its cache, so that is cheaper even for a single one. */
+    private void loadPaths(Collection<Long> directories) {
+        List<Long> unknown = directories.stream().distinct()
+                .filter(directory -> directory != Namespace.ROOT_INODE && paths.get(directory) == null).toList();
+        if (unknown.size() > (view.hasRegions() ? 0 : 1)) {
+            view.pathsOfExisting(mount, unknown)
+                    .forEach((directory, path) -> paths.put(directory, NameEscapes.escape(path)));
+            pathMemory.track(paths);
+        }
     }
 
     /** Returns a row for each name of some distinct inodes, in their order. */
@@ -136,128 +147,117 @@ public final class FileReader {
         return new ArrayList<>(rowsOf(view.namesOf(mount, wanted)));
     }
 
-    /** Returns the row of each path, or null where there is none. Each round reads one more name of all paths. */
+    /** Returns the row of each path, or null where there is none. With the directories in the server's cache, it needs one round of reads. */
     public List<@Nullable FileRow> lookUp(List<String> wanted, FileColumns columns) {
-        EntryPath only = wanted.size() == 1 && !hasLookedUp && !restricted ? resolvable(wanted.getFirst()) : null;
-        hasLookedUp = true;
-        if (only != null) {
-            return new ArrayList<>(Collections.singletonList(resolve(wanted.getFirst(), only)));
+        Map<String, Directory> directories = new LinkedHashMap<>();
+        List<Lookup> lookups = new ArrayList<>(wanted.size());
+        for (int i = 0; i < wanted.size(); i++) {
+            String path = wanted.get(i);
+            int slash = path.lastIndexOf('/');
+            FileName name = slash < 0 ? null : KeyRanges.nameShownAs(path.substring(slash + 1));
+            if (name != null) {
+                lookups.add(new Lookup(i, path, directories.computeIfAbsent(path.substring(0, slash), Directory::new),
+                        name));
+            }
         }
-        List<Lookup> lookups = wanted.stream().map(Lookup::new).toList();
-        for (List<Lookup> open = lookups; !open.isEmpty();) {
-            open = resolveDirectories(open);
-        }
-        List<EntryKey> keys = new ArrayList<>(lookups.size());
-        lookups.stream().filter(lookup -> lookup.key != null).forEach(lookup -> keys.add(lookup.key));
-        Iterator<Entry> found = keys.isEmpty()
-                ? Collections.emptyIterator()
-                : (columns.lookups() != FileColumns.Lookups.NONE
-                        ? view.batchLookup(mount, keys)
-                        : view.batchLookup(mount, keys, columns.fields()))
-                        .iterator();
-        List<@Nullable FileRow> rows = new ArrayList<>(lookups.size());
-        for (Lookup lookup : lookups) {
-            Entry entry = lookup.key == null ? null : found.next();
-            rows.add(entry == null ? null : new FileRow(lookup.path, entry, null));
+        List<@Nullable FileRow> rows = new ArrayList<>(Collections.nCopies(wanted.size(), null));
+        resolve(directories.values(), false);
+        fetch(lookups, columns, rows);
+        // A directory in which nothing was found may have been removed, and another one may have its path.
+        List<Directory> doubtful = directories.values().stream().filter(directory -> !directory.isVerified).toList();
+        if (!doubtful.isEmpty()) {
+            resolve(doubtful, true);
+            fetch(lookups.stream().filter(lookup -> lookup.directory.isReplaced).toList(), columns, rows);
         }
         return rows;
     }
 
-    /** Returns a path as the namespace takes it. Returns null if the namespace would reject it, or accept a spelling that no row has. */
-    private static @Nullable EntryPath resolvable(String path) {
-        String[] names = path.split("/", -1);
-        if (names.length < 2 || names.length > NamespaceLimits.MAX_PATH_COMPONENTS || !names[0].isEmpty()) {
-            return null;
-        }
-        for (int i = 1; i < names.length; i++) {
-            if (KeyRanges.nameShownAs(names[i]) == null) {
-                return null;
-            }
-        }
-        byte[] bytes = TextOrder.bytes(path);
-        return bytes.length > NamespaceLimits.MAX_PATH_BYTES ? null : new EntryPath(0, bytes, EntryPath.Symlinks.NONE);
-    }
+    /** A path whose row belongs at {@code index}. */
+    private record Lookup(int index, String path, Directory directory, FileName name) {}
 
-    /** Reads one file through the server's cache of ancestors, because a statement's own cache is empty at its first lookup. */
-    private @Nullable FileRow resolve(String text, EntryPath path) {
-        try {
-            return new FileRow(text, view.lookupPath(mount, path, (_, inode) -> inode != Namespace.TRASH_INODE), null);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_A_DIRECTORY) {
-                throw e;
-            }
-            return null;
-        }
-    }
-
-    /** Resolves one more directory of each path that has not reached its last name, and returns these lookups. */
-    private List<Lookup> resolveDirectories(List<Lookup> lookups) {
-        List<Lookup> open = new ArrayList<>();
-        List<EntryKey> keys = new ArrayList<>();
-        Map<EntryKey, Integer> indexes = new HashMap<>();
-        for (Lookup lookup : lookups) {
-            if (lookup.key != null && lookup.end < lookup.path.length()) {
-                Integer known = indexes.putIfAbsent(lookup.key, keys.size());
-                lookup.index = known == null ? keys.size() : known;
-                lookup.isFirst = known == null;
-                if (known == null) {
-                    keys.add(lookup.key);
-                }
-                open.add(lookup);
-            }
-        }
-        List<Entry> found = keys.isEmpty() ? List.of() : view.batchLookup(mount, keys, OF_DIRECTORIES);
-        open.forEach(lookup -> lookup.enter(found.get(lookup.index)));
-        return open;
-    }
-
-    /** The resolution of one path. It follows no symlinks. */
-    private final class Lookup {
+    /** The directory of some paths. */
+    private final class Directory {
         private final String path;
-        /** The next entry to read, or null if the path does not exist. */
-        private @Nullable EntryKey key;
-        /** The end of that entry's name in the path. */
-        private int end = -1;
-        /** The place of the key in the current round, and whether no earlier lookup has it. */
-        private int index;
-        private boolean isFirst;
+        private long inode;
+        private boolean isVerified;
+        /** Whether a verification has found another directory at the path. */
+        private boolean isReplaced;
 
-        Lookup(String path) {
+        Directory(String path) {
+            Long cached = inodes.get(path);
             this.path = path;
-            long directory = ABSENT;
+            this.inode = cached == null ? ABSENT : cached;
+            this.isVerified = cached != null;
+        }
+
+        /** Returns the way from the deepest root above the directory, or null if there is none. */
+        @Nullable
+        DirectoryPath fromRoot() {
+            Map.Entry<String, Long> deepest = null;
             for (Map.Entry<String, Long> root : roots().entrySet()) {
                 int length = root.getKey().length();
-                if (length > end && path.startsWith(root.getKey()) && path.startsWith("/", length)) {
-                    directory = root.getValue();
-                    end = length;
+                if ((deepest == null || length > deepest.getKey().length()) && path.startsWith(root.getKey())
+                        && (path.length() == length || path.charAt(length) == '/')) {
+                    deepest = root;
                 }
             }
-            for (int slash = path.lastIndexOf('/'); end >= 0 && slash > end; slash = path.lastIndexOf('/', slash - 1)) {
-                Long cached = inodes.get(path.substring(0, slash));
-                if (cached != null) {
-                    directory = cached;
-                    end = slash;
-                }
-            }
-            continueIn(directory);
+            List<FileName> names = deepest == null
+                    ? null
+                    : KeyRanges.namesShownAs(path, deepest.getKey().length(), path.length());
+            return deepest == null || names == null ? null : new DirectoryPath(deepest.getValue(), names);
         }
 
-        private void continueIn(long directory) {
-            int start = end + 1;
-            int slash = path.indexOf('/', start);
-            end = slash < 0 ? path.length() : slash;
-            FileName name = directory == ABSENT ? null : KeyRanges.nameShownAs(path.substring(start, end));
-            key = name == null ? null : new EntryKey(directory, name);
-        }
-
-        void enter(@Nullable Entry entry) {
-            long directory = entry != null && entry.attributes().isDirectory() ? entry.inode() : ABSENT;
-            if (isFirst) {
-                inodes.put(path.substring(0, end), directory);
-                inodeMemory.track(inodes);
+        void verified() {
+            if (!isVerified) {
+                isVerified = true;
+                inodes.put(path, inode);
             }
-            continueIn(directory);
         }
+    }
+
+    private void resolve(Collection<Directory> directories, boolean verifies) {
+        List<Directory> open = new ArrayList<>();
+        List<DirectoryPath> ways = new ArrayList<>();
+        for (Directory directory : directories) {
+            DirectoryPath way = directory.isVerified ? null : directory.fromRoot();
+            if (way == null) {
+                directory.verified();
+            } else {
+                open.add(directory);
+                ways.add(way);
+            }
+        }
+        List<DirectoryPath.Resolved> found = ways.isEmpty()
+                ? List.of()
+                : view.resolveDirectories(mount, ways, verifies, null);
+        for (int i = 0; i < found.size(); i++) {
+            Directory directory = open.get(i);
+            directory.isReplaced = verifies && directory.inode != found.get(i).inode();
+            directory.inode = found.get(i).inode();
+            if (found.get(i).isVerified()) {
+                directory.verified();
+            }
+        }
+    }
+
+    /** Reads the entries of some paths in one batch. An entry proves that its directory exists. */
+    private void fetch(List<Lookup> lookups, FileColumns columns, List<@Nullable FileRow> into) {
+        List<Lookup> possible = lookups.stream().filter(lookup -> lookup.directory.inode != ABSENT).toList();
+        List<EntryKey> keys = possible.stream().map(lookup -> new EntryKey(lookup.directory.inode, lookup.name))
+                .toList();
+        List<Entry> found = keys.isEmpty()
+                ? List.of()
+                : columns.lookups() != FileColumns.Lookups.NONE
+                        ? view.batchLookup(mount, keys)
+                        : view.batchLookup(mount, keys, columns.fields());
+        for (int i = 0; i < found.size(); i++) {
+            if (found.get(i) != null) {
+                Lookup lookup = possible.get(i);
+                into.set(lookup.index, new FileRow(lookup.path, found.get(i), null));
+                lookup.directory.verified();
+            }
+        }
+        inodeMemory.track(inodes);
     }
 
     /**

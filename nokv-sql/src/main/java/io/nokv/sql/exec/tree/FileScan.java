@@ -25,8 +25,9 @@ import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.scan.EntrySource;
-import io.nokv.sql.exec.scan.MountEntries;
 import io.nokv.sql.exec.scan.RowReader;
+import io.nokv.sql.exec.scan.ScannedTree;
+import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.PathGlob;
 import io.nokv.sql.expr.TextOrder;
@@ -166,14 +167,16 @@ public final class FileScan implements Operator {
      *
      * @param prefix null if all paths are wanted
      * @param filter the equivalent of all other conditions
+     * @param description as for {@link TreeScan#TreeScan}
      */
-    public TreeScan asScan(@Nullable Expr prefix, List<Condition> filter) {
+    public TreeScan asScan(@Nullable Expr prefix, List<Condition> filter, @Nullable String description) {
         BlockReader reader = needed.reader();
-        return new TreeScan(this::root, prefix, new MountEntries.Plan(reader, filter,
-                needed.areOfEntry() ? (_, tree, block, i) -> reader.read(tree.mount(), block, i) : this::rowWithPath));
+        return new TreeScan(this::root, prefix, needed.areOfEntry()
+                ? TreeBatches.Plan.ofEntries(reader, filter)
+                : new TreeBatches.Plan(reader, filter, this::rowWithPath, FileReader.pathLoader(this)), description);
     }
 
-    private Object[] rowWithPath(Execution x, MountEntries.Tree tree, EntryBlock block, int i) {
+    private Object[] rowWithPath(Execution x, ScannedTree tree, EntryBlock block, int i) {
         FileReader files = FileReader.of(this, x, tree.view(), tree.mount());
         Entry entry = block.entry(i, block.number(Field.PARENT, i), block.name(i));
         List<@Nullable FileRow> row = new ArrayList<>(files.rowsOf(List.of(entry), needed));
@@ -183,11 +186,11 @@ public final class FileScan implements Operator {
         return RowReader.read(readers, tree.mount(), row.getFirst());
     }
 
-    private MountEntries.@Nullable Tree root(Execution x) {
+    private @Nullable ScannedTree root(Execution x) {
         NamespaceView view = x.views().tables(asOf, x);
         List<String> named = KeyRanges.texts(key, 0, null, x);
         return named != null && named.size() == 1
-                ? MountEntries.Tree.of(view, named.getFirst())
+                ? ScannedTree.of(view, named.getFirst())
                 : null;
     }
 

@@ -3,7 +3,7 @@ package io.nokv.sql.exec.tree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.exec.scan.MountEntries.Tree;
+import io.nokv.sql.exec.scan.ScannedTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +17,11 @@ final class ScanRoots {
 
     private ScanRoots() {}
 
-    /** Returns the directories for a prefix that the tree {@linkplain Tree#coversDirectory covers}. */
-    static ScanRoots of(Tree tree, String prefix, Execution x) {
+    /** Returns the directories for a prefix that the tree {@linkplain ScannedTree#coversDirectory covers}. */
+    static ScanRoots of(ScannedTree tree, String prefix, Execution x) {
         ScanRoots roots = new ScanRoots();
         if (!tree.isTable() || !tree.isRestricted()) {
-            roots.addBelow(tree, prefix, x);
+            roots.addBelow(tree, prefix);
             return roots;
         }
         try {
@@ -29,7 +29,7 @@ final class ScanRoots {
                 if ((path + "/").startsWith(prefix)) {
                     roots.directories.put(path + "/", directory);
                 } else if (prefix.startsWith(path + "/")) {
-                    roots.addBelow(new Tree(tree.view(), tree.mount(), path, directory, false), prefix, x);
+                    roots.addBelow(new ScannedTree(tree.view(), tree.mount(), path, directory, false), prefix);
                 }
             });
         } catch (NamespaceException e) {
@@ -41,8 +41,8 @@ final class ScanRoots {
         return roots;
     }
 
-    private void addBelow(Tree tree, String prefix, Execution x) {
-        long directory = tree.directoryOf(prefix, x);
+    private void addBelow(ScannedTree tree, String prefix) {
+        long directory = tree.directoryOf(prefix);
         if (directory != 0) {
             directories.put(prefix, directory);
         }

@@ -22,9 +22,10 @@ import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.PathStart;
 import io.nokv.sql.exec.scan.CountSource;
-import io.nokv.sql.exec.scan.MountEntries;
 import io.nokv.sql.exec.scan.RowReader;
+import io.nokv.sql.exec.scan.ScannedTree;
 import io.nokv.sql.exec.scan.SourceCursor;
+import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
 import java.util.Objects;
@@ -58,8 +59,8 @@ public final class SubtreeScan implements Operator {
             return new Subtree(view, path, root.inode(), (int) Math.min(depth, Integer.MAX_VALUE));
         }
 
-        MountEntries.Tree tree() {
-            return new MountEntries.Tree(view, path.mount(), path.base(), root, false);
+        ScannedTree tree() {
+            return new ScannedTree(view, path.mount(), path.base(), root, false);
         }
     }
 
@@ -105,21 +106,22 @@ public final class SubtreeScan implements Operator {
      * @param prefix null if all paths are wanted
      * @param conditions the equivalent of all other conditions
      */
-    public TreeScan asScan(@Nullable Expr prefix, List<Condition> conditions) {
+    public TreeScan asScan(@Nullable Expr prefix, List<Condition> conditions, @Nullable String description) {
         boolean hasPaths = !blocks.names().stream().allMatch(BlockConditions::isOfEntry);
-        return new TreeScan(this::scannedRoot, prefix, new MountEntries.Plan(blocks, conditions,
-                hasPaths ? this::rowWithPath : (_, tree, block, i) -> blocks.read(tree.mount(), block, i)));
+        return new TreeScan(this::scannedRoot, prefix, hasPaths
+                ? new TreeBatches.Plan(blocks, conditions, this::rowWithPath, FileReader.pathLoader(this))
+                : TreeBatches.Plan.ofEntries(blocks, conditions), description);
     }
 
     /** The call's path may lead through symlinks, so a row's path is that text followed by the names below its directory. */
-    private Object[] rowWithPath(Execution x, MountEntries.Tree tree, EntryBlock block, int i) {
+    private Object[] rowWithPath(Execution x, ScannedTree tree, EntryBlock block, int i) {
         FileReader files = FileReader.of(this, x, tree.view(), tree.mount());
         String below = Objects.requireNonNull(files.pathOf(block.number(Field.PARENT, i)))
                 .substring(Objects.requireNonNull(files.pathOf(tree.root())).length());
         return blocks.read(tree.mount(), block, i, new PathStart(tree.base() + below + "/"), FileRow.depth(below) + 1);
     }
 
-    private MountEntries.@Nullable Tree scannedRoot(Execution x) {
+    private @Nullable ScannedTree scannedRoot(Execution x) {
         Subtree tree = Subtree.of(x, arguments);
         return tree.depth == 0 && (tree.root == Namespace.ROOT_INODE || !isInTrash(tree)) ? tree.tree() : null;
     }

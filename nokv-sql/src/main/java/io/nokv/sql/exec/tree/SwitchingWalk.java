@@ -7,15 +7,17 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.BatchCursor;
+import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
-import io.nokv.sql.exec.column.BlockReader;
 import io.nokv.sql.exec.column.EntryRows;
-import io.nokv.sql.exec.scan.MountEntries;
+import io.nokv.sql.exec.scan.ScannedTree;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.TextOrder;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,10 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     /** Each match costs a lookup for every level of its path. */
     private static final int MAX_MATCHES = 8_192;
 
+    /** The number of remote entries that a walk reads for a statement with a limit, and the ratio of them to the matches above which it ends. */
+    private static final int REMOTE_ENTRIES = 1_024;
+    private static final int REMOTE_ENTRIES_PER_MATCH = 16;
+
     /** The decision to switch to the scan, from the numbers of entries so far. */
     public interface Rule {
         boolean switches(long visited, long matched);
@@ -41,12 +47,13 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
 
     private final FileScan.Target at;
     private final Execution x;
-    private final MountEntries.Tree tree;
+    private final ScannedTree tree;
     private final String prefix;
-    private final List<Condition> filter;
+    private final TreeScan scan;
     private final List<Condition> bound;
     private final Rule rule;
     private @Nullable Rows<FileRow> rows;
+    private Map<String, Long> roots = Map.of();
     private long visited;
     private long matched;
     /** The matches of a successful scan, until they replace the walk. */
@@ -54,13 +61,13 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private boolean hasScanned;
     private String last = "";
 
-    private SwitchingWalk(FileScan.Target at, MountEntries.Tree tree, String prefix, List<Condition> filter,
-            Rule rule) {
+    private SwitchingWalk(FileScan.Target at, ScannedTree tree, String prefix, List<Condition> filter,
+            TreeScan scan, Rule rule) {
         this.at = at;
         this.tree = tree;
         this.prefix = prefix;
         this.x = at.execution();
-        this.filter = filter;
+        this.scan = scan;
         this.bound = BlockConditions.bind(filter, x, at.mount());
         this.rule = rule;
     }
@@ -69,17 +76,37 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
      * Returns a finder of the files that pass a filter.
      *
      * @param prefix returns the text with which all wanted paths start. Null if all paths are wanted
+     * @param scan a scan with the same filter and the columns of the walk
+     * @param rule takes the rule that suits the place of the rows, or null for the usual one
      * @param plain serves the executions in which the prefix is not that of a directory
      */
-    public static FileScan.Finder finder(@Nullable Expr prefix, List<Condition> filter, Function<Execution, Rule> rule,
-            FileScan.Finder plain) {
+    public static FileScan.Finder finder(@Nullable Expr prefix, List<Condition> filter, TreeScan scan,
+            BiFunction<Execution, @Nullable Rule, Rule> rule, FileScan.Finder plain) {
         return at -> {
-            MountEntries.Tree tree = MountEntries.Tree.of(at.view(), at.mount());
+            ScannedTree tree = ScannedTree.of(at.view(), at.mount());
             String text = prefix == null ? "/" : (String) prefix.eval(null, at.execution());
             return text != null && (prefix == null || tree.coversDirectory(text))
-                    ? new SwitchingWalk(at, tree, text, filter, rule.apply(at.execution()))
+                    ? new SwitchingWalk(at, tree, text, filter, scan,
+                            rule.apply(at.execution(), filter.isEmpty() ? null : clusterRule(tree, scan)))
                     : plain.open(at);
         };
+    }
+
+    /**
+     * Returns the rule for a cluster, or null for the usual one. A walk fetches every remote entry, whereas the regions of a scan send only the
+     * matches. Only a limit can make the walk cheaper.
+     */
+    private static @Nullable Rule clusterRule(ScannedTree tree, TreeScan scan) {
+        Fragment fragment = scan.fragment();
+        if (fragment == null || !tree.view().hasRegions() || !tree.hasPrivilege()) {
+            return null;
+        }
+        if (!fragment.statement().hasLimit()) {
+            return (_, _) -> true;
+        }
+        return tree.hasRemoteRegions()
+                ? (visited, matched) -> visited >= REMOTE_ENTRIES && matched * REMOTE_ENTRIES_PER_MATCH < visited
+                : null;
     }
 
     @Override
@@ -106,9 +133,12 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     @Override
     public @Nullable FileRow next() {
         if (rows == null) {
-            Map<String, Long> roots = prefix.equals("/") ? at.reader().roots() : ScanRoots.of(tree, prefix, x).byPath();
-            rows = FileScan.walk(at, roots, PathRange.ALL, at.walkOptions(this, null, Long.MAX_VALUE));
-            if (!rule.switches(0, 0)) {
+            roots = prefix.equals("/") ? at.reader().roots() : ScanRoots.of(tree, prefix, x).byPath();
+            boolean scansFirst = rule.switches(0, 0);
+            rows = scansFirst && ends()
+                    ? FileRows.of(List.of())
+                    : FileScan.walk(at, roots, PathRange.ALL, at.walkOptions(this, null, Long.MAX_VALUE));
+            if (!scansFirst) {
                 AccessPath.WALK.record(x);
             }
         }
@@ -127,20 +157,19 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
 
     /** Returns all matches, or null if there are too many. */
     private @Nullable List<Entry> scanAll() {
-        BlockReader reader = at.columns().reader();
-        TreeScan scan = new TreeScan(
-                _ -> tree, (_, _) -> prefix,
-                new MountEntries.Plan(reader, filter, (_, _, block, i) -> reader.read(tree.mount(), block, i)));
+        List<Long> directories = List.copyOf(roots.values());
+        StreamingOperator entries = (in, request) -> scan.open(in, tree, directories, request);
         AtomicInteger found = new AtomicInteger();
         List<Entry> all = new ArrayList<>();
-        Division.<List<Entry>>gather(scan, ReadRequest.Form.BATCHES, x, all, ArrayList::new,
-                (_, cursor, _, into) -> collect((BatchCursor) cursor, found, into)).ifPresent(all::addAll);
+        Division.<List<Entry>>gather(entries, ReadRequest.Form.BATCHES, x, all, ArrayList::new,
+                (_, cursor, _, into) -> collect(cursor, found, into)).ifPresent(all::addAll);
         return found.get() > MAX_MATCHES ? null : all;
     }
 
-    private static void collect(BatchCursor cursor, AtomicInteger found, List<Entry> into) {
-        while (found.get() <= MAX_MATCHES) {
-            EntryRows entries = cursor.nextBatch(null);
+    private static void collect(Cursor cursor, AtomicInteger found, List<Entry> into) {
+        // A scan without roots returns an empty cursor.
+        while (cursor instanceof BatchCursor batches && found.get() <= MAX_MATCHES) {
+            EntryRows entries = batches.nextBatch(null);
             if (entries == null || found.addAndGet(entries.count()) > MAX_MATCHES) {
                 return;
             }

@@ -1,16 +1,18 @@
 package io.nokv.sql.exec.tree;
 
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.exec.AccessPath;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Fragment;
+import io.nokv.sql.exec.Pushdown;
 import io.nokv.sql.exec.ReadRequest;
-import io.nokv.sql.exec.StreamingOperator;
+import io.nokv.sql.exec.ScanExtent;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.scan.LevelEntries;
-import io.nokv.sql.exec.scan.MountEntries;
-import io.nokv.sql.exec.scan.SubtreeEntries;
+import io.nokv.sql.exec.scan.ScannedTree;
+import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
 import java.util.Objects;
@@ -18,34 +20,44 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A scan of a mount or of a subtree, with the rows that a walk returns in another order. */
-public final class TreeScan implements StreamingOperator {
-    private final Function<Execution, MountEntries.@Nullable Tree> root;
+public final class TreeScan implements Fragment.EntryScan {
+    private final Function<Execution, @Nullable ScannedTree> root;
     private final @Nullable Expr prefix;
-    private final MountEntries.Plan scan;
+    private final TreeBatches.Plan scan;
     private final List<@Nullable EntryColumn> columns;
     private final boolean hasCostlyRows;
+    /** The fragments that return rows and entries; null unless the regions can evaluate the conditions. */
+    private final @Nullable Fragment fragment;
+    private final @Nullable Fragment selection;
 
     /**
      * @param root returns null if a scan cannot replace the walk of an execution
      * @param prefix returns the text with which all wanted paths start, or null if its condition is no prefix. Null if all paths are wanted
+     * @param description identifies the scan in its statement; null if its conditions need more than the entry and the parameters
      */
-    TreeScan(Function<Execution, MountEntries.@Nullable Tree> root, @Nullable Expr prefix, MountEntries.Plan scan) {
+    TreeScan(Function<Execution, @Nullable ScannedTree> root, @Nullable Expr prefix, TreeBatches.Plan scan,
+            @Nullable String description) {
         List<String> names = scan.reader().names();
         this.root = root;
         this.prefix = prefix;
         this.scan = scan;
         this.columns = names.stream().<@Nullable EntryColumn>map(EntryColumn::of).toList();
         this.hasCostlyRows = !names.stream().allMatch(BlockConditions::isOfEntry);
+        StatementFragments statement = StatementFragments.planned();
+        this.fragment = statement == null || description == null
+                ? null
+                : Fragment.of(statement, this, !scan.conditions().isEmpty(), description + names);
+        this.selection = fragment == null ? null : fragment.selecting(this::openEntries, "entries");
     }
 
     /** Returns whether the operator may be opened in an execution. */
     public boolean isAvailable(Execution x) {
-        MountEntries.Tree from = root.apply(x);
+        ScannedTree from = root.apply(x);
         String text = from == null ? null : prefix(from, x);
         return from != null && text != null && from.coversDirectory(text);
     }
 
-    private @Nullable String prefix(MountEntries.Tree from, Execution x) {
+    private @Nullable String prefix(ScannedTree from, Execution x) {
         return prefix == null ? from.base() + "/" : (String) prefix.eval(null, x);
     }
 
@@ -60,21 +72,35 @@ public final class TreeScan implements StreamingOperator {
     }
 
     @Override
+    public @Nullable Fragment fragment() {
+        return fragment;
+    }
+
+    @Override
+    public BatchCursor openEntries(Execution x) {
+        return TreeBatches.ofSlice(x, Objects.requireNonNull(x.slice(this)), scan, true);
+    }
+
+    @Override
     public Cursor open(Execution x, ReadRequest request) {
+        ScanExtent.Slice slice = x.slice(this);
+        if (slice != null) {
+            return TreeBatches.ofSlice(x, slice, scan, false);
+        }
+        ScannedTree from = Objects.requireNonNull(root.apply(x));
+        return open(x, from, ScanRoots.of(from, Objects.requireNonNull(prefix(from, x)), x).all(), request);
+    }
+
+    /** Opens the scan below directories that the caller has found. */
+    Cursor open(Execution x, ScannedTree from, List<Long> roots, ReadRequest request) {
         AccessPath.SCAN.record(x);
-        MountEntries.Tree from = Objects.requireNonNull(root.apply(x));
-        boolean isRestricted = from.isRestricted();
-        List<Long> roots = ScanRoots.of(from, Objects.requireNonNull(prefix(from, x)), x).all();
         if (roots.isEmpty()) {
             return Cursor.empty();
         }
-        if (!isRestricted && roots.contains(Namespace.ROOT_INODE)) {
-            return new MountEntries(x, from, scan, request);
-        }
-        // One pass over ranges needs all rights, and directories that are numbered after their parents. A cluster spreads the numbers.
-        // With an external store, each gap between the numbers would cost a round trip.
-        return isRestricted || from.view().hasRegions() || from.view().hasExternalStore()
-                ? new LevelEntries(x, from, scan, roots)
-                : new SubtreeEntries(x, from, scan, roots.getFirst());
+        Pushdown offer = request.pushdownTo(this);
+        // A region cannot build paths, and must not read attributes, whose rights it does not check.
+        boolean accepts = offer != null && (offer.fragment().selectsEntries()
+                || (offer.fragment().eager() && !hasCostlyRows));
+        return TreeBatches.open(x, from, scan, roots, selection, accepts ? offer : null, request);
     }
 }

@@ -6,7 +6,7 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.aggregate.Accumulators;
 import io.nokv.sql.exec.aggregate.Aggregate;
-import io.nokv.sql.exec.region.RegionScan;
+import io.nokv.sql.exec.region.RangeSource;
 import io.nokv.sql.exec.scan.TableScan;
 import io.nokv.sql.exec.tree.FileCounts;
 import io.nokv.sql.exec.tree.SubtreeScan;
@@ -191,6 +191,6 @@ final class CountLowering {
         }
         return new PlanNode("DirectoryCounts", detail, List.of(), row.build(),
                 Math.max(1, entries / ENTRIES_OF_A_DIRECTORY), ordering,
-                operator instanceof TableScan scan ? RegionScan.of(scan, detail) : operator);
+                operator instanceof TableScan scan ? RangeSource.of(scan, detail) : operator);
     }
 }

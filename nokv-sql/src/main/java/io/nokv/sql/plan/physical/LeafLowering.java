@@ -8,7 +8,7 @@ import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.index.AttributeIndexScan;
 import io.nokv.sql.exec.join.LookupJoin;
-import io.nokv.sql.exec.region.RegionScan;
+import io.nokv.sql.exec.region.RangeSource;
 import io.nokv.sql.exec.scan.TableScan;
 import io.nokv.sql.exec.tree.FunctionScans;
 import io.nokv.sql.expr.Expr;
@@ -165,7 +165,7 @@ final class LeafLowering {
         String detail = table.tableName() + shown(access)
                 + (names == null || names.text().isEmpty() ? "" : " in each directory[" + names.text() + "]")
                 + shape.shown();
-        Operator scan = RegionScan.of(
+        Operator scan = RangeSource.of(
                 new TableScan(table, access.way(), access.bounds(), names == null ? KeyBounds.ALL : names.bounds(),
                         fields, split.early(), shape.compile(late.subList(0, portable)), asOf(query)),
                 detail + Arrays.toString(fields) + portable);

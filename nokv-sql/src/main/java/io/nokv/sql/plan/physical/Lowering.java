@@ -7,6 +7,7 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.exec.join.NestedJoin;
 import io.nokv.sql.exec.join.SetOperation;
@@ -199,6 +200,7 @@ public final class Lowering implements SubPlan.Planner {
 
     /** Lowers the input of a locking clause, which probably stops after {@code fetch} rows. */
     PlanNode lowerCandidates(RelNode rel, RexNode fetch) {
+        StatementFragments.noteLimit();
         if (rel instanceof LogicalSort sort && fetch != null) {
             PlanNode sorted = sortedTables(sort, RowGoal.of(order(sort.getCollation()), null, fetch).unbound());
             if (sorted != null) {
@@ -307,8 +309,9 @@ public final class Lowering implements SubPlan.Planner {
         Operator operator = plain
                 ? RowOperators.fields(input.operator(), source)
                 : RowOperators.project(input.operator(), ExprCompiler.plain().compileAll(projects));
-        return new PlanNode("Project", ExprText.of(input.type().getFieldNames()).all(projects, ", "), List.of(input),
-                type, input.rows(), input.ordering().project(source), operator);
+        String detail = ExprText.of(input.type().getFieldNames()).all(projects, ", ");
+        return new PlanNode("Project", detail, List.of(input), type, input.rows(), input.ordering().project(source),
+                Portability.arePortable(projects) ? RegionScan.project(input.operator(), operator, detail) : operator);
     }
 
     private PlanNode filter(LogicalFilter filter, ImmutableBitSet needed) {
@@ -326,9 +329,12 @@ public final class Lowering implements SubPlan.Planner {
     }
 
     static PlanNode filter(PlanNode input, String shown, Expr condition) {
+        return filtered(input, shown, RowOperators.filter(input.operator(), condition));
+    }
+
+    static PlanNode filtered(PlanNode input, String shown, Operator filter) {
         return new PlanNode("Filter", shown, List.of(input), input.type(), Math.max(1, input.rows() / 4),
-                input.ordering(),
-                RowOperators.filter(input.operator(), condition));
+                input.ordering(), filter);
     }
 
     static RowOrder order(RelCollation collation) {
@@ -392,6 +398,9 @@ public final class Lowering implements SubPlan.Planner {
                         : RegionScan.firstRows(input.operator(), input.ordering().satisfies(order) ? null : order,
                                 offset, fetch, shown(order, input) + limits);
         if (isOrdered || input.ordering().satisfies(order)) {
+            if (fetch != null) {
+                StatementFragments.noteLimit();
+            }
             RowOrdering ordering = order.keys().isEmpty() ? input.ordering() : input.ordering().asRequested();
             return offset == null && fetch == null
                     ? new PlanNode(input.name(), input.detail(), input.inputs(), input.type(), rows, ordering,

@@ -7,20 +7,24 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.StagedFilter;
 import io.nokv.sql.exec.bounds.PathRange;
+import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.exec.scan.AdaptiveScan;
 import io.nokv.sql.exec.scan.IndexUnion;
 import io.nokv.sql.exec.scan.StoredScan;
+import io.nokv.sql.exec.scan.StoredSource;
 import io.nokv.sql.exec.scan.TableRead;
 import io.nokv.sql.exec.scan.TempScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.plan.condition.Fact;
+import io.nokv.sql.plan.condition.Portability;
 import io.nokv.sql.plan.condition.TableAccess;
 import io.nokv.sql.plan.condition.TableConditions;
 import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.table.RowKeyRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -166,8 +170,11 @@ final class TableLowering {
         List<RexNode> conditions = query.conditions();
         PlanNode node = isPermanent(query) ? permanent() : temporary();
         if (!conditions.isEmpty() && !(isOrdered() && hasRivals())) {
-            node = Lowering.filter(node, conditions.size() == 1 ? shown(conditions) : "(" + shown(conditions) + ")",
-                    staged(conditions));
+            String detail = conditions.size() == 1 ? shown(conditions) : "(" + shown(conditions) + ")";
+            Operator rows = node.operator();
+            Operator filter = RowOperators.filter(rows, staged(conditions));
+            node = Lowering.filtered(node, detail,
+                    Portability.arePortable(conditions) ? RegionScan.filter(rows, filter, detail) : filter);
         }
         PlanNode result = query.projects() == null ? node : Lowering.project(node, query.projects(), query.type());
         int[] fields = neededFields();
@@ -175,7 +182,8 @@ final class TableLowering {
         return fields == null || IntStream.of(fields).allMatch(field -> field >= 0) || !result.name().equals("Project")
                 ? result
                 : new PlanNode(result.name(), result.detail(), result.inputs(), result.type(), result.rows(),
-                        result.ordering(), RowOperators.fields(node.operator(), fields));
+                        result.ordering(), RegionScan.project(node.operator(),
+                                RowOperators.fields(node.operator(), fields), Arrays.toString(fields)));
     }
 
     /** Returns a plan with one empty row if the preferred index has an entry within its bounds, which must not be whole unique keys. */
@@ -227,13 +235,24 @@ final class TableLowering {
         }
         if (hasRivals() || !(isOrdered() || access.isPrimary() || access.isLookup())) {
             return node(name, detail, RowOrdering.NONE,
-                    new AdaptiveScan(scan, reads(scan), firstCount(), goal.isLimited() && !goal.hasOrder(), null));
+                    source(new AdaptiveScan(scan, reads(scan), firstCount(), goal.isLimited() && !goal.hasOrder(),
+                            null),
+                            detail));
         }
         List<Integer> ascending = direction.startsBackward() || !direction.isUniform()
                 ? List.of()
                 : access.orderedColumns().stream().takeWhile(column -> !table.columns().get(column).nullable())
                         .toList();
-        return node(name, detail, new RowOrdering(ascending, ImmutableBitSet.of()), scan);
+        return node(name, detail, new RowOrdering(ascending, ImmutableBitSet.of()),
+                access.isPrimary() && !access.isLookup() && direction.isUniform() && !direction.startsBackward()
+                        ? source(scan, detail)
+                        : scan);
+    }
+
+    private Operator source(Operator reads, String detail) {
+        return leaf.asOf() != null
+                ? reads
+                : StoredSource.of(reads, scan(TableAccess.whole(table), IndexOrder.FORWARD), detail + wanted);
     }
 
     private AdaptiveScan.FirstCount firstCount() {

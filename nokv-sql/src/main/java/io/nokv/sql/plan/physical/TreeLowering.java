@@ -85,16 +85,18 @@ final class TreeLowering {
         BlockLowering.TreeFilter filter = BlockLowering.ofTree(NamespaceTable.FILES.columns(), conditions, text);
         Scanned scanned = scanned(NamespaceTable.FILES.columns(), true);
         FileScan.Finder finder = FileScan.byWalk(walk.bounds(), filter.cheap());
-        FileScan walked = scan
-                .apply(scanned == null
-                        ? finder
-                        : SwitchingWalk.finder(scanned.prefix, scanned.filter, AccessChoice::switchRule, finder));
+        FileScan walked = scan.apply(scanned == null
+                ? finder
+                : SwitchingWalk.finder(scanned.prefix, scanned.filter,
+                        scan.apply(finder).asScan(scanned.prefix, scanned.filter, scanned.description),
+                        AccessChoice::switchRule, finder));
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
         if (scanned != null) {
             FileScan.Output unfiltered = new FileScan.Output(shape.fieldsFor(List.of()), null, null);
             node = orScan(node,
-                    new FileScan(key.bounds(), finder, unfiltered, asOf).asScan(scanned.prefix, scanned.filter));
+                    new FileScan(key.bounds(), finder, unfiltered, asOf).asScan(scanned.prefix, scanned.filter,
+                            scanned.description));
         }
         for (Restriction equality : inAnyOrder ? attributeEqualities(conditions).reversed() : List.<Restriction>of()) {
             Expr name = ExprCompiler.plain().compile(equality.subject().attribute());
@@ -122,7 +124,7 @@ final class TreeLowering {
         Scanned scanned = Portability.arePortable(call.arguments()) ? scanned(call.function().columns(), false) : null;
         if (scanned != null) {
             node = orScan(node, new SubtreeScan(arguments, shape.fieldsFor(List.of()), WalkBounds.NONE, List.of(), null)
-                    .asScan(scanned.prefix, scanned.filter));
+                    .asScan(scanned.prefix, scanned.filter, scanned.description));
         }
         return shape.projected(node);
     }
@@ -132,8 +134,9 @@ final class TreeLowering {
      *
      * @param prefix returns the directory below which all wanted paths are; null if no condition reads the path
      * @param filter the equivalent of the other conditions
+     * @param description of the filter; null unless a region can evaluate it
      */
-    private record Scanned(@Nullable Expr prefix, List<Condition> filter) {}
+    private record Scanned(@Nullable Expr prefix, List<Condition> filter, @Nullable String description) {}
 
     /** Returns null if only a walk can check the conditions, or if it has other bounds than one directory. */
     private @Nullable Scanned scanned(List<TableColumn> table, boolean byParent) {
@@ -147,7 +150,10 @@ final class TreeLowering {
             return null;
         }
         List<Condition> filter = BlockLowering.ofTree(table, others, text).complete();
-        return filter == null ? null : new Scanned(prefix, filter);
+        return filter == null
+                ? null
+                : new Scanned(prefix, filter,
+                        Portability.arePortable(others.all()) ? text.all(others.all(), " and ") : null);
     }
 
     /** The scan serves only consumers that ignore the order, so the choice has the order of the walk. */

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedClusterTest {
     private static final String MOUNT = "default";
     private static final long ROOT = Namespace.ROOT_INODE;
+    private static final List<String> REPORT_DATA = List.of(
+            "INSERT INTO files (path, size) SELECT '/reports/' || n % 4 || '/deep/' || n, n FROM generate_series(1, 2000) g(n)",
+            "CREATE TABLE report_rows (n bigint PRIMARY KEY)",
+            "INSERT INTO report_rows SELECT n FROM generate_series(1, 2000) g(n)",
+            "CREATE VIEW report_view AS SELECT size FROM entries WHERE size > 1800");
 
     @TempDir
     private Path directory;
@@ -70,6 +76,10 @@ class MixedClusterTest {
                 cluster.leadAllFrom(1);
                 createAndMove(upgraded, from, to, "upgraded");
                 createAndMove(earlier, from, to, "earlier");
+                ReleasedDefinitions.run(url(cluster, 0), REPORT_DATA);
+                try (HeldPorts ports = new HeldPorts(1); ServerProcess gateway = startGateway(cluster, null, ports)) {
+                    assertReports(gateway);
+                }
                 List<String> moved = List.of("before", "upgraded", "earlier");
                 assertEquals(moved, watched(upgraded, to, cursor, moved.size()));
                 assertEquals(moved, watched(earlier, to, cursor, moved.size()));
@@ -92,6 +102,7 @@ class MixedClusterTest {
                 ServerProcess gateway = startGateway(cluster, old, ports);
                 NamespaceClient throughGateway = gateway.connectWithFewRetries()) {
             create(throughGateway, "through the gateway");
+            assertReports(gateway);
             String message = assertThrows(NamespaceException.class, upgraded::finalizeUpgrade).getMessage();
             assertTrue(message.startsWith("cannot finalize the upgrade: gateway"), message);
             gateway.signal("STOP");
@@ -102,11 +113,31 @@ class MixedClusterTest {
         }
     }
 
-    private ServerProcess startGateway(StormCluster cluster, OtherVersion release, HeldPorts ports) throws Exception {
-        return ServerProcess.ready(ServerProcess.commandOf(release, directory.resolve("gateway.log"), "server",
-                "--gateway", "--join", String.join(",", cluster.nodeAddresses()), "--cluster-address",
-                "127.0.0.1:" + ports.get(0), "--data", directory.resolve("gateway").toString(), "--jdbc-port", "0",
-                "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0"));
+    /** @param release null for this one */
+    private ServerProcess startGateway(StormCluster cluster, @Nullable OtherVersion release, HeldPorts ports)
+            throws Exception {
+        Path log = directory.resolve("gateway.log");
+        String[] arguments = {"server", "--gateway", "--join", String.join(",", cluster.nodeAddresses()),
+                "--cluster-address", "127.0.0.1:" + ports.get(0), "--data",
+                directory.resolve(release == null ? "new gateway" : "gateway").toString(), "--jdbc-port", "0",
+                "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0"};
+        return ServerProcess.ready(
+                release == null
+                        ? ServerProcess.command(log, arguments)
+                        : ServerProcess.commandOf(release, log, arguments));
+    }
+
+    /** A gateway has no replicas, so it sends fragments to leaders of the other release, or fetches their rows. */
+    private static void assertReports(ServerProcess gateway) throws Exception {
+        String files = " FROM files WHERE path LIKE '/reports/%'";
+        assertEquals(List.of("2000", "/reports/0/deep/2000", "/reports/1/deep/1777", "2000", "2001000", "200", "14"),
+                ReleasedDefinitions.run("jdbc:nokv://" + gateway.address("jdbc") + "/" + MOUNT, List.of(
+                        "SELECT max(size)" + files, "SELECT path" + files + " ORDER BY size DESC LIMIT 1",
+                        "SELECT path" + files + " AND name LIKE '1777%'",
+                        "SELECT max(size) FROM entries WHERE size > 5",
+                        "SELECT sum(n) FROM report_rows", "SELECT count(*) FROM report_view",
+                        "SELECT sum(f.size) FROM report_rows r JOIN files f"
+                                + " ON f.path = '/reports/' || r.n % 4 || '/deep/' || r.n WHERE r.n BETWEEN 2 AND 5")));
     }
 
     /** Starts with only node 0 upgraded. The cluster keeps the features of its release's format meanwhile. */

@@ -1,6 +1,7 @@
 package io.nokv.sim.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatGate;
 import io.nokv.cluster.recovery.ReplicaSync;
 import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.coordinator.Coordinator;
@@ -18,6 +19,8 @@ import io.nokv.control.rpc.Rpc;
 import io.nokv.control.schedule.IdleCpu;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.NodeColumns;
 import io.nokv.fsmeta.exec.lock.RowLocks;
@@ -44,8 +47,11 @@ import io.nokv.raft.store.RaftStore;
 import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.store.StoreUser;
 import io.nokv.sim.world.SimNode;
+import io.nokv.sql.engine.NokvSqlEngine;
 import java.util.Collection;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** One life of a cluster node. It only connects the production classes to the simulator's ports. */
@@ -67,6 +73,8 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     private TxnRunner runner;
     private NamespaceExecutor namespace;
     private boolean started;
+    /** Null until the first fragment of a SQL statement arrives. */
+    private RegionScans.Program sqlFragments;
 
     ClusterProcess(SimulatedCluster cluster, long id, SimNode node) {
         this.cluster = cluster;
@@ -205,13 +213,27 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
             runner = cluster.wrappedRunner(new ClusterTxnRunner(kv.store(), false, cachesColumns ? engine : null));
             if (cachesColumns) {
                 ClusterTxnRunner.serveFragments(kv.store(),
-                        NodeColumns.fragmentHandler(ColumnWorkload::runFragment, () -> namespace));
+                        NodeColumns.fragmentHandler(cluster.runsSqlFragments()
+                                ? this::runSqlFragment
+                                : ColumnWorkload::runFragment, () -> namespace));
             }
             node.scheduler().execute("open-namespace", this::openNamespace);
         } else {
             protect(new DurableHolds(() -> new ReadableVersions(Timestamp.MAX,
                     VersionRanges.of(cluster.snapshots().stream().mapToLong(Timestamp::value))), () -> Timestamp.MAX));
         }
+    }
+
+    private byte[] runSqlFragment(NamespaceView view, byte[] request, Consumer<BooleanSupplier> stopWhen) {
+        if (sqlFragments == null && namespace != null) {
+            sqlFragments = NokvSqlEngine.open(namespace, node.ports()).fragmentRunner();
+        }
+        return sqlFragments == null ? null : cluster.fragmentWrapper().apply(sqlFragments).run(view, request, stopWhen);
+    }
+
+    @Override
+    public String pendingUpgrade(int format) {
+        return format > cluster.activeFormat() ? FormatGate.NOT_FINALIZED : null;
     }
 
     private void openNamespace() {

@@ -81,6 +81,15 @@ class ClusterSimTest {
                 "Visible entries", "Splits");
     }
 
+    /** {@code -Dnokv.runs=N} with {@code --all} runs N seeds. */
+    @Test
+    void distributedReportsShowExactlyTheVisibleEntries() {
+        assertHappened(
+                run(Scenario.REPORTS, "distributedReportsShowExactlyTheVisibleEntries",
+                        Tier.size(1, Integer.getInteger("nokv.runs", 20))),
+                "Reports compared", "Fragments computed", "Splits");
+    }
+
     @Test
     void nothingIsLostWhileMembersChange() {
         assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(1, 10)), "Member joined",

@@ -72,6 +72,8 @@ final class ClusterStory {
         COLUMNS,
         /** The same for users who see a part of the mount, while their rights change. */
         RIGHTS,
+        /** The same on five stores, with SQL whose fragments run in the regions. */
+        REPORTS,
         /** Snapshots of a changing mount with the coordinator, under a very short retention. */
         SNAPSHOTS;
 
@@ -80,7 +82,7 @@ final class ClusterStory {
         }
 
         boolean scansColumns() {
-            return this == COLUMNS || this == RIGHTS;
+            return this == COLUMNS || this == RIGHTS || this == REPORTS;
         }
 
         boolean hasOnlyKeys() {
@@ -101,7 +103,8 @@ final class ClusterStory {
         this.world = world;
         this.scenario = scenario;
         SimEntropy random = world.entropy("settings");
-        this.cluster = new SimulatedCluster(world, settings(scenario, random), bug);
+        this.cluster = new SimulatedCluster(world, settings(scenario, random), bug,
+                scenario == Scenario.REPORTS ? 5 : 3);
         cluster.calls().lateMessages(random.chance(0.7) ? 0.2 : 0);
         this.workload = switch (scenario) {
             case KEYS, COUNTERS -> new KvWorkload(cluster, scenario == Scenario.COUNTERS);
@@ -111,7 +114,8 @@ final class ClusterStory {
             case PUBLICATIONS -> new PublishWorkload(cluster);
             case SNAPSHOTS -> new SnapshotWorkload(cluster);
             case COLUMNS -> new ColumnWorkload(cluster);
-            case RIGHTS -> new RightsWorkload(cluster);
+            case RIGHTS -> new RightsWorkload(cluster, null);
+            case REPORTS -> new RightsWorkload(cluster, new ReportModel(cluster));
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
@@ -141,7 +145,9 @@ final class ClusterStory {
         CoordinatorOptions coordinator = new CoordinatorOptions(random.between(20, 60) * MILLI,
                 scenario == Scenario.MEMBERS ? random.between(1_000, 4_000) * MILLI : 0,
                 Scheduling.DEFAULT
-                        .with(scheduling -> scheduling.replicas = random.chance(0.5) ? 3 : Scheduling.EVERY_NODE));
+                        .with(scheduling -> scheduling.replicas = random.chance(0.5) || scenario == Scenario.REPORTS
+                                ? 3
+                                : Scheduling.EVERY_NODE));
         if (scenario == Scenario.SNAPSHOTS) {
             return new SimulatedCluster.Settings(null,
                     options.withRetentionMillis(random.between(20, 200))

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +107,7 @@ abstract class ReportBudgets {
                 PlantedBug.NONE);
         RowCounter rows = new RowCounter(() -> true);
         cluster.wrapRunners(rows::wrap);
+        cluster.runSqlFragments(UnaryOperator.identity());
         world.run(() -> {
             long node = start(cluster, regions);
             world.net().setUsual(new SimNet.Link(0, 0, 0));

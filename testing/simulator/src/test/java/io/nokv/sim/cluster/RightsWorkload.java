@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Writers change grants, modes, ACLs, indexes and the tree through all nodes, and readers compare the scans of users with a model of their rights. */
 final class RightsWorkload implements Workload {
@@ -28,13 +29,16 @@ final class RightsWorkload implements Workload {
     private final SimulatedCluster cluster;
     private final Random random;
     private final RandomRights rights;
+    private final @Nullable ReportModel reports;
     private final List<byte[]> boundaries = new ArrayList<>();
     private final List<Promise<Void>> clients = new ArrayList<>();
     private final List<Promise<Boolean>> calls = new ArrayList<>();
     private final TreeMap<String, Integer> tally = new TreeMap<>();
     private boolean stopped;
 
-    RightsWorkload(SimulatedCluster cluster) {
+    /** @param reports also compares SQL statements; null for none */
+    RightsWorkload(SimulatedCluster cluster, @Nullable ReportModel reports) {
+        this.reports = reports;
         this.cluster = cluster;
         this.random = new Random(cluster.world().entropy("rights clients").nextLong());
         this.rights = new RandomRights(random);
@@ -55,6 +59,11 @@ final class RightsWorkload implements Workload {
         for (int i = 0; i < BOUNDARIES; i++) {
             boundaries.add(MountKeys.of(rights.tree().directory()));
         }
+        if (reports != null) {
+            boundaries.addAll(reports.createTable());
+            repeat(process -> reports.compare(process, anyUser(), tally));
+            repeat(process -> reports.compare(process, anyUser(), tally));
+        }
         repeat(process -> rights.change(process.namespace()));
         repeat(process -> rights.change(process.namespace()));
         repeat(this::compare);
@@ -73,8 +82,12 @@ final class RightsWorkload implements Workload {
         }));
     }
 
+    private String anyUser() {
+        return random.nextInt(6) == 0 ? RandomRights.ADMINISTRATOR : rights.user();
+    }
+
     private void compare(ClusterProcess process) {
-        String user = random.nextInt(6) == 0 ? RandomRights.ADMINISTRATOR : rights.user();
+        String user = anyUser();
         try (NamespaceView all = process.namespace().view(0);
                 NamespaceView ofUser = new AccessControl(process.namespace(), false).as(user).view(all.version())) {
             tally.merge("Visible entries", rights.compare(all, ofUser), Integer::sum);
@@ -103,6 +116,10 @@ final class RightsWorkload implements Workload {
     public void check() {
         for (ClusterProcess process : cluster.serving()) {
             cluster.await("node " + process.id() + " scans", () -> cluster.attempt(process, this::compare).await());
+            if (reports != null) {
+                cluster.await("node " + process.id() + " reports", () -> cluster
+                        .attempt(process, _ -> reports.compare(process, RandomRights.ADMINISTRATOR, tally)).await());
+            }
         }
     }
 

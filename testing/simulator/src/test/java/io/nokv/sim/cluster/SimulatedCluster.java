@@ -5,6 +5,7 @@ import static io.nokv.sim.store.StoreRulebook.rule;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.StorageFormat;
 import io.nokv.base.port.Promise;
 import io.nokv.control.coordinator.Answer;
 import io.nokv.control.coordinator.Coordinator;
@@ -14,6 +15,7 @@ import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
@@ -107,16 +109,23 @@ class SimulatedCluster {
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
     private long diskBytes;
+    private int activeFormat = StorageFormat.NEWEST;
+    private UnaryOperator<RegionScans.Program> fragmentWrapper;
     private UnaryOperator<TxnRunner> runners = runner -> runner;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
     SimulatedCluster(World world, Settings settings, PlantedBug bug) {
+        this(world, settings, bug, 3);
+    }
+
+    /** @param minMachines the least number of machines if the settings have no shape */
+    SimulatedCluster(World world, Settings settings, PlantedBug bug, int minMachines) {
         this.world = world;
         this.settings = settings;
         this.bug = bug;
         this.calls = new SimCalls(world);
         this.stores = settings.shape == null
-                ? new StoreCluster(world, null, MANUAL, this::boot)
+                ? new StoreCluster(world, null, MANUAL, minMachines, this::boot)
                 : new StoreCluster(world, settings.shape, this::boot);
         calls.observe(message -> bug.onMessage(message, this));
     }
@@ -168,6 +177,28 @@ class SimulatedCluster {
     /** Wraps the transactional store of each namespace that opens from now on. */
     void wrapRunners(UnaryOperator<TxnRunner> by) {
         runners = by;
+    }
+
+    /** Makes the nodes that start from now on run the fragments of SQL statements, through {@code wrapper}. They need a column cache with files. */
+    void runSqlFragments(UnaryOperator<RegionScans.Program> wrapper) {
+        fragmentWrapper = wrapper;
+    }
+
+    int activeFormat() {
+        return activeFormat;
+    }
+
+    /** Makes all nodes behave as if the cluster had a storage format. */
+    void setActiveFormat(int format) {
+        activeFormat = format;
+    }
+
+    boolean runsSqlFragments() {
+        return fragmentWrapper != null;
+    }
+
+    UnaryOperator<RegionScans.Program> fragmentWrapper() {
+        return fragmentWrapper;
     }
 
     TxnRunner wrappedRunner(TxnRunner runner) {

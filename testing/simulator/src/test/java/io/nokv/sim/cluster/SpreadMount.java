@@ -39,11 +39,16 @@ final class SpreadMount {
 
     /** @param fill creates the entries of the mount, and returns the directories at which regions begin */
     SpreadMount(SimulatedCluster cluster, Function<Namespace, List<Long>> fill) {
+        this(cluster, cluster.stores().machines().size(), fill);
+    }
+
+    /** @param stores the number of nodes that join; the caller may add the others later, and they then get no replicas */
+    SpreadMount(SimulatedCluster cluster, int stores, Function<Namespace, List<Long>> fill) {
         this.cluster = cluster;
         cluster.begin();
-        cluster.stores().machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
+        cluster.stores().machines().stream().map(StoreMachine::id).filter(id -> id <= stores && !cluster.isAdmitted(id))
                 .forEach(id -> cluster.join(id, Member.State.ACTIVE));
-        cluster.await("all nodes serve", () -> cluster.serving().size() == cluster.stores().machines().size());
+        cluster.await("all nodes serve", () -> cluster.serving().size() == stores);
         cluster.on(1, process -> {
             process.namespace().registerMount(MOUNT);
             directories.addAll(fill.apply(process.namespace()));

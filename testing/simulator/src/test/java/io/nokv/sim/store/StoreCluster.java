@@ -57,6 +57,12 @@ public final class StoreCluster {
      */
     public StoreCluster(World world, PlantedStoreBug bug, RaftStoreOptions.Topology topology,
             BiFunction<StoreMachine, SimNode, StoreUser> users) {
+        this(world, bug, topology, 3, users);
+    }
+
+    /** @param minMachines the least number of machines, up to 5 */
+    public StoreCluster(World world, PlantedStoreBug bug, RaftStoreOptions.Topology topology, int minMachines,
+            BiFunction<StoreMachine, SimNode, StoreUser> users) {
         this.world = world;
         this.users = users;
         this.bug = bug;
@@ -80,7 +86,7 @@ public final class StoreCluster {
                 .withTopology(topology == null ? topology(world.entropy("topology")) : topology);
         long[] syncs = {100_000, 1_000_000, 10_000_000};
         this.syncNanos = syncs[random.nextInt(syncs.length)];
-        long count = random.between(3, 5);
+        long count = Math.max(minMachines, random.between(3, 5));
         for (long id = 1; id <= count; id++) {
             StoreMachine machine = new StoreMachine(id, this);
             machine.drift(random.between(-1, 1) * replica.maxClockDriftPpm());
