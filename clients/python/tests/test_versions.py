@@ -87,14 +87,15 @@ class VersionTest(MountCase):
     def test_a_label_with_the_same_files_serves_a_lost_version(self):
         pointer = self.local / "data.nokv"
         self.v1.write_pointer(pointer)
+        (self.download(self.v1) / "a").write_bytes(b"other")
         again = self.v1.publish_edits(label="again")
-        other = again.publish_edits({"a": b"other"})
         self.client.retire_snapshot(self.v1.snapshot, force=True)
         with self.assertWarnsRegex(UserWarning, "using the label again"):
-            self.assertEqual(again.snapshot, Version.of_pointer(pointer, self.client).snapshot)
+            found = Version.of_pointer(pointer, self.client)
+        self.assertEqual(again.snapshot, found.snapshot)
+        self.assertEqual(b"other", self.files(found.publish(self.folder))["a"])
         self.client.retire_snapshot(again.snapshot, force=True)
         self.assertReason("SNAPSHOT_NOT_FOUND", Version.of_pointer, pointer, self.client)
-        self.assertEqual(b"other", self.files(other)["a"])
 
     def test_bad_input_publishes_nothing(self):
         labels = self.client.snapshots()

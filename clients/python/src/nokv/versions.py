@@ -39,6 +39,8 @@ class Version:
         self._blob_options = blob_options
         self._reader = ContentReader(client, blob_options=blob_options)
         self._tree: Tree | None = None
+        # The versions that have these files. A label that serves a lost version also has the number of that version.
+        self._numbers = {snapshot.version}
         # The labels are those of a directory above the dataset if it is only a part of the snapshot.
         self._top = snapshot.path if snapshot.path and dataset.startswith(snapshot.path + "/") else dataset
 
@@ -75,8 +77,10 @@ class Version:
             other = Version(client, label, fields["dataset"], name, blob_options)
             if client.exists(other.dataset, version=label.version) and _folders.digest(other._hashed(False)) == fields["digest"]:
                 warnings.warn(f"{loss}; using the label {label.label}, which has the same files, but may have other attributes", stacklevel=2)
+                other._numbers.add(int(fields["version"]))
                 return other
-        raise NotFound("SNAPSHOT_NOT_FOUND", f"{loss}: it was retired, you may not read it, or this is another database")
+        remedy = "; publish it again with nokv push --revive from a copy that has its files" if "digest" in fields else ""
+        raise NotFound("SNAPSHOT_NOT_FOUND", f"{loss}: it was retired, you may not read it, or this is another database{remedy}")
 
     @property
     def label(self) -> str:
@@ -140,7 +144,7 @@ class Version:
         if self._file is not None:
             return {path: item for path, item in folder.items.items() if cache.find(item.sha256)}
         number = _pointers.downloaded_version(folder.top)
-        if number == self.snapshot.version:
+        if number in self._numbers:
             return folder.visible(self._listed())
         for label in _labels(self.client, self._top) if number else []:
             if label.version == number:
@@ -158,7 +162,7 @@ class Version:
         number = 0 if self._file else _pointers.downloaded_version(folder.top)
         if not os.path.exists(path):
             raise FileNotFoundError(f"cannot publish {os.fspath(path)}: it does not exist")
-        if not replace and (number not in (0, self.snapshot.version) or (not folder.items and self._listed())):
+        if not replace and (number not in (0, *self._numbers) or (not folder.items and self._listed())):
             raise ConditionFailed("CONDITION_FAILED", f"{folder.top} is empty, or was downloaded from another version than {self.label}; "
                                                       "publish it as a child of its own version, or as it is with replace=True")
         folder.fill_digests(progress)

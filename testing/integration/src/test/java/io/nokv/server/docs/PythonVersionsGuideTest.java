@@ -45,12 +45,14 @@ class PythonVersionsGuideTest {
                     .with("PYTHONPATH", SourceTree.resolve("clients/python/src").toString())
                     .with("PYTHONDONTWRITEBYTECODE", "1").cd("clone");
             Files.copy(owner.file("images.nokv"), ada.file("images.nokv"));
+            String address = server.grpcAddress().replace("127.0.0.1", "localhost");
+            Files.writeString(ada.file("nokv.project"), "url = nokv://" + address + "/default\n");
             Files.writeString(owner.file("images/exp.png"), "of another branch");
             owner.ok("push --label exp");
 
             List<Page.Block> blocks = Page.of("docs/guides/python-versions.md").blocks();
             String login = blocks.getFirst().text().strip().replace("python3", python)
-                    .replace("db.example", server.grpcAddress().replace("127.0.0.1", "localhost"));
+                    .replace("db.example", address);
             ProcessBuilder shell = ada.with("PASSWORD", invitation.get(1).strip()).prepare(new ProcessBuilder());
             String wrong = "echo \"$PASSWORD\" | " + login.replace("FINGERPRINT", "0".repeat(64)) + " 2>&1 || true";
             UserShell.assertContains("no credentials were sent",
