@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** An editor of the top-level fields of a project's valid configuration. It keeps all other text, including comments. */
+/** An editor of the top-level fields of a valid configuration. It keeps all other text, including comments. */
 public final class ConfigEditor {
     private static final JsonFactory JSON = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
@@ -20,7 +20,10 @@ public final class ConfigEditor {
     private String text;
 
     public ConfigEditor(Project project) throws IOException {
-        Path named = project.directory().resolve(ConfigFile.DEFAULT_NAME);
+        this(project.directory().resolve(ConfigFile.DEFAULT_NAME));
+    }
+
+    public ConfigEditor(Path named) throws IOException {
         file = Files.exists(named) ? named.toRealPath() : named;
         text = Files.exists(file) ? Files.readString(file).replaceFirst("^\\uFEFF", "") : "";
     }

@@ -3,6 +3,7 @@ package io.nokv.server.project;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -50,12 +51,26 @@ public final class PrivateFiles {
         write(file, text, PosixFilePermissions.fromString("rw-------"));
     }
 
+    /** Lets root replace a file of a service without locking the service out. */
+    private static void keepOwner(Path old, Path replacement) throws IOException {
+        if (Files.isRegularFile(old, LinkOption.NOFOLLOW_LINKS)
+                && (int) Files.getAttribute(replacement, "unix:uid") == 0) {
+            for (String id : List.of("unix:uid", "unix:gid")) {
+                Object owner = Files.getAttribute(old, id, LinkOption.NOFOLLOW_LINKS);
+                if (!owner.equals(Files.getAttribute(replacement, id))) {
+                    Files.setAttribute(replacement, id, owner);
+                }
+            }
+        }
+    }
+
     static void write(Path file, String text, Set<PosixFilePermission> permissions) throws IOException {
         Path directory = Objects.requireNonNull(file.getParent());
         Path unfinished = Files.createTempFile(directory, ".nokv-", ".tmp");
         try (FileChannel parent = FileChannel.open(directory)) {
             Files.writeString(unfinished, text, StandardOpenOption.SYNC);
             Files.setPosixFilePermissions(unfinished, permissions);
+            keepOwner(file, unfinished);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
             parent.force(true);
         } finally {

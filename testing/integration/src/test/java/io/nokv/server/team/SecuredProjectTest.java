@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
 import io.nokv.server.cli.UserShell;
+import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.project.PrivateFiles;
 import io.nokv.server.project.Project;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.server.tls.CertificateFiles;
 import io.nokv.testing.ChildProcess;
 import io.nokv.testing.HeldPorts;
 import io.nokv.testing.SourceTree;
@@ -20,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,6 +170,52 @@ final class SecuredProjectTest {
         assertEquals("admin", owner.sql(WHO));
         Files.delete(owner.file("nokv-secrets/ca.key"));
         owner.fails(1, "ca.key is missing", "secure");
+    }
+
+    @Test
+    void aPackagedServerIsSecuredWithItsConfiguration() throws IOException {
+        Path data = Files.createDirectories(top.resolve("var/lib/nokv"));
+        Path config = Files.writeString(Files.createDirectory(top.resolve("etc")).resolve("nokv.json"), Files
+                .readString(SourceTree.resolve("build-tools/package/nokv.json"))
+                .replace("/var/lib/nokv", data.toString()));
+        Path blobs = Files.createDirectory(top.resolve("var/lib/nokv-blobs"));
+        boolean isRoot = (int) Files.getAttribute(data, "unix:uid") == 0;
+        if (isRoot) {
+            Files.setAttribute(data, "unix:uid", 4321);
+            Files.setAttribute(blobs, "unix:uid", 4321);
+        }
+        ada.fails(2, "--config", "secure --host localhost");
+        String first = ada.ok("secure --host localhost --config " + config).out();
+        assertContains("Restart the server", first);
+        try (Stream<Path> files = Files.list(data)) {
+            assertEquals(0, files.count(), "the command does not open the database");
+        }
+
+        server = LocalServer.start(data,
+                ConfigFile.find(config, top).withPorts("127.0.0.1", 0, 0, 0).withPostgresPort(0));
+        Path secrets = top.resolve("etc/nokv-secrets");
+        ada.withInput(Files.readString(secrets.resolve("admin.password")), "login nokv://" + server.grpcAddress()
+                + " --user admin --sslrootcert " + secrets.resolve("ca.crt")).expect(0);
+        assertContains(first.lines().toList().getLast(), ada.ok("secure --host 127.0.0.2 --config " + config).out());
+        assertEquals("admin", ada.sql(WHO));
+        assertContains("--fingerprint", ada.ok("user invite ben --path /vision").out());
+        for (String file : List.of("server.crt", "server.key", "admin.password", "ca.key")) {
+            assertTrue(PrivateFiles.isPrivate(secrets.resolve(file)), file);
+            assertEquals(Files.getOwner(file.equals("ca.key") ? config : data), Files.getOwner(secrets.resolve(file)),
+                    file);
+        }
+        assertEquals(isRoot, !PrivateFiles.isPrivate(secrets));
+    }
+
+    @Test
+    void aBrowserIsToldToTrustOnlyTheServersOwnCertificate() throws IOException {
+        String output = owner.ok("secure --host localhost").out();
+        X509Certificate own = CertificateFiles.read(owner.file("nokv-secrets/server.crt")).getFirst();
+        assertContains(CertificateFiles.fingerprint(own).substring("sha256:".length()) + ", and never install the CA",
+                output);
+        assertEquals(-1, own.getBasicConstraints(), "it cannot vouch for another site");
+        assertContains("Never add the project's CA to a browser",
+                Files.readString(SourceTree.resolve("docs/guides/team.md")));
     }
 
     @Test
