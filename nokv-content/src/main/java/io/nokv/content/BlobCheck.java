@@ -254,7 +254,7 @@ public final class BlobCheck {
             for (Extent extent : page.content().extents()) {
                 isUnverified |= extent.checksumOffset() == 0;
                 try {
-                    if (!reported.contains(extent.blob()) && !intact.contains(extent.at(0))) {
+                    if (!reported.contains(extent.blob()) && !intact.contains(checkedRange(extent))) {
                         checkExtent(inode, page.version(), extent);
                     }
                 } catch (MissingBytesException e) {
@@ -323,9 +323,24 @@ public final class BlobCheck {
         }
     }
 
+    /** A check of the store applies the test of a backup. The server returns only a file's own ranges, and a snapshot needs only those. */
+    private boolean readsWholeBlob(Extent extent) throws IOException {
+        return readsBytes && !checksLocations && extent.checksumOffset() >= extent.blobOffset() + extent.length()
+                && !contents.usesServer();
+    }
+
+    private Extent checkedRange(Extent extent) throws IOException {
+        return readsWholeBlob(extent)
+                ? new Extent(0, extent.checksumOffset(), extent.blob(), 0, extent.checksumOffset())
+                : extent.at(0);
+    }
+
     private void checkExtent(long inode, long version, Extent extent) throws IOException {
         boolean readsAll = readsBytes && extent.checksumOffset() > 0;
-        if (readsAll || contents.usesServer()) {
+        if (readsWholeBlob(extent)) {
+            BlobReads reads = new BlobReads(contents.stores().require(), inode, contents.traffic());
+            WholeBlob.read(reads, extent.blob(), extent.checksumOffset(), reads.maxReadBytes(), bytes -> {});
+        } else if (readsAll || contents.usesServer()) {
             ExtentReads reads = ExtentReads.of(contents, inode, version, new PieceArrays(), null);
             // The server does not report the size of a blob, so the last byte stands for it.
             for (long at = readsAll ? extent.offset() : extent.end() - 1; at < extent.end();) {
@@ -343,7 +358,7 @@ public final class BlobCheck {
                 throw reads.damaged(extent.blob(), "is truncated");
             }
         }
-        intact.add(extent.at(0));
+        intact.add(checkedRange(extent));
         if (intact.size() > MAX_CACHED_RANGES) {
             intact.remove(intact.iterator().next());
         }

@@ -5,7 +5,7 @@ import java.util.zip.CRC32C;
 
 /** A blob of any size that can be read from start to end. */
 public interface BlobBytes {
-    /** The size of all chunks but the last. It is a multiple of the size of a block with a checksum. */
+    /** The usual size of a chunk. It is a multiple of the size of a block with a checksum. */
     int CHUNK_BYTES = 2 << 20;
 
     long size();

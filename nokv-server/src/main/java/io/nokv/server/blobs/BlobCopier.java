@@ -7,7 +7,8 @@ import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Namespace;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.BiFunction;
 
 /** A copier of blobs out of a mount's store, which verifies their checksums while clients change the mount. Used once. */
 public final class BlobCopier {
@@ -32,7 +33,7 @@ public final class BlobCopier {
     private final OpenStore source;
     private final Sink sink;
     private final List<BlobId> lost = new ArrayList<>();
-    /** The blobs that are damaged, or were written without checksums. */
+    /** The blobs that do not end with their checksums: they are damaged, have none, or have further bytes. */
     private final List<BlobId> unsealed = new ArrayList<>();
 
     public BlobCopier(Namespace namespace, String mount, OpenStore source, Sink sink) {
@@ -44,26 +45,31 @@ public final class BlobCopier {
 
     /** Copies the blobs, but may leave some to {@link #finish}. */
     public void copy(List<BlobId> blobs) {
-        copy(blobs, true);
+        copy(blobs, (blob, stored) -> source.sealed(blob, SealedBytes.dataBytesOf(stored.size())), unsealed);
     }
 
-    private void copy(List<BlobId> blobs, boolean checksSeal) {
-        BlobTasks.run(blobs, sink.threads(), blob -> copy(blob, checksSeal), (blob, result) -> {
+    /**
+     * @param toCopy returns the bytes to copy for a stored blob
+     * @param failed receives the blobs that do not match their checksums
+     */
+    private void copy(List<BlobId> blobs, BiFunction<BlobId, BlobBytes, BlobBytes> toCopy, List<BlobId> failed) {
+        BlobTasks.run(blobs, sink.threads(), blob -> copy(blob, toCopy), (blob, result) -> {
             if (result >= 0) {
                 sink.written(blob, result);
             } else {
-                (result == UNSEALED && checksSeal ? unsealed : lost).add(blob);
+                (result == UNSEALED ? failed : lost).add(blob);
             }
         });
     }
 
-    private long copy(BlobId blob, boolean checksSeal) {
+    private long copy(BlobId blob, BiFunction<BlobId, BlobBytes, BlobBytes> toCopy) {
         try {
-            BlobBytes bytes = source.find(blob);
-            if (bytes == null) {
+            BlobBytes stored = source.find(blob);
+            if (stored == null) {
                 return MISSING;
             }
-            sink.write(blob, checksSeal ? new SealedBytes(blob, bytes) : bytes);
+            BlobBytes bytes = toCopy.apply(blob, stored);
+            sink.write(blob, bytes);
             return bytes.size();
         } catch (NokvException e) {
             if (e.code() == FailureCode.CORRUPTION) {
@@ -76,15 +82,17 @@ public final class BlobCopier {
     }
 
     /** Returns the blobs that are left to {@link #finish}, because no checksums prove that they are intact. */
-    List<BlobId> unverified() {
+    public List<BlobId> unverified() {
         return unsealed;
     }
 
     /** Completes the copies. Returns the missing and damaged blobs that the mount still needs. */
     public List<BlobId> finish() {
-        Set<BlobId> damaged = MountBlobs.withChecksums(namespace, mount, unsealed);
-        copy(unsealed.stream().filter(blob -> !damaged.contains(blob)).toList(), false);
-        lost.addAll(damaged);
+        Map<BlobId, Long> offsets = MountBlobs.checksumOffsets(namespace, mount, unsealed);
+        copy(unsealed, (blob, stored) -> {
+            Long offset = offsets.get(blob);
+            return offset == null ? stored : source.sealed(blob, offset);
+        }, lost);
         return MountBlobs.inState(namespace, mount, lost, BlobState.REFERENCED);
     }
 }

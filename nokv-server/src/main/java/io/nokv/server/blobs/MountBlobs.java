@@ -12,8 +12,10 @@ import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
@@ -63,10 +65,10 @@ public final class MountBlobs {
         return inState(namespace, mount, page.uploading(), BlobState.REFERENCED);
     }
 
-    /** Returns those of the blobs that should end with checksums. Only an extent records that, so this searches the files and the snapshots. */
-    static Set<BlobId> withChecksums(Namespace namespace, String mount, Collection<BlobId> blobs) {
+    /** Returns the offsets of the checksums of those blobs that should have any. Only an extent records that, so this searches the files and the snapshots. */
+    static Map<BlobId, Long> checksumOffsets(Namespace namespace, String mount, Collection<BlobId> blobs) {
         Set<BlobId> unseen = new HashSet<>(blobs);
-        Set<BlobId> found = new HashSet<>();
+        Map<BlobId, Long> found = new HashMap<>();
         if (!unseen.isEmpty()) {
             search(namespace, mount, Namespace.ROOT_INODE, 0, unseen, found);
             search(namespace, mount, Namespace.TRASH_INODE, 0, unseen, found);
@@ -77,7 +79,7 @@ public final class MountBlobs {
     }
 
     private static void search(Namespace namespace, String mount, long top, long version, Set<BlobId> unseen,
-            Set<BlobId> found) {
+            Map<BlobId, Long> found) {
         try {
             for (byte[] next = new byte[0]; next != null && !unseen.isEmpty();) {
                 TreePage page = namespace.listSubtree(mount, top, TreeRange.ALL.from(next), List.of(), BATCH, version);
@@ -92,7 +94,7 @@ public final class MountBlobs {
                                         at.version())) {
                             at.content().extents().stream()
                                     .filter(extent -> unseen.remove(extent.blob()) && extent.checksumOffset() > 0)
-                                    .forEach(extent -> found.add(extent.blob()));
+                                    .forEach(extent -> found.put(extent.blob(), extent.checksumOffset()));
                         }
                     }
                 }

@@ -75,6 +75,15 @@ public final class OpenStore implements AutoCloseable {
 
     /** Opens the recorded store of a mount, and verifies that it is the mount's, and no copy of the server's directory. */
     public static OpenStore of(Namespace namespace, String mount, S3Settings s3) {
+        return of(namespace, mount, s3, false);
+    }
+
+    /** Works like {@link #of}, but creates and marks a store that has been lost. */
+    public static OpenStore forRepair(Namespace namespace, String mount, S3Settings s3) {
+        return of(namespace, mount, s3, true);
+    }
+
+    private static OpenStore of(Namespace namespace, String mount, S3Settings s3, boolean claims) {
         Store address = Store.of(namespace.mount(mount).storage());
         if (address.url().isEmpty()) {
             throw NokvException
@@ -90,6 +99,9 @@ public final class OpenStore implements AutoCloseable {
                 });
             }
             String owner = namespace.contents().ownership(mount).owner();
+            if (claims && (opened.isAbsentDirectory() || opened.mark() == null)) {
+                opened.claim(owner);
+            }
             String mark = opened.mark();
             // The first writer marks a store.
             if (mark != null && !mark.equals(owner)) {
@@ -182,6 +194,10 @@ public final class OpenStore implements AutoCloseable {
         }
     }
 
+    public boolean isAbsentDirectory() {
+        return store instanceof DirectoryStore directory && Files.notExists(directory.root());
+    }
+
     /** Creates a missing directory, which only its owner can access. */
     void create() {
         if (store instanceof DirectoryStore directory && !Files.isDirectory(directory.root())) {
@@ -234,6 +250,11 @@ public final class OpenStore implements AutoCloseable {
         }
     }
 
+    /** Returns a blob whose checksums start at {@code dataBytes}. Its read verifies them. */
+    BlobBytes sealed(BlobId blob, long dataBytes) {
+        return new SealedBytes(store, blob, dataBytes, this::failure);
+    }
+
     private record Stored(OpenStore in, BlobId blob, long size) implements BlobBytes {
         @Override
         public void read(Consumer<byte[]> next) {
@@ -247,12 +268,16 @@ public final class OpenStore implements AutoCloseable {
         }
     }
 
-    /** Stores a blob durably unless an equal one is there, and reads it back. A different one is replaced only after {@code bytes} has been read. */
-    public void put(BlobId blob, BlobBytes bytes) {
+    /**
+     * Stores a blob durably, and reads it back. A different one is replaced only after {@code bytes} has been read.
+     *
+     * @return false if an equal one was there
+     */
+    public boolean put(BlobId blob, BlobBytes bytes) {
         BlobBytes existing = find(blob);
         if (existing != null && existing.size() == bytes.size() && existing.checksum() == bytes.checksum()) {
             run(() -> sync(blob));
-            return;
+            return false;
         }
         CRC32C checksum = new CRC32C();
         Consumer<byte[]> summed = checksum::update;
@@ -281,6 +306,7 @@ public final class OpenStore implements AutoCloseable {
             throw new NokvException(FailureCode.IO_ERROR,
                     "the blob store " + store + " does not return the bytes that were written to blob " + blob);
         }
+        return true;
     }
 
     /** Syncs a blob whose writer may have been killed before its own sync. */

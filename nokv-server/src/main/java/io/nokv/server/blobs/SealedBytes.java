@@ -2,37 +2,63 @@ package io.nokv.server.blobs;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.content.MissingBytesException;
+import io.nokv.content.WholeBlob;
 import io.nokv.content.store.BlobFormat;
+import io.nokv.content.store.BlobStore;
 import io.nokv.fsmeta.api.BlobId;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/** A blob whose read fails with CORRUPTION unless it ends with the checksums of {@link BlobFormat}. */
-record SealedBytes(BlobId blob, BlobBytes bytes) implements BlobBytes {
+/**
+ * A stored blob with its checksums, whose read fails with CORRUPTION unless it passes the test of {@link WholeBlob}.
+ *
+ * @param dataBytes the offset of the checksums
+ */
+record SealedBytes(BlobStore store, BlobId blob, long dataBytes, Function<IOException, NokvException> failure)
+        implements
+            BlobBytes {
+
+    /** Returns the offset of the checksums in a blob that ends with them. */
+    static long dataBytesOf(long size) {
+        return size
+                - Math.ceilDiv(size, BlobFormat.BLOCK_BYTES + BlobFormat.CHECKSUM_BYTES) * BlobFormat.CHECKSUM_BYTES;
+    }
+
     @Override
     public long size() {
-        return bytes.size();
+        return dataBytes + BlobFormat.checksumBytes(dataBytes);
     }
 
     @Override
     public void read(Consumer<byte[]> next) {
-        long blocks = Math.ceilDiv(size(), BlobFormat.BLOCK_BYTES + BlobFormat.CHECKSUM_BYTES);
-        ByteBuffer computed = ByteBuffer.allocate(Math.toIntExact(blocks * BlobFormat.CHECKSUM_BYTES));
-        ByteBuffer stored = ByteBuffer.allocate(computed.capacity());
-        long dataBytes = size() - stored.capacity();
-        long[] offset = {0};
-        bytes.read(chunk -> {
-            int data = Math.clamp(dataBytes - offset[0], 0, chunk.length);
-            for (int at = 0; at < data; at += BlobFormat.BLOCK_BYTES) {
-                computed.putInt(BlobFormat.checksum(blob, offset[0] + at, chunk, at,
-                        Math.min(BlobFormat.BLOCK_BYTES, data - at)));
-            }
-            stored.put(chunk, data, chunk.length - data);
-            offset[0] += chunk.length;
-            next.accept(chunk);
-        });
-        if (dataBytes <= 0 || !computed.flip().equals(stored.flip())) {
-            throw new NokvException(FailureCode.CORRUPTION, "blob " + blob + " does not match its checksums");
+        if (dataBytes <= 0) {
+            throw new NokvException(FailureCode.CORRUPTION, "blob " + blob + " is too short to have checksums");
         }
+        ByteBuffer checksums = ByteBuffer.allocate(Math.toIntExact(size() - dataBytes));
+        long[] offset = {0};
+        try {
+            WholeBlob.read(store, blob, dataBytes, CHUNK_BYTES, data -> {
+                byte[] chunk = new byte[data.remaining()];
+                data.get(chunk);
+                for (int at = 0; at < chunk.length; at += BlobFormat.BLOCK_BYTES) {
+                    checksums.putInt(BlobFormat.checksum(blob, offset[0] + at, chunk, at,
+                            Math.min(BlobFormat.BLOCK_BYTES, chunk.length - at)));
+                }
+                offset[0] += chunk.length;
+                next.accept(chunk);
+            });
+        } catch (MissingBytesException e) {
+            throw new NokvException(
+                    e.kind() == MissingBytesException.Kind.MISSING
+                            ? FailureCode.FILE_NOT_FOUND
+                            : FailureCode.CORRUPTION,
+                    "blob " + blob + " is missing or does not match its checksums", e);
+        } catch (IOException e) {
+            throw failure.apply(e);
+        }
+        next.accept(checksums.array());
     }
 }

@@ -16,6 +16,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.sqlline.ControlCharacters;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import picocli.CommandLine.Parameters;
 
 /** The base of {@code nokv blobs move} and {@code nokv blobs delete-source}. */
 abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobMover.Listener {
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     final Terminal terminal;
 
     @Option(names = "--skip-lost", description = "Continues without the blobs that are missing or damaged in the old store. Their files stay unreadable.")
@@ -36,6 +39,7 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
 
     long blobs;
     long bytes;
+    private long reportedAtNanos;
 
     BlobMoveCommand(Terminal terminal) {
         super(terminal);
@@ -52,6 +56,12 @@ abstract class BlobMoveCommand extends NamespaceCommand.InMount implements BlobM
     public void copied(long size) {
         blobs++;
         bytes += size;
+        long now = System.nanoTime();
+        if (blobs == 1 || now - reportedAtNanos >= REPORT_NANOS) {
+            reportedAtNanos = now;
+            terminal.err().println(
+                    String.format(Locale.ROOT, "verified %,d blobs in the new store: %,d bytes", blobs, bytes));
+        }
     }
 
     @Override
