@@ -345,7 +345,7 @@ class ProjectCopiesTest {
         CapturedRun backup = home.ok("backup ./backups --data copy");
         assertFalse(backup.out().contains("held until"), backup.out());
         assertContains("its original can still delete", backup.err());
-        assertContains("held until", original.ok("backup ./backups").out());
+        assertContains("held until", original.ok("backup ./backups --no-blobs").out());
     }
 
     @Test

@@ -184,7 +184,8 @@ class ProjectModelTest {
     }
 
     private void backUp(Site site, List<Saved> series, int keep) throws IOException {
-        String name = new ObjectMapper().readTree(shell(site).ok("backup ./../backups --json --keep " + keep).out())
+        String name = new ObjectMapper()
+                .readTree(shell(site).ok("backup ./../backups --json --hold-for 30d --keep " + keep).out())
                 .at("/0/name").asText();
         expected.add(name);
         series.add(new Saved(name, site.content, false));

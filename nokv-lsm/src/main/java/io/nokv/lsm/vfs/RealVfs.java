@@ -10,6 +10,7 @@ import io.nokv.base.vfs.NoDescriptorException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -71,7 +72,8 @@ public final class RealVfs implements Vfs {
                     && String.valueOf(failed.getReason()).startsWith("Too many open files")) {
                 throw new NoDescriptorException(path, what);
             }
-            throw NokvException.inFile(FailureCode.IO_ERROR, path, what + ": " + e.getMessage(), e);
+            throw NokvException.inFile(FailureCode.IO_ERROR, path,
+                    what + ": " + (e instanceof AccessDeniedException ? "permission denied" : e.getMessage()), e);
         }
     }
 

@@ -78,6 +78,11 @@ public record Backup(String name, long version, String layout, List<Part> parts,
         return !blobs.isEmpty();
     }
 
+    /** Returns whether the backup includes all its blobs, so that it needs nothing from its database. */
+    public boolean isSelfContained() {
+        return includesBlobs() && losses().isEmpty();
+    }
+
     public long blobCount() {
         return blobs.stream().mapToLong(IncludedBlobs::count).sum();
     }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /** A directory with backups of one database, which share what they have in common; or the same files in one tar archive, or in a bucket. */
@@ -264,6 +265,23 @@ public final class BackupDirectory implements AutoCloseable {
                 : new Backup(name, listed.version(),
                         "nokv " + format + (listed.hasRows() ? RowBackups.LAYOUT_SUFFIX : ""),
                         listed.parts(), listed.origin(), listed.blobs());
+    }
+
+    /** Returns the origin of the newest self-contained backup that is accepted. It skips damaged lists, and those that are pruned meanwhile. */
+    Optional<Backup.Origin> newestSelfContained(Predicate<Backup.Origin> isAccepted) {
+        for (String name : names().reversed()) {
+            try {
+                Backup backup = read(name);
+                if (backup.isSelfContained() && isAccepted.test(backup.origin())) {
+                    return Optional.of(backup.origin());
+                }
+            } catch (NokvException e) {
+                if (!BlobArchive.isDamage(e) && e.code() != FailureCode.UNSUPPORTED_VERSION) {
+                    throw e;
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the format in the {@link FormatStamp} that the command of an earlier release has copied, or an earlier format if there is none. */
@@ -544,6 +562,8 @@ public final class BackupDirectory implements AutoCloseable {
             backup.parts().forEach(part -> needed.add(part.file()));
             backup.blobs().forEach(mount -> blobIndex.addAll(mount.index()));
         }
+        // An interrupted backup cannot be resumed without its parts.
+        discardNote(RowBackups.PROGRESS);
         files.list(PARTS).stream().filter(name -> !needed.contains(name))
                 .forEach(name -> files.delete(PARTS + "/" + name));
         marks.retain(needed);

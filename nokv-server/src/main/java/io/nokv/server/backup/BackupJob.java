@@ -34,6 +34,8 @@ public final class BackupJob {
     private static final String LOCATION_ID = "nokv.id";
     /** The part of a hold's id that marks a scheduled backup. */
     private static final String SCHEDULED = "-auto-";
+    /** The end of the id of a hold that is dropped when its backup is self-contained. */
+    private static final String UNTIL_COPIED = "-copy";
     /** The failures of a database that can be read, but cannot store a hold. */
     private static final Set<Reason> CANNOT_HOLD = Set.of(Reason.UNSUPPORTED, Reason.READ_ONLY, Reason.NO_SPACE,
             Reason.TOO_LARGE);
@@ -44,14 +46,18 @@ public final class BackupJob {
      * @param destination the {@linkplain BackupLocation#canonical canonical} address of the location
      * @param holdMillis the lifetime of the hold; 0 for none
      * @param blobs the credentials for blob stores in buckets; null to omit the blobs
+     * @param keepsHold whether a self-contained backup keeps its hold, because the user has chosen the lifetime
+     * @param warnsOfOmission whether to warn if the backup omits blobs that the server stores
      */
-    public record Options(String destination, Retention retention, long holdMillis, @Nullable S3Settings blobs) {
+    public record Options(String destination, Retention retention, long holdMillis, @Nullable S3Settings blobs,
+            boolean keepsHold, boolean warnsOfOmission) {
+
         public Options(String destination, Retention retention, long holdMillis) {
-            this(destination, retention, holdMillis, null);
+            this(destination, retention, holdMillis, null, false, false);
         }
 
         public Options withBlobs(@Nullable S3Settings credentials) {
-            return new Options(destination, retention, holdMillis, credentials);
+            return new Options(destination, retention, holdMillis, credentials, keepsHold, warnsOfOmission);
         }
 
         /** Creates the settings of a manual backup, which keeps the newest {@code keep} backups, or all if that is 0. */
@@ -63,7 +69,7 @@ public final class BackupJob {
     /**
      * The outcome of a job.
      *
-     * @param hold null if the backup holds no blobs
+     * @param hold null if the backup holds no blobs, as a self-contained one usually does not
      * @param sharesBlobs whether another database, which does not see the hold, may release blobs of the backup
      */
     public record Result(BackupDirectory.Added added, @Nullable BackupHold hold, boolean sharesBlobs, int removed,
@@ -112,6 +118,11 @@ public final class BackupJob {
         return hold.id().contains(SCHEDULED);
     }
 
+    /** Returns whether a hold is needed only until its backup is self-contained. */
+    static boolean endsWithCopy(String holdId) {
+        return holdId.endsWith(UNTIL_COPIED);
+    }
+
     private static String locationId(BackupDirectory backups) {
         byte[] stored = backups.readNote(LOCATION_ID);
         String id = stored == null ? "" : new String(stored, StandardCharsets.UTF_8);
@@ -130,9 +141,15 @@ public final class BackupJob {
         String holdId = options.holdMillis == 0 ? "" : beginHold();
         BackupDirectory.Added added = copyOrDropHold(holdId, clock, fetched);
         Backup backup = added.backup();
-        BackupHold hold = holdId.isEmpty()
-                ? null
-                : namespace.contents().finishHold(holdId, backup.name(), backup.version());
+        BackupHold hold = null;
+        if (backup.isSelfContained() && endsWithCopy(holdId)) {
+            namespace.contents().dropHold(holdId);
+        } else if (!holdId.isEmpty()) {
+            hold = namespace.contents().finishHold(holdId, backup.name(), backup.version());
+        }
+        if (options.warnsOfOmission && options.blobs == null) {
+            warnings.addAll(OmittedBlobs.warning(namespace).stream().toList());
+        }
         List<String> shared = hold == null ? List.of() : mountsWithSharedBlobs();
         shared.stream().filter(_ -> !backup.includesBlobs()).forEach(
                 mount -> warnings.add("this database is a copy, so its original can still delete the blobs of mount "
@@ -140,7 +157,8 @@ public final class BackupJob {
         if (options.retention.keep() == 0) {
             return new Result(added, hold, !shared.isEmpty(), 0, warnings, newBlobs);
         }
-        Pruning pruning = Pruning.run(backups, backup, options.retention, hold == null ? liveHolds() : Set.of());
+        Pruning pruning = Pruning.afterBackup(backups, backup, options.retention,
+                hold == null && !backup.isSelfContained() ? liveHolds() : Set.of());
         warnings.addAll(pruning.warnings());
         try {
             pruning.removed().stream().map(Backup.Origin::hold).filter(id -> !id.isEmpty())
@@ -172,18 +190,20 @@ public final class BackupJob {
     private String beginHold() {
         try {
             reconcileHolds();
-            String id = locationId + (options.retention.isScheduled() ? SCHEDULED : "-") + randomHex() + randomHex();
+            String id = locationId + (options.retention.isScheduled() ? SCHEDULED : "-") + randomHex() + randomHex()
+                    + (options.blobs == null || options.keepsHold ? "" : UNTIL_COPIED);
             return namespace.contents().beginHold(id, shortened(options.destination), options.holdMillis).id();
         } catch (NamespaceException e) {
             if (!CANNOT_HOLD.contains(e.reason())) {
                 throw e;
             }
-            warnings.add("this backup holds no blobs, so the bytes of its files can be deleted: " + e.getMessage());
+            warnings.add("this backup holds no blobs, so the bytes of its files can be deleted"
+                    + (options.blobs == null ? ": " : " before they are copied: ") + e.getMessage());
             return "";
         }
     }
 
-    /** Drops this location's holds that have no backup, and finishes those that have one. The lock excludes any job that is still running. */
+    /** Drops this location's holds that have no backup or a self-contained one, and finishes the others. The lock excludes any job that is still running. */
     private void reconcileHolds() {
         List<BackupHold> ofDestination = namespace.contents().holds().stream()
                 .filter(hold -> hold.destination().equals(shortened(options.destination))).toList();
@@ -195,18 +215,28 @@ public final class BackupJob {
             warnings.add("some held backups are not in " + options.destination + ", which was emptied or replaced, or "
                     + "differs between the nodes; if they are gone, release their blobs with nokv hold list and nokv hold drop");
         }
-        Map<String, Backup> byHold = own.stream().allMatch(BackupHold::isFinished) ? Map.of() : backupsByHold(names);
+        Map<String, Backup> byHold = own.stream().allMatch(hold -> hold.isFinished() && !mayEndWithCopy(hold))
+                ? Map.of()
+                : backupsByHold(names);
         // A renamed list can belong to any finished hold, and is usable again under its own name.
         boolean hasRenamedList = names.stream()
                 .anyMatch(name -> !Backup.LIST_FILE.matcher(name + Backup.SUFFIX).matches());
         for (BackupHold hold : own) {
             Backup backup = byHold.get(hold.id());
-            if (!hold.isFinished() && backup != null && backup.version() <= hold.toVersion()) {
+            if (backup != null && backup.isSelfContained() && mayEndWithCopy(hold)) {
+                namespace.contents().dropHold(hold.id());
+            } else if (!hold.isFinished() && backup != null && backup.version() <= hold.toVersion()) {
                 finishOrDrop(hold, backup);
             } else if (!names.contains(hold.backup()) && !(hasRenamedList && hold.isFinished())) {
                 namespace.contents().dropHold(hold.id());
             }
         }
+    }
+
+    /** Also accepts the holds that the schedule of release 0.8.0 has kept for its backups with blobs. */
+    private boolean mayEndWithCopy(BackupHold hold) {
+        return endsWithCopy(hold.id()) || (isScheduled(hold) && options.retention.isScheduled() && options.blobs != null
+                && !options.keepsHold);
     }
 
     /** Drops a hold that began after its backup. {@link HoldRenewal} creates one if it races with a drop. */
@@ -240,7 +270,7 @@ public final class BackupJob {
 
     private BackupDirectory.Added copyOrDropHold(String holdId, Clock clock, LongConsumer fetched) {
         try {
-            return copyAndRepair(holdId, clock, fetched);
+            return copyAndMakeRoom(holdId, clock, fetched);
         } catch (RuntimeException e) {
             // After an IO_ERROR the server may be gone, and the call would only wait for it.
             boolean isReachable = !(e instanceof NamespaceException failure) || failure.reason() != Reason.IO_ERROR;
@@ -252,6 +282,26 @@ public final class BackupJob {
                 }
             }
             throw e;
+        }
+    }
+
+    /** Repeats the copy to a full location once, after deleting the files that no backup has. It cannot yet tell which backups are this database's. */
+    private BackupDirectory.Added copyAndMakeRoom(String holdId, Clock clock, LongConsumer fetched) {
+        for (boolean mayRetry = options.retention.keep() > 0;; mayRetry = false) {
+            try {
+                return copyAndRepair(holdId, clock, fetched);
+            } catch (NokvException e) {
+                if (e.code() != FailureCode.NO_SPACE || !backups.isShareable()
+                        || (mayBeComplete && backupsByHold(backups.names()).containsKey(holdId))) {
+                    throw e;
+                }
+                mayBeComplete = false;
+                if (!mayRetry) {
+                    throw new NokvException(e.code(), e.getMessage() + "; if " + options.destination
+                            + " is full, free space with nokv backup " + options.destination + " --prune --keep N", e);
+                }
+                Pruning.removeUnused(backups, warnings);
+            }
         }
     }
 
@@ -268,11 +318,13 @@ public final class BackupJob {
         }
     }
 
-    /** Call this when the version of the backup has just been chosen. Only a backup with a hold joins tiers, because only it can be restored much later. */
+    /** Call this when the version of the backup has just been chosen. Only a held or self-contained backup joins tiers, because only it can be restored much later. */
     private BackupDirectory.Describer describer(String holdId, Clock clock, LongConsumer fetched) {
         long takenAtMillis = clock.wallMillis();
         Retention retention = options.retention;
         return new BackupDirectory.Describer() {
+
+            private boolean isSelfContained;
             @Override
             public List<IncludedBlobs> includeBlobs(Backup draft) {
                 if (options.blobs == null) {
@@ -282,13 +334,14 @@ public final class BackupJob {
                         options.retention.isScheduled());
                 List<IncludedBlobs> included = blobs.run(draft, holdId);
                 newBlobs = blobs.copied();
+                isSelfContained = !included.isEmpty() && included.stream().allMatch(mount -> mount.lost() == 0);
                 return included;
             }
 
             @Override
             public Backup.Origin describe(Backup draft) {
                 Backup.Origin stored = originOf(draft);
-                List<String> tiers = holdId.isEmpty() || retention.tiers().isEmpty()
+                List<String> tiers = (holdId.isEmpty() && !isSelfContained) || retention.tiers().isEmpty()
                         ? List.of()
                         : retention.dueTiers(Pruning.candidates(backups, stored, retention, new ArrayList<>()),
                                 takenAtMillis);

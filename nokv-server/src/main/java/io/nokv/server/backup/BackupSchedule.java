@@ -3,11 +3,15 @@ package io.nokv.server.backup;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
+import io.nokv.content.s3.S3Settings;
 import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.read.Restores;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.server.config.BackupSection;
+import io.nokv.server.database.BackupCatalog;
 import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.metrics.Exposition;
 import io.nokv.server.metrics.Metric;
@@ -24,12 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled backups of a server, their verification and the renewal of their holds. The finished holds in the database show when the last one was taken, so all
- * servers of the database report the same age, and the schedule continues after a restart or on a new leader. Thread-safe.
+ * The scheduled backups of a server, their verification and the renewal of their holds. The finished holds in the database and the
+ * self-contained backups at the destination show when the last one was taken. All servers of the database therefore report the same age, and the schedule
+ * continues after a restart or on a new leader. Thread-safe.
  */
 public final class BackupSchedule implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackupSchedule.class.getName());
@@ -39,6 +45,7 @@ public final class BackupSchedule implements AutoCloseable {
     private static final long MAX_SKEW_MILLIS = 60_000;
     private static final long VERIFICATION_RETRY_MILLIS = 3_600_000;
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
+    private static final long MAX_REREAD_MILLIS = 60_000;
     private static final long NONE = 0;
 
     /**
@@ -78,6 +85,9 @@ public final class BackupSchedule implements AutoCloseable {
     private volatile int damagedParts;
     /** The finished holds of the destination, the oldest first. Only the thread uses this and the next fields. */
     private List<BackupHold> holds = List.of();
+    /** The start of the newest self-contained backup, which has no hold, and the time at which the destination is read again. */
+    private long lastSelfContainedMillis = NONE;
+    private long rereadAtNanos;
     private final Step renewal;
     private final Step backup;
     private final Step verification;
@@ -124,6 +134,7 @@ public final class BackupSchedule implements AutoCloseable {
         this.namespace = database.namespace();
         this.clock = database.ports().clock();
         this.leads = leads;
+        this.rereadAtNanos = clock.monotonicNanos();
         this.renewal = new Step("the renewal of the holds of the backups in", MAX_RETRY_MILLIS);
         this.backup = new Step("the scheduled backup to", Math.min(config.intervalMillis(), MAX_RETRY_MILLIS));
         this.verification = new Step("the verification of the backups in",
@@ -159,7 +170,8 @@ public final class BackupSchedule implements AutoCloseable {
         if (!tryReadLastGood() || !leads.getAsBoolean()) {
             return false;
         }
-        renewal.attempt(() -> HoldRenewal.run(namespace.contents(), database.store().latest(), holds, config,
+        renewal.attempt(() -> HoldRenewal.run(namespace.contents(), database.store().latest(), holds,
+                lastSelfContainedMillis != NONE, config,
                 clock.wallMillis()));
         String error = clock.wallMillis() - lastGoodMillis >= config.intervalMillis()
                 ? backup.attempt(this::backUp)
@@ -180,16 +192,40 @@ public final class BackupSchedule implements AutoCloseable {
             long latestPlausible = clock.wallMillis() + MAX_SKEW_MILLIS;
             // A manual backup joins no tier, so it cannot replace a scheduled one that would.
             boolean hasTiers = !Retention.of(config).tiers().isEmpty();
+            if (clock.monotonicNanos() - rereadAtNanos >= 0) {
+                readSelfContained(hasTiers, latestPlausible);
+            }
+            long lastWithoutHold = LongStream.of(lastUnheldMillis, lastSelfContainedMillis)
+                    .filter(millis -> millis <= latestPlausible).reduce(NONE, Math::max);
             lastGoodMillis = holds.stream().filter(hold -> !hasTiers || BackupJob.isScheduled(hold))
                     .mapToLong(BackupHold::createdAtMillis)
                     .filter(millis -> millis <= latestPlausible)
-                    .reduce(lastUnheldMillis <= latestPlausible ? lastUnheldMillis : NONE, Math::max);
+                    .reduce(lastWithoutHold, Math::max);
             return true;
         } catch (RuntimeException | Error e) {
             boolean isExpected = e instanceof NokvException || e instanceof NamespaceException;
             LOG.log(isExpected ? Level.DEBUG : Level.ERROR, "cannot read the time of the last backup", e);
             return false;
         }
+    }
+
+    /** Keeps the previous result if the destination cannot be read. The next backup reports that. */
+    private void readSelfContained(boolean hasTiers, long latestPlausible) {
+        if (config.blobs()) {
+            View latest = database.store().latest();
+            String own = BackupCatalog.databaseOf(latest);
+            long restoreId = Restores.last(latest).seriesId();
+            try (S3Connection s3 = location.isBucket() ? connect(config.s3().withRetryMillis(0)) : null;
+                    BackupDirectory backups = location.open(() -> Objects.requireNonNull(s3))) {
+                lastSelfContainedMillis = backups.newestSelfContained(origin -> origin.database().equals(own)
+                        && origin.restoreId() == restoreId && (origin.isScheduled() || !hasTiers)
+                        && origin.takenAtMillis() <= latestPlausible).map(Backup.Origin::takenAtMillis).orElse(NONE);
+            } catch (RuntimeException e) {
+                LOG.log(Level.DEBUG, "cannot read the backups in " + location.text(), e);
+            }
+        }
+        rereadAtNanos = clock.monotonicNanos()
+                + TimeUnit.MILLISECONDS.toNanos(Math.min(config.intervalMillis() / 2, MAX_REREAD_MILLIS));
     }
 
     private boolean isVerificationDue(@Nullable ScheduledVerification last) {
@@ -247,19 +283,23 @@ public final class BackupSchedule implements AutoCloseable {
             }
             result = BackupJob.run(namespace, backups.trustingParts(),
                     new BackupJob.Options(location.canonical(), Retention.of(config), config.effectiveHoldMillis(),
-                            config.blobs() ? config.s3() : null),
+                            config.blobs() ? config.s3() : null, config.holdMillis() != 0,
+                            config.omitsBlobsByDefault()),
                     clock, progress());
             expired = config.holdMillis() == 0
                     ? Optional.empty()
                     : HoldRenewal.expired(backups, result.added().backup(), namespace.contents().holds());
             damagedParts = backups.marks().count();
         }
-        if (result.hold() == null) {
+        if (result.added().backup().isSelfContained()) {
+            lastSelfContainedMillis = result.added().backup().origin().takenAtMillis();
+        } else if (result.hold() == null) {
             lastUnheldMillis = startMillis;
         }
         tryReadLastGood();
         List<String> warnings = Stream
-                .of(result.warnings().stream(), HoldRenewal.warning(database.store().latest(), holds).stream(),
+                .of(result.warnings().stream(),
+                        HoldRenewal.warning(database.store().latest(), holds, lastSelfContainedMillis != NONE).stream(),
                         expired.stream())
                 .flatMap(some -> some)
                 .toList();
@@ -283,7 +323,11 @@ public final class BackupSchedule implements AutoCloseable {
 
     /** Connects for one backup, so that each reads the credentials again. */
     private S3Connection connect() {
-        return new S3Connection(config.s3(),
+        return connect(config.s3());
+    }
+
+    private static S3Connection connect(S3Settings settings) {
+        return new S3Connection(settings,
                 notice -> LOG.log(Level.DEBUG, notice));
     }
 

@@ -16,8 +16,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The blobs that the backups of a location share. Each is a file {@code blobs/XX/ID}, with its bytes and then a CRC32C of its id and bytes. The files in
@@ -64,6 +66,31 @@ final class BlobArchive {
             }
         }
         return found;
+    }
+
+    /** Returns the blobs of a backup that pass a test, or null if its index is damaged. */
+    @Nullable
+    BlobSet select(Backup backup, Predicate<BlobId> test) {
+        BlobSet selected = new BlobSet();
+        return allMatch(backup, blob -> {
+            if (test.test(blob)) {
+                selected.add(blob);
+            }
+            return true;
+        }) ? selected : null;
+    }
+
+    /** Returns whether the index of a backup is intact, and all its blobs pass a test. */
+    boolean allMatch(Backup backup, Predicate<BlobId> test) {
+        try {
+            return backup.blobs().stream().flatMap(mount -> mount.index().stream())
+                    .allMatch(part -> readIndex(part).stream().allMatch(test));
+        } catch (NokvException e) {
+            if (!isDamage(e)) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static CRC32C checksumOf(BlobId blob) {

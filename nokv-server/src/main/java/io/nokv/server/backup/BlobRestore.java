@@ -23,13 +23,17 @@ public final class BlobRestore {
         LOCAL,
         /** Those that the mounts had at the time of the backup. */
         RECORDED,
+        /** No store. The restore checks that the recorded ones still have the blobs. */
         NONE
     }
+
+    private static final int CHECK_THREADS = 16;
 
     private final Target target;
     private final S3Settings s3;
     private final List<String> notices = new ArrayList<>();
     private final List<String> damages = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     public BlobRestore(Target target, S3Settings s3) {
         this.target = target;
@@ -46,6 +50,11 @@ public final class BlobRestore {
         return damages;
     }
 
+    /** Returns a sentence about each store that could not be checked. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
     /** Call this before {@code data} is complete, so that an interruption leaves no database without its blobs. */
     void run(BackupDirectory backups, Backup backup, Path data) {
         Map<String, Store> stores = new TreeMap<>();
@@ -60,8 +69,27 @@ public final class BlobRestore {
             }
             stores.put(mount.mount(), address);
         }
+        if (target == Target.NONE) {
+            backup.blobs().forEach(mount -> check(backups.blobs(), mount));
+        }
         RestoredStores.write(data, stores,
                 backup.blobs().stream().collect(Collectors.toMap(IncludedBlobs::mount, mount -> mount.store().url())));
+    }
+
+    /** Checks that a store has the blobs. The original database may have deleted some, because a self-contained backup holds none. */
+    private void check(BlobArchive archive, IncludedBlobs mount) {
+        long[] missing = {0};
+        try (OpenStore store = new OpenStore(OpenStore.forwarded(mount.store(), mount.owner(), s3), s3)) {
+            boolean isLost = store.isAbsentDirectory();
+            mount.index().forEach(part -> BlobTasks.run(archive.readIndex(part), CHECK_THREADS,
+                    blob -> isLost || store.find(blob) == null, (_, isMissing) -> missing[0] += isMissing ? 1 : 0));
+        } catch (NokvException e) {
+            warnings.add("cannot check the blobs of mount " + mount.mount() + ": " + e.getMessage());
+        }
+        if (missing[0] > 0) {
+            damages.add("the blob store of mount " + mount.mount() + " lacks " + missing[0]
+                    + " blobs of the backup; copy them from the backup with nokv blobs repair");
+        }
     }
 
     private void copy(BlobArchive archive, IncludedBlobs mount, OpenStore store) {

@@ -10,18 +10,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link Verification} that reads the included blobs. It reads a shared blob once. */
 final class BlobVerification {
     private final BlobArchive archive;
+    private final @Nullable VerificationRotation rotation;
     private final LongConsumer read;
     private final Consumer<BlobId> found;
     private final BlobSet checked = new BlobSet();
     private final BlobSet damaged = new BlobSet();
     private final Set<Part> intactIndex = new HashSet<>();
 
-    /** @param found receives each missing or damaged blob once */
-    BlobVerification(BlobArchive archive, LongConsumer read, Consumer<BlobId> found) {
+    /**
+     * @param rotation null to read all blobs
+     * @param found receives each missing or damaged blob once
+     */
+    BlobVerification(BlobArchive archive, @Nullable VerificationRotation rotation, LongConsumer read,
+            Consumer<BlobId> found) {
+        this.rotation = rotation;
         this.archive = archive;
         this.read = read;
         this.found = found;
@@ -53,7 +60,9 @@ final class BlobVerification {
 
     private List<BlobId> damagedIn(Part part) {
         List<BlobId> blobs = archive.readIndex(part);
-        BlobTasks.run(blobs.stream().filter(checked::add).toList(), BlobTasks.THREADS, archive::verify,
+        List<BlobId> unchecked = blobs.stream().filter(checked::add).toList();
+        BlobTasks.run(unchecked.stream().filter(blob -> rotation == null || !rotation.skips(blob)).toList(),
+                BlobTasks.THREADS, archive::verify,
                 (blob, size) -> {
                     if (size < 0) {
                         damaged.add(blob);
@@ -61,6 +70,9 @@ final class BlobVerification {
                     }
                     read.accept(Math.max(0, size));
                 });
+        if (rotation != null) {
+            unchecked.stream().filter(blob -> !damaged.contains(blob)).forEach(rotation::addIntact);
+        }
         List<BlobId> bad = blobs.stream().filter(damaged::contains).toList();
         if (bad.isEmpty()) {
             intactIndex.add(part);

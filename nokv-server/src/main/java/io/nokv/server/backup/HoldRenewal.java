@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * The extension of a schedule's holds. Without it, a destination or a database that fails for longer than their lifetime would leave no backup that
  * protects its blobs. It does not use the destination.
  *
- * <p>A restored database inherits the holds of its original, whose backups it never deletes. It stops renewing them once it has a held backup of its own.
+ * <p>A restored database inherits the holds of its original, whose backups it never deletes. It stops renewing them once it has a held or self-contained backup of its own.
  */
 final class HoldRenewal {
     private HoldRenewal() {}
@@ -25,12 +25,14 @@ final class HoldRenewal {
      * Extends the holds that have used half their lifetime: that of the newest backup, and with the default lifetime those of all scheduled ones.
      *
      * @param finished the finished holds of the destination, the oldest first
+     * @param hasSelfContained whether the destination has a self-contained backup of this database
      */
-    static void run(Contents contents, View view, List<BackupHold> finished, BackupSection config, long nowMillis) {
+    static void run(Contents contents, View view, List<BackupHold> finished, boolean hasSelfContained,
+            BackupSection config, long nowMillis) {
         long ttlMillis = config.effectiveHoldMillis();
-        List<BackupHold> expiring = expiring(view, finished);
+        List<BackupHold> expiring = expiring(view, finished, hasSelfContained);
         for (BackupHold hold : finished.subList(expiring.size(), finished.size())) {
-            boolean isRenewed = hold.equals(finished.getLast())
+            boolean isRenewed = (hold.equals(finished.getLast()) && !(hasSelfContained && config.holdMillis() == 0))
                     || (config.holdMillis() == 0 && BackupJob.isScheduled(hold));
             if (isRenewed && hold.expiresAtMillis() - nowMillis < ttlMillis / 2
                     && !contents.beginHold(hold.id(), hold.destination(), ttlMillis).isFinished()) {
@@ -41,15 +43,15 @@ final class HoldRenewal {
     }
 
     /** Returns the inherited holds that are no longer renewed. They are the first of {@code finished}. */
-    private static List<BackupHold> expiring(View view, List<BackupHold> finished) {
+    private static List<BackupHold> expiring(View view, List<BackupHold> finished, boolean hasSelfContained) {
         long restoredAt = view.versionOf(Keys.restore());
         List<BackupHold> inherited = finished.stream().takeWhile(hold -> hold.toVersion() < restoredAt).toList();
-        return inherited.size() == finished.size() ? List.of() : inherited;
+        return inherited.size() == finished.size() && !hasSelfContained ? List.of() : inherited;
     }
 
     /** Returns a warning if some holds are no longer renewed. */
-    static Optional<String> warning(View view, List<BackupHold> finished) {
-        List<BackupHold> expiring = expiring(view, finished);
+    static Optional<String> warning(View view, List<BackupHold> finished, boolean hasSelfContained) {
+        List<BackupHold> expiring = expiring(view, finished, hasSelfContained);
         return expiring.stream().map(BackupHold::expiresAtMillis).max(Long::compare)
                 .map(last -> "the holds of " + expiring.size()
                         + (expiring.size() == 1 ? " backup" : " backups")

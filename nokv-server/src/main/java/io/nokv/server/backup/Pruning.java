@@ -2,11 +2,15 @@ package io.nokv.server.backup;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.server.blobs.BlobSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The deletion of a database's old backups. A restored or copied database counts as another one, because its original may still be running. Backups of releases
@@ -15,14 +19,98 @@ import java.util.stream.Stream;
  * @param removed the origins of the deleted backups
  * @param warnings the reasons for which old backups were kept
  */
-record Pruning(List<Backup.Origin> removed, List<String> warnings) {
+public record Pruning(List<Backup.Origin> removed, List<String> warnings) {
     /**
      * Deletes the backups that {@code retention} does not keep, of the database from which {@code newest} was taken.
      *
      * @param heldIds the holds whose backups must stay, because the new one does not protect any blobs
      */
-    static Pruning run(BackupDirectory backups, Backup newest, Retention retention, Set<String> heldIds) {
+    static Pruning afterBackup(BackupDirectory backups, Backup newest, Retention retention, Set<String> heldIds) {
         List<String> warnings = new ArrayList<>();
+        return remove(backups, select(backups, newest, retention, heldIds, warnings), warnings);
+    }
+
+    /**
+     * Prunes a locked location without taking a backup, and without the database. It writes nothing, so the location may be full. The next backup drops
+     * the holds of the deleted ones.
+     *
+     * @param keep the number of newest backups to keep; 0 to delete only the files that no backup has
+     * @param databaseId selects the database; null if the location has only one
+     */
+    public static Pruning alone(BackupDirectory backups, int keep, @Nullable String databaseId) {
+        List<String> warnings = new ArrayList<>();
+        List<BackupInventory.Entry> own = keep == 0 ? List.of() : ofDatabase(backups, databaseId);
+        if (own.isEmpty()) {
+            return remove(backups, List.of(), warnings);
+        }
+        Backup newest = backups.read(own.getLast().name());
+        Set<String> heldIds = newest.isSelfContained() || !own.getLast().origin().hold().isEmpty()
+                ? Set.of()
+                : own.stream().map(entry -> entry.origin().hold()).filter(id -> !id.isEmpty())
+                        .collect(Collectors.toSet());
+        List<BackupInventory.Entry> old = select(backups, newest, Retention.manual(keep), heldIds, warnings);
+        if (!old.isEmpty()) {
+            spareLastGood(backups, own, old, warnings);
+        }
+        return remove(backups, old, warnings);
+    }
+
+    private static List<BackupInventory.Entry> ofDatabase(BackupDirectory backups, @Nullable String databaseId) {
+        List<BackupInventory.Entry> all = BackupInventory.read(backups).entries();
+        List<String> ids = all.stream().map(entry -> entry.origin().databaseId()).distinct().toList();
+        if (databaseId == null ? ids.size() > 1 : !ids.contains(databaseId)) {
+            throw NokvException.invalid("the location has backups of the databases " + ids
+                    + "; choose one with --database, as nokv backup --list shows them");
+        }
+        return all.stream().filter(entry -> databaseId == null || entry.origin().databaseId().equals(databaseId))
+                .toList();
+    }
+
+    /** Keeps the newest intact backup, and the newest intact one with all its blobs. Unlike a new backup, the kept ones may be damaged. */
+    private static void spareLastGood(BackupDirectory backups, List<BackupInventory.Entry> own,
+            List<BackupInventory.Entry> old, List<String> warnings) {
+        Set<BackupInventory.Entry> outdated = BackupInventory.outdated(own);
+        BlobSet stored = backups.blobs().reusable();
+        BlobSet common = commonBlobs(backups, old);
+        BlobSet read = new BlobSet();
+        // The damage of a common blob affects the deleted backups too, so only the other blobs are read.
+        Predicate<BlobId> isIntact = blob -> stored.contains(blob) && (common == null || common.contains(blob)
+                || read.contains(blob) || (backups.blobs().verify(blob) >= 0 && read.add(blob)));
+        boolean hasGood = false;
+        for (BackupInventory.Entry entry : own.reversed()) {
+            if (outdated.contains(entry) || (hasGood && !entry.includesBlobs())) {
+                continue;
+            }
+            Backup backup = backups.read(entry.name());
+            boolean hasBlobs = backup.isSelfContained() && backups.blobs().allMatch(backup, isIntact);
+            if ((hasBlobs || !hasGood) && backups.verify(backup).isEmpty()) {
+                spare(old, entry::equals, "the newer ones are damaged or lack blobs", warnings);
+                hasGood = true;
+                if (hasBlobs) {
+                    return;
+                }
+            }
+        }
+        if (!hasGood) {
+            spare(old, _ -> true, "all backups are damaged", warnings);
+        }
+    }
+
+    /** Returns the blobs that all the self-contained ones of some backups include, or null if none is self-contained. */
+    private static @Nullable BlobSet commonBlobs(BackupDirectory backups, List<BackupInventory.Entry> entries) {
+        BlobSet common = null;
+        for (BackupInventory.Entry entry : entries) {
+            Backup backup = backups.read(entry.name());
+            BlobSet narrowed = backup.isSelfContained()
+                    ? backups.blobs().select(backup, common == null ? _ -> true : common::contains)
+                    : null;
+            common = narrowed == null ? common : narrowed;
+        }
+        return common;
+    }
+
+    private static List<BackupInventory.Entry> select(BackupDirectory backups, Backup newest, Retention retention,
+            Set<String> heldIds, List<String> warnings) {
         List<BackupInventory.Entry> surplus = backups.names().size() > retention.keep()
                 ? retention.surplus(byState(candidates(backups, backups.origin(newest), retention, warnings), warnings))
                 : List.of();
@@ -40,7 +128,17 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
                     .findFirst()
                     .ifPresent(complete -> spare(old, complete::equals, "the new backup lacks some blobs", warnings));
         }
+        return old;
+    }
+
+    private static Pruning remove(BackupDirectory backups, List<BackupInventory.Entry> old, List<String> warnings) {
         backups.remove(old.stream().map(BackupInventory.Entry::name).toList());
+        removeUnused(backups, warnings);
+        return new Pruning(old.stream().map(BackupInventory.Entry::origin).toList(), warnings);
+    }
+
+    /** Deletes the files that no backup has, or adds a warning if a list is unreadable. */
+    static void removeUnused(BackupDirectory backups, List<String> warnings) {
         try {
             backups.removeUnusedParts();
         } catch (NokvException e) {
@@ -49,7 +147,6 @@ record Pruning(List<Backup.Origin> removed, List<String> warnings) {
             }
             warnings.add("no space is freed until this list is repaired or deleted: " + e.getMessage());
         }
-        return new Pruning(old.stream().map(BackupInventory.Entry::origin).toList(), warnings);
     }
 
     /** Puts the outdated backups first. If the new backup is one of them, it displaces only those. */

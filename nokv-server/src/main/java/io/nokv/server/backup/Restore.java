@@ -5,10 +5,12 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.SystemClock;
 import io.nokv.content.s3.S3Settings;
+import io.nokv.fsmeta.api.User;
 import io.nokv.kv.backup.BackupReader;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.lsm.Engine;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.BackupCatalog;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
@@ -49,7 +51,24 @@ public final class Restore {
                         backups.copyStore(backup, files, DataDirectory.ENGINE);
                     }, engine -> rewind(point, engine));
         }
-        return Database.open(directory, options);
+        Database database = Database.open(directory, options);
+        try {
+            // The backup contains its own hold, which the original has dropped.
+            if (backup.isSelfContained() && BackupJob.endsWithCopy(backup.origin().hold())) {
+                database.namespace().contents().dropHold(backup.origin().hold());
+            }
+            return database;
+        } catch (RuntimeException e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    /** Returns the users and roles that {@link #asNode} restores. */
+    public static List<User> users(BackupDirectory backups, RestorePoint point) {
+        try (BackupCatalog catalog = BackupCatalog.of(rows(backups, point))) {
+            return List.copyOf(catalog.users());
+        }
     }
 
     /** As {@link #whole}, but makes {@code directory} that of the node which {@code config} describes, with only its share of the rows. */

@@ -27,7 +27,7 @@ public final class RowBackups implements LayerStore {
     static final String LAYOUT_SUFFIX = " rows";
 
     /** The file with the index of an unfinished backup. */
-    private static final String PROGRESS = "nokv.progress";
+    static final String PROGRESS = "nokv.progress";
     /** The file with the random token by which the nodes of a cluster recognize the location of a running backup. */
     static final String TOKEN = "nokv.token";
     private static final long PROGRESS_NANOS = 2_000_000_000L;

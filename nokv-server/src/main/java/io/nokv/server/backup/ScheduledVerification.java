@@ -44,7 +44,8 @@ record ScheduledVerification(long atMillis, long damagedLists, long missingBlobs
     static ScheduledVerification run(BackupDirectory backups, ServedDatabase database, BackupSection config,
             LongConsumer read) {
         long startMillis = database.ports().clock().wallMillis();
-        Verification files = Verification.run(backups, read);
+        VerificationRotation rotation = new VerificationRotation(backups);
+        Verification files = Verification.run(backups, rotation, read);
         HeldBlobCheck blobs = new HeldBlobCheck(config.s3());
         blobs.run(database.namespace(), database.store(), () -> read.accept(0));
         List<Verification.Result> damaged = files.backups().stream().filter(one -> !one.damages().isEmpty()).toList();
@@ -55,6 +56,7 @@ record ScheduledVerification(long atMillis, long damagedLists, long missingBlobs
         blobs.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         LOG.log(Level.INFO, "verified the backups in " + config.destination() + ": " + damaged.size() + " of "
                 + files.backups().size() + " are damaged");
+        rotation.finish();
         return new ScheduledVerification(startMillis,
                 damaged.stream().filter(one -> one.size() == null || one.lacksBlobs()).count(),
                 blobs.missing()).write(backups);

@@ -30,9 +30,14 @@ public record Verification(List<Result> backups, List<String> warnings) {
 
     /** Verifies all backups. {@code read} receives the size of each piece that is read, and may wait or fail. */
     public static Verification run(BackupDirectory backups, LongConsumer read) {
+        return run(backups, null, read);
+    }
+
+    /** @param rotation selects the blobs to read; null for all */
+    static Verification run(BackupDirectory backups, @Nullable VerificationRotation rotation, LongConsumer read) {
         Verification verification = new Verification(new ArrayList<>(), new ArrayList<>());
         Map<Part, Optional<String>> checked = new HashMap<>();
-        BlobVerification blobs = new BlobVerification(backups.blobs(), read,
+        BlobVerification blobs = new BlobVerification(backups.blobs(), rotation, read,
                 blob -> verification.mark(backups, () -> backups.blobs().markDamaged(blob)));
         for (String name : backups.names()) {
             try {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     is empty, there is no schedule.
  * @param intervalMillis The time between the starts of two backups.
  * @param keep The number of newest scheduled backups to keep.
- * @param holdMillis The lifetime of a backup's hold, which keeps its blobs from being deleted. With 0, the server chooses it.
+ * @param holdMillis The lifetime of a backup's hold, which keeps its blobs from being deleted. With 0, the server chooses it, and a backup with all its blobs keeps no hold.
  * @param rateBytes The bytes to copy per second. 0 means no limit.
  * @param endpoint The address of an S3 service other than AWS.
  * @param region The S3 region.
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param hourly The number of hours whose first backup is also kept.
  * @param daily The number of days whose first backup is also kept.
  * @param monthly The number of months whose first backup is also kept.
- * @param verifyIntervalMillis The time between two verifications. Each reads all backups, and sends one request per blob.
+ * @param verifyIntervalMillis The time between two verifications. Each reads all backups with their new blobs and a thirtieth of the older ones, and sends one request per held blob.
  * @param caBundle A PEM file with private certificate authorities of the S3 service.
  * @param requesterPays Whether to accept the charges of a bucket with Requester Pays.
- * @param blobs Whether backups include the blobs. It is also the default of {@code nokv backup}.
+ * @param blobs Whether backups include the blobs. It is also the default of {@code nokv backup}. Unless it is set, backups warn of omitted blobs that the server stores.
  */
 public record BackupSection(String destination, Long intervalMillis, Integer keep, Long holdMillis, Long rateBytes,
         String endpoint, String region, String credentialsFile, String profile, Integer hourly, Integer daily,
-        Integer monthly, Long verifyIntervalMillis, String caBundle, Boolean requesterPays, Boolean blobs) {
+        Integer monthly, Long verifyIntervalMillis, String caBundle, Boolean requesterPays, @Nullable Boolean blobs) {
     private static final long DAY_MILLIS = 86_400_000;
     /** Half the default retention, so that the histories of successive backups overlap. */
     static final Bounds INTERVAL_MILLIS = new Bounds("backup.intervalMillis", 1_800_000, 1_000,
@@ -60,7 +60,7 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
             @Nullable Integer daily,
             @Nullable Integer monthly, @Nullable Long verifyIntervalMillis, @Nullable String caBundle,
             @Nullable Boolean requesterPays, @Nullable Boolean blobs) {
-        this.blobs = Boolean.TRUE.equals(blobs);
+        this.blobs = blobs;
         this.destination = destination == null ? "" : checkedDestination(destination);
         this.intervalMillis = INTERVAL_MILLIS.of(intervalMillis);
         this.keep = KEEP.of(keep);
@@ -112,6 +112,17 @@ public record BackupSection(String destination, Long intervalMillis, Integer kee
         } catch (InputException e) {
             throw ConfigException.ofField("backup.destination", "must have the form s3://BUCKET/PREFIX");
         }
+    }
+
+    /** Returns false if the field is not set. */
+    @Override
+    public Boolean blobs() {
+        return Boolean.TRUE.equals(blobs);
+    }
+
+    /** Returns whether backups omit the blobs although nobody has chosen that. */
+    public boolean omitsBlobsByDefault() {
+        return blobs == null;
     }
 
     public boolean isOn() {

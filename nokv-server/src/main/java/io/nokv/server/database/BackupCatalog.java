@@ -7,6 +7,8 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.fsmeta.api.User;
+import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.content.StoredBlobs;
 import io.nokv.fsmeta.exec.draft.DraftTable;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -32,6 +34,7 @@ import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.raft.region.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -126,11 +129,26 @@ public final class BackupCatalog implements AutoCloseable {
 
     /** Returns the name and registration time of the first mount. Mounts are never unregistered, so all backups of a database have the same. */
     public String database() {
+        return databaseOf(latest, mounts);
+    }
+
+    /** Returns the {@link #database} that the backups of a running database have. */
+    public static String databaseOf(View latest) {
+        return databaseOf(latest,
+                Mounts.registered(latest).stream().sorted(Comparator.comparingLong(Mounts.Registered::mount)).toList());
+    }
+
+    private static String databaseOf(View latest, List<Mounts.Registered> mounts) {
         if (mounts.isEmpty()) {
             return "";
         }
         Mounts.Registered first = mounts.getFirst();
         return first.name() + "@" + Mounts.state(latest, first.mount(), first.name()).record().registeredAtMillis();
+    }
+
+    /** Returns the users and roles. */
+    public Collection<User> users() {
+        return UserTable.read(latest).values();
     }
 
     /** Returns whether any mount has had an upload. */

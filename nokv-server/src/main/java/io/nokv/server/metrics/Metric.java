@@ -15,10 +15,10 @@ public enum Metric {
             "With TLS: 1 while the server rejects the changed TLS files and uses the previous ones."),
     BACKUP_AGE_SECONDS(Group.SERVER, Type.GAUGE,
             "With backup.destination: the time since the start of the last good backup; +Inf if there is none. A finished backup "
-                    + "is good if it still has its hold, or if this process took it on schedule without one."),
+                    + "is good if it still has its hold, if it includes all its blobs, or if this process took it on schedule without one."),
     BACKUP_INTERVAL_SECONDS(Group.SERVER, Type.GAUGE, "With backup.destination: the configured interval."),
     BACKUP_UNHELD(Group.SERVER, Type.GAUGE,
-            "With backup.destination: 1 if the last backup was taken by this server and holds no blobs."),
+            "With backup.destination: 1 if the last backup was taken by this server, and neither holds nor includes its blobs."),
     BACKUP_DAMAGED_FILES(Group.SERVER, Type.GAUGE,
             "With backup.destination, on the server that runs the schedule: the files that a verification found damaged and no "
                     + "backup has replaced."),

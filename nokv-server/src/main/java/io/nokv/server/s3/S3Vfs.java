@@ -5,6 +5,7 @@ import io.nokv.base.error.Invariant;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
+import io.nokv.content.s3.S3RetryPolicy;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.EOFException;
@@ -15,10 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
@@ -66,7 +69,11 @@ final class S3Vfs implements Vfs {
         try {
             return requests.get();
         } catch (InputException e) {
-            throw new NokvException(FailureCode.IO_ERROR, String.valueOf(e.getMessage()), e);
+            boolean isFull = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(cause -> cause instanceof AwsServiceException rejected
+                            && S3RetryPolicy.meansFull(rejected));
+            throw new NokvException(isFull ? FailureCode.NO_SPACE : FailureCode.IO_ERROR,
+                    String.valueOf(e.getMessage()), e);
         }
     }
 

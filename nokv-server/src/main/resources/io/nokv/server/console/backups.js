@@ -38,5 +38,5 @@ export async function backups(page, _, signal) {
     listCard('Holds', 'There are no holds.', [['Backup'], ['Destination', 'long'], ['Started'], ['Hold expires'], ['Hold ID']], answer.holds.map((hold) => [
       hold.backup === '' ? el('span', { class: 'badge past' }, 'unfinished') : name(hold.backup), name(hold.destination), date(Number(hold.created_millis)),
       date(Number(hold.expires_millis)), el('code', { class: 'copy' }, name(hold.id))]),
-    el('p', { class: 'quiet' }, 'Each backup has a hold, which keeps its blobs from being released.')));
+    el('p', { class: 'quiet' }, 'A hold keeps the blobs of a backup from being released. A backup that includes all its blobs needs no hold.')));
 }

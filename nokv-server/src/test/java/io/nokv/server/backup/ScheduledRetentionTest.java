@@ -2,6 +2,7 @@ package io.nokv.server.backup;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,9 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.base.vfs.ForwardingVfs;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsFile;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.StagedContent;
@@ -18,7 +22,9 @@ import io.nokv.fsmeta.api.BackupHold;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -34,6 +40,7 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigLayers;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import java.io.IOException;
@@ -41,8 +48,11 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +165,100 @@ final class ScheduledRetentionTest {
         assertTrue(schedule.status().lastAttempt().warnings().toString().contains("before 0.5.0"));
         backUpManually(1, DAY);
         assertEquals(1, stored().size());
+    }
+
+    private BlobId addBlob(String name) throws IOException {
+        Path store = Files.createDirectories(directory.resolve("blobs"));
+        database.namespace().contents().setStorage("default", MountStorage.NONE.withBlobStore(store.toString()));
+        database.namespace().contents().setOption("default", MountOption.SERVE_BLOBS, true);
+        try (MountContents contents = MountContents.open(database.namespace(), "default", ContentOptions.DEFAULT);
+                StagedContent staged = contents.stage(0)) {
+            staged.write(new byte[100]);
+            create(name);
+            long inode = database.namespace().stat("default", EntryPath.of("/" + name), 0).entry().inode();
+            database.namespace().transact(List.copyOf(MountContents.replace("default", inode, staged.finish())), null);
+            staged.committed();
+            return staged.finish().extents().getFirst().blob();
+        }
+    }
+
+    @Test
+    void selfContainedBackupsCountAsHeldWithoutAHold() throws IOException {
+        addBlob("f");
+        BackupSchedule omitting = schedule();
+        omitting.poll();
+        assertTrue(omitting.status().lastAttempt().warnings().toString().contains("contains no blobs"));
+        pollAfter(schedule("blobs", "true", "holdMillis", "3d", "keep", "2"), HOUR);
+        assertEquals(List.of("0101T00", "0101T01"), held(), "an explicit lifetime stays");
+
+        BackupSchedule schedule = schedule("blobs", "true", "daily", "2", "keep", "2");
+        pollAfter(schedule, HOUR);
+        assertEquals(List.of(), database.namespace().contents().holds());
+        assertEquals(List.of("0101T01", "0101T02"), stored());
+        assertEquals(0, metric(schedule, "nokv_backup_unheld"));
+
+        BackupSchedule restarted = schedule("blobs", "true", "daily", "2");
+        pollAfter(restarted, 60_000);
+        assertNull(restarted.status().lastAttempt());
+        assertEquals(60, metric(restarted, "nokv_backup_age_seconds"));
+        pollAfter(restarted, DAY);
+        pollAfter(restarted, HOUR);
+        assertEquals(List.of("0101T02", "0102T02", "0102T03"), stored());
+    }
+
+    @Test
+    void aFullDestinationLosesItsUnusedFilesBeforeTheBackupFails() throws IOException {
+        backUpManually(0, DAY);
+        Path unused = Files.write(destination().resolve("parts/of-a-deleted-backup"), new byte[1]);
+        create("f");
+        Vfs full = new ForwardingVfs(new RealVfs(destination())) {
+
+            @Override
+            public VfsFile open(String path, Mode mode) {
+                if (mode != Mode.READ && Files.exists(unused)) {
+                    throw new NokvException(FailureCode.NO_SPACE, path + ": no space left");
+                }
+                return super.open(path, mode);
+            }
+        };
+        try (BackupDirectory backups = BackupDirectory.openOrCreate(full, "full")) {
+            BackupJob.run(database.namespace(), backups, new BackupJob.Options("full", 2, DAY), clock, _ -> {});
+        }
+        assertEquals(2, stored().size());
+    }
+
+    @Test
+    void aScheduleVerifiesNewBlobsAtOnceAndEachOlderOneInTurn() throws IOException {
+        List<BlobId> old = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            old.add(addBlob("f" + i));
+        }
+        schedule("blobs", "true").poll();
+        assertEquals(0, verifyInTurn().size());
+        for (BlobId blob : old) {
+            Files.write(destination().resolve("blobs/" + BlobStore.name(blob)), new byte[10]);
+        }
+        BlobId added = addBlob("new");
+        pollAfter(schedule("blobs", "true"), HOUR);
+        Files.write(destination().resolve("blobs/" + BlobStore.name(added)), new byte[10]);
+
+        Set<BlobId> found = verifyInTurn();
+        assertTrue(found.contains(added) && found.size() < old.size(), found.toString());
+        for (int round = 1; round < VerificationRotation.ROUNDS; round++) {
+            found = verifyInTurn();
+        }
+        assertEquals(old.size() + 1, found.size());
+    }
+
+    /** Runs the verification of a schedule, and returns the blobs that are marked as damaged. */
+    private Set<BlobId> verifyInTurn() throws IOException {
+        try (BackupDirectory backups = BackupDirectory.open(destination())) {
+            ScheduledVerification.run(backups, database, NokvConfig.defaults().backup(), _ -> {});
+        }
+        try (Stream<Path> files = Files.walk(destination().resolve("blobs"))) {
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".damaged"))
+                    .map(name -> BlobId.parse(name.replace(".damaged", ""))).collect(Collectors.toSet());
+        }
     }
 
     /** Fills the database with as many holds as it accepts. */

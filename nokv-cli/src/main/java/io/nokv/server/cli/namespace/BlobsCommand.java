@@ -20,6 +20,7 @@ import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.Database;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +33,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code nokv blobs}: the maintenance of a mount's blob store. */
-@Command(name = "blobs", description = "Claims, cleans, checks and moves the blob store of a mount.", footer = {"",
+@Command(name = "blobs", description = "Claims, cleans, checks, repairs and moves the blob store of a mount.", footer = {
+        "",
         "Example: nokv blobs check --mount datasets"}, subcommands = {BlobsCommand.Claim.class,
-                BlobsCommand.Collect.class, BlobsCommand.Check.class, BlobMoveCommand.Move.class,
+                BlobsCommand.Collect.class, BlobsCommand.Check.class, BlobRepairCommand.class,
+                BlobMoveCommand.Move.class,
                 BlobMoveCommand.DeleteSource.class})
 public final class BlobsCommand implements Runnable {
     @Mixin
@@ -44,7 +47,7 @@ public final class BlobsCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandFailure(ExitCode.USAGE,
-                "missing subcommand; use claim, collect, check, move or delete-source");
+                "missing subcommand; use claim, collect, check, repair, move or delete-source");
     }
 
     /** A command that reaches the blob store. */
@@ -220,13 +223,16 @@ public final class BlobsCommand implements Runnable {
         @Option(names = "--limit", paramLabel = "N", description = "The number of problems to list. All are counted. Default: 10000.")
         private int limit = 10_000;
 
+        private final PrintStream errors;
         private final Table table = new Table("problem", "path", "snapshot", "blob", "detail");
         private long problems;
         private long outsideLinks;
+        private boolean hasLostBlobs;
         private String summary = "";
 
         CheckCommand(Terminal terminal) {
             super(terminal);
+            this.errors = terminal.err();
         }
 
         @Override
@@ -238,6 +244,9 @@ public final class BlobsCommand implements Runnable {
                     + (outsideLinks == 0 ? "" : "; symlinks that leave the snapshot: " + outsideLinks) + "; problems: "
                     + problems
                     + (problems > limit ? " (" + limit + " listed)" : "");
+            if (hasLostBlobs) {
+                errors.println("note: nokv blobs repair replaces missing and damaged blobs from a backup");
+            }
             return table;
         }
 
@@ -252,6 +261,8 @@ public final class BlobsCommand implements Runnable {
         }
 
         private void add(BlobCheck.Finding finding) {
+            hasLostBlobs |= finding.blob() != null && (finding.problem() == BlobCheck.Problem.MISSING
+                    || finding.problem() == BlobCheck.Problem.DAMAGED);
             if (++problems > limit) {
                 return;
             }

@@ -1,9 +1,10 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.error.WarningCode;
 import io.nokv.base.format.StorageFormat;
 import io.nokv.base.system.SystemClock;
-import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
@@ -13,7 +14,9 @@ import io.nokv.server.backup.BackupJob;
 import io.nokv.server.backup.BackupLocation;
 import io.nokv.server.backup.HeldBlobCheck;
 import io.nokv.server.backup.Pace;
+import io.nokv.server.backup.Pruning;
 import io.nokv.server.backup.RestorePoint;
+import io.nokv.server.backup.Retention;
 import io.nokv.server.backup.Verification;
 import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
@@ -37,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,15 +65,15 @@ public final class BackupCommand implements Callable<Integer> {
     private String directory;
 
     @Option(names = "--keep", paramLabel = "N", description = "After the backup, deletes all but the newest N backups of this database, except the hourly, daily and monthly "
-            + "backups that a schedule keeps. If the new backup has no hold, all held backups stay. Not available for a .tar file.")
+            + "backups that a schedule keeps. If the new backup neither holds nor includes its blobs, all held backups stay. Not available for a .tar file.")
     private Integer keep;
 
     @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "The maximum number of bytes to copy per second, such as 50M. Default: unlimited.")
     private Long rate;
 
     @Option(names = "--hold-for", paramLabel = "TIME", converter = Millis.class, description = "How long the database keeps the blobs of the backup, unless --keep deletes the backup earlier; "
-            + "0 for no hold. Default: 30d.")
-    private long holdMillis = BackupJob.DEFAULT_HOLD_MILLIS;
+            + "0 for no hold. Default: 30d, or until the backup has copied all its blobs.")
+    private Long holdFor;
 
     @Option(names = "--blobs", description = "Includes the blobs, and copies those that the destination lacks. It needs direct access to the blob stores. Exits with 1 if some "
             + "are missing or damaged there. Default: \"backup.blobs\" of the configuration, which is on in new projects.")
@@ -86,6 +90,14 @@ public final class BackupCommand implements Callable<Integer> {
             + "damaged files, which the next backup replaces. Exits with 1 if a backup is damaged, a held blob is missing or unreachable, or no "
             + "backup is complete.")
     private boolean verify;
+
+    @Option(names = "--prune", description = "Deletes the files that no backup has, and with --keep the old backups, instead of creating one. It needs neither the "
+            + "database nor free space, and never deletes the newest intact backup.")
+    private boolean prune;
+
+    @Option(names = "--database", paramLabel = "ID", description = "With --prune and --keep: the database whose backups are deleted, as --list shows it. It is required if the "
+            + "destination has several.")
+    private String database;
 
     @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
@@ -111,13 +123,49 @@ public final class BackupCommand implements Callable<Integer> {
         if (withBlobs && withoutBlobs) {
             throw new CommandFailure(ExitCode.USAGE, "specify either --blobs or --no-blobs");
         }
-        if (!verify && (list || !includesBlobs())) {
+        if (prune && (list || verify || withBlobs || withoutBlobs || holdFor != null)) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--prune takes no backup and checks none; combine it only with --keep and --database");
+        }
+        if (database != null && (!prune || keep == null)) {
+            throw new CommandFailure(ExitCode.USAGE, "--database requires --prune and --keep");
+        }
+        if (!verify && (list || prune || !includesBlobs())) {
             s3.requireBucketIfGiven(directory);
         }
         try (S3Arguments _ = s3) {
             BackupLocation location = new BackupLocation(directory);
-            return list || verify ? look(location) : add(location);
+            return prune ? prune(location) : list || verify ? look(location) : add(location);
+        } catch (NokvException e) {
+            Optional<String> remedy = e.code() == FailureCode.IO_ERROR ? ownershipRemedy(e) : Optional.empty();
+            throw remedy.isEmpty() ? e : new NokvException(e.code(), e.getMessage() + remedy.get(), e);
         }
+    }
+
+    /** Returns the remedy for a destination to which another user, such as root, has added private files. */
+    private Optional<String> ownershipRemedy(NokvException failure) {
+        if (!String.valueOf(failure.getMessage()).endsWith("permission denied")
+                || new BackupLocation(directory).isBucket()) {
+            return Optional.empty();
+        }
+        return Optional.of("; if another user, such as root, has written to " + directory
+                + ", give its files back with chown -R");
+    }
+
+    private int prune(BackupLocation location) {
+        if (location.isArchive()) {
+            throw new CommandFailure(ExitCode.USAGE, "--prune cannot delete from a tar file; start a new file instead");
+        }
+        // A mistyped location must not be initialized.
+        location.open(() -> s3.connection(terminal)).close();
+        try (BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
+            Pruning pruning = Pruning.alone(backups, keep == null ? 0 : keep, database);
+            pruning.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
+            Table table = new Table("removed_backups", "kept_backups");
+            table.row(pruning.removed().size(), backups.names().size());
+            table.print(terminal.out(), json);
+        }
+        return ExitCode.OK;
     }
 
     private boolean includesBlobs() {
@@ -163,11 +211,14 @@ public final class BackupCommand implements Callable<Integer> {
                 && DataDirectory.holdsDatabase(where.dataDirectory());
         boolean isNode = isLocal && DataDirectory.kindOf(where.dataDirectory()) == DataDirectory.Kind.NODE;
         boolean canHold = !isNode && !(isLocal && DataDirectory.formatOf(where.dataDirectory()) < StorageFormat.OLDEST);
+        long holdMillis = holdFor == null ? BackupJob.DEFAULT_HOLD_MILLIS : holdFor;
+        boolean warnsOfOmission = !withoutBlobs && where.config().backup().omitsBlobsByDefault();
         try (OpenNamespace open = where.openToInspect();
                 BackupDirectory backups = location.openOrCreate(() -> s3.connection(terminal), new SystemClock())) {
             BackupJob.Result result = BackupJob.run(open.namespace(), backups,
-                    new BackupJob.Options(location.canonical(), keep == null ? 0 : keep, canHold ? holdMillis : 0)
-                            .withBlobs(includesBlobs() ? s3.settings() : null),
+                    new BackupJob.Options(location.canonical(), Retention.manual(keep == null ? 0 : keep),
+                            canHold ? holdMillis : 0, includesBlobs() ? s3.settings() : null, holdFor != null,
+                            warnsOfOmission),
                     new SystemClock(), new Pace(rate)::took);
             print(result);
             if (!canHold && holdMillis != 0 && !includesBlobs()) {
@@ -179,15 +230,11 @@ public final class BackupCommand implements Callable<Integer> {
             }
             result.warnings().forEach(text -> terminal.warn(WarningCode.BACKUP_PROTECTION, text));
             Path blobs = BlobDirectories.beside(where.dataDirectory());
-            if (!includesBlobs() && where.choice().project() != null && where.choice().url() == null
+            if (!includesBlobs() && !warnsOfOmission && where.choice().project() != null && where.choice().url() == null
                     && Files.isDirectory(blobs)) {
                 terminal.err().println(
                         "note: this backup contains no blobs; to keep the bytes of the files, add --blobs or also copy "
                                 + blobs);
-            } else if (!includesBlobs() && !withoutBlobs && open.namespace().mounts().stream()
-                    .anyMatch(mount -> mount.has(MountOption.SERVE_BLOBS) && !mount.storage().blobStore().isEmpty())) {
-                terminal.err()
-                        .println("note: this backup contains no blobs; to keep the bytes of the files, add --blobs");
             }
             List<String> losses = result.added().backup().losses();
             if (!losses.isEmpty()) {

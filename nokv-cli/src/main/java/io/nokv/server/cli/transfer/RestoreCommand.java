@@ -57,7 +57,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean asNode;
 
     @Option(names = "--blobs", paramLabel = "local|recorded|none", description = "Where a whole restore writes the blobs that the backup includes: beside the data directory, into the "
-            + "stores that the mounts record, or nowhere. Default: local, or recorded with --as-node. Exits with 1 if some are damaged.")
+            + "stores that the mounts record, or nowhere. Default: local, or recorded with --as-node. With none, it checks that the recorded stores have them. Exits with 1 if some are damaged or missing.")
     private String blobTarget;
 
     @Mixin
@@ -73,7 +73,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BlobRestore.Target blobStores = blobStores();
-        if (blobStores != BlobRestore.Target.RECORDED) {
+        if (blobStores == BlobRestore.Target.LOCAL) {
             s3.requireBucketIfGiven(directory);
         }
         BlobRestore blobs = new BlobRestore(blobStores, s3.settings());
@@ -103,6 +103,7 @@ public final class RestoreCommand implements Callable<Integer> {
                         target, where.config().cluster().node(), share.cluster(), share.replicas(), share.regions(),
                         moment));
                 terminal.out().println(GraceNotice.ofStoppedCluster());
+                RestoredAccess.printForNode(terminal, Restore.users(backups, point));
                 return report(blobs);
             }
             // The server that will use the directory may keep trash and history for longer than this command's configuration.
@@ -138,6 +139,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private int report(BlobRestore blobs) {
         blobs.notices().forEach(notice -> terminal.out().println(ControlCharacters.escape(notice)));
+        blobs.warnings().forEach(warning -> terminal.warn(WarningCode.INCOMPLETE_CHECK, warning));
         blobs.damages().forEach(damage -> terminal.err().println("the restore is incomplete: " + damage));
         return blobs.damages().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }

@@ -14,7 +14,7 @@ import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.util.List;
 
-/** The notices about a restored database: its grace period, and the mounts that lack their blobs or release none. */
+/** The notices about a restored database: its grace period, the mounts that lack their blobs or release none, and who has access. */
 final class RestoreNotices {
     private RestoreNotices() {}
 
@@ -26,6 +26,7 @@ final class RestoreNotices {
                     + "; if the original database is gone, run nokv mount confirm-blobs --all");
         }
         mounts.forEach(mount -> checkStore(terminal, database.namespace(), mount));
+        RestoredAccess.print(terminal, database.namespace());
     }
 
     /** Samples a store in a directory, which may have been lost together with the database. A bucket would need credentials. */

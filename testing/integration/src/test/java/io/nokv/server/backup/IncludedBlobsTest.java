@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.BlobId;
@@ -17,28 +18,36 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.UserShell;
 import io.nokv.server.config.ConfigLayers;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.project.Project;
 import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.ChildProcess;
 import io.nokv.testing.Directories;
+import io.nokv.testing.HeldPorts;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands with which the bytes of a project follow it into backups and buckets. */
 @Tag(Tier.SYSTEM)
@@ -216,6 +225,130 @@ final class IncludedBlobsTest {
         flipBit(ofLabel);
         project.ok("backup ./../backups --keep 1");
         home.ok("backup ./backups --verify");
+    }
+
+    @Test
+    void aBackupWithAllItsBlobsHoldsNothingUnlessItsLifetimeIsExplicit() throws IOException {
+        assertContains("held until", project.ok("backup ./../backups --no-blobs").out());
+        assertContains("held until", project.ok("backup ./../backups --hold-for 30d").out());
+        assertContains("backups removed: 2", project.ok("backup ./../backups --keep 1").out());
+        assertEquals("[]", project.ok("hold list --json").out().replaceAll("\\s", ""));
+
+        home.ok("restore ./backups --data intact --blobs none");
+        Files.delete(blobsIn("project").getFirst());
+        home.fails(1, "lacks 1 blobs", "restore ./backups --data new --blobs none");
+        Directories.delete(project.file("nokv-data-blobs"));
+        home.fails(1, "lacks 1 blobs", "restore ./backups --data storeless --blobs none");
+        home.ok("blobs repair ./backups --data new");
+        assertReads("--data new", 1);
+    }
+
+    @Test
+    void aRepairRefillsTheStoreOfARunningServer() throws IOException {
+        project.ok("backup ./../backups");
+        push(2);
+        try (LocalServer server = LocalServer.start(project.file("nokv-data"))) {
+            String at = "--addr " + server.grpcAddress();
+            Directories.delete(project.file("nokv-data-blobs"));
+            home.fails(1, "no intact copy of 1 blobs", "blobs repair ./backups " + at);
+            assertReads(at, 1);
+        }
+    }
+
+    @Test
+    void readsChecksAndBackupsAgreeOnWhatIsIntact() throws IOException {
+        project.ok("backup ./../backups");
+        Path blob = blobsIn("project").getFirst();
+        long size = Files.size(blob);
+        // The archived file has four more bytes.
+        Files.copy(blobsIn("backups").getFirst(), blob, StandardCopyOption.REPLACE_EXISTING);
+        assertPulls(project, "/ds", 1);
+        project.ok("blobs check");
+        project.ok("backup ./../other");
+        assertContains("verified 1 blobs", project.ok("blobs move ./../moved").err());
+        assertEquals(size, Files.size(blobsIn("moved").getFirst()));
+
+        // No file uses the second block any more.
+        project.run("sql", "-e", "UPDATE files SET size = 10 WHERE path = '/ds/f'").expect(0);
+        byte[] bytes = Files.readAllBytes(blobsIn("moved").getFirst());
+        bytes[69_000] ^= 1;
+        Files.write(blobsIn("moved").getFirst(), bytes);
+        project.fails(1, "lacks 1 blobs", "backup ./../third");
+        assertContains("damaged", project.run("blobs", "check", "--skip-snapshots").expect(1).out());
+    }
+
+    @Test
+    void aRestoreListsThePrivilegesOnTablesAndViews() {
+        project.withInput("secret", "user create root --superuser").expect(0);
+        project.withInput("secret", "user create ada").expect(0);
+        for (String statement : List.of("CREATE TABLE t (id INT PRIMARY KEY)", "GRANT SELECT, DELETE ON t TO ada",
+                "CREATE VIEW v AS SELECT id FROM t", "GRANT SELECT ON v TO PUBLIC")) {
+            project.run("sql", "-e", statement).expect(0);
+        }
+        project.ok("backup ./../backups");
+        String report = home.ok("restore ./backups --data new").out();
+        assertContains("login ada: select/delete on table default.t\n", report);
+        assertContains("every user: select on view default.v\n", report);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pruningAloneKeepsTheLastGoodBackupAndThoseOfOtherDatabases(boolean isMissing) throws IOException {
+        project.ok("backup ./../backups");
+        push(2);
+        project.ok("backup ./../backups");
+        project.ok("backup ./../backups");
+        if (isMissing) {
+            Files.delete(blobsIn("backups").getLast());
+        } else {
+            flipBit(blobsIn("backups").getLast());
+        }
+        CapturedRun pruned = home.ok("backup ./backups --prune --keep 1 --json");
+        assertContains("\"removed_backups\":1", pruned.out().replace(" ", ""));
+        assertContains("the newer ones are damaged", pruned.err());
+
+        UserShell other = home.cd("other");
+        other.ok("init");
+        other.ok("backup ./../backups");
+        home.fails(1, "choose one with --database", "backup ./backups --prune --keep 1");
+        home.ok("backup ./backups --prune");
+        home.fails(1, "there are no backups", "backup ./mistyped --prune");
+        assertFalse(Files.exists(home.file("mistyped")));
+    }
+
+    @Test
+    void aDestinationWithTheFilesOfAnotherUserNamesTheCause() throws Exception {
+        project.ok("backup ./../backups");
+        Path blobs = home.file("backups/blobs");
+        ProcessBuilder command = Jvm.nokv().command("backup", home.file("backups").toString());
+        if ((int) Files.getAttribute(blobs, "unix:uid") == 0) {
+            assumeTrue(Files.isExecutable(Path.of("/usr/bin/setpriv")), "root cannot give up its rights");
+            command.command().addAll(0, List.of("/usr/bin/setpriv", "--bounding-set=-dac_override,-dac_read_search"));
+        }
+        Files.setPosixFilePermissions(blobs, Set.of());
+        try (ChildProcess backup = new ChildProcess(project.prepare(command), home.file("log"))) {
+            assertEquals(1, backup.await());
+            assertContains("permission denied; if another user, such as root, has written to", backup.errors());
+        } finally {
+            Files.setPosixFilePermissions(blobs, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    @Test
+    void omittedBlobsCauseWarningsUnlessThatIsExplicit() throws IOException {
+        for (String config : List.of("{}", "{\"backup\": {\"blobs\": false}}")) {
+            Files.writeString(project.file("nokv.json"), config);
+            boolean isDefault = config.equals("{}");
+            assertEquals(isDefault,
+                    project.ok("backup ./../backups").err().contains("warning: this backup contains no"));
+            assertEquals(isDefault, project.run("doctor").out().contains("backups omit the blobs in"));
+            int http = HeldPorts.reserve();
+            try (LocalServer _ = LocalServer.start(project.file("nokv-data"), Project.read(project.directory()).layers()
+                    .config().withPorts("127.0.0.1", 0, 0, http).withPostgresPort(0))) {
+                assertEquals(isDefault, home.run("doctor", "--http", "127.0.0.1:" + http).out()
+                        .contains("backups omit the blobs of mount default"));
+            }
+        }
     }
 
     @Test
