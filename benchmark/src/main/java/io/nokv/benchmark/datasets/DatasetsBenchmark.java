@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,7 +26,7 @@ import picocli.CommandLine.Option;
 public final class DatasetsBenchmark implements Callable<Integer> {
     /** The comparisons. */
     enum Row {
-        PYTHON, FUSE, DRAFT, MERGE, PUSH, BUCKET, SCALE, BYTES
+        PYTHON, FUSE, DRAFT, MERGE, PUSH, BUCKET, SCALE, BYTES, SMALL
     }
 
     private static final int MEDIAN_ROUNDS = 3;
@@ -61,6 +63,12 @@ public final class DatasetsBenchmark implements Callable<Integer> {
 
     @Option(names = "--push-large-mib", description = "The total size of its eight large files (default: ${DEFAULT-VALUE}).")
     private int pushLargeMebibytes = 1_024;
+
+    @Option(names = "--small-source", description = "A tree of real small files, which the row SMALL pushes to a bucket. Without it, that row is skipped.")
+    private @Nullable Path smallSource;
+
+    @Option(names = "--small-files", description = "The number of those files to take (default: ${DEFAULT-VALUE}).")
+    private int smallFiles = 40_000;
 
     @Option(names = "--append-mib", description = "The size of the file to which the row BYTES appends (default: ${DEFAULT-VALUE}).")
     private int appendMebibytes = 1_024;
@@ -105,6 +113,9 @@ public final class DatasetsBenchmark implements Callable<Integer> {
             if (rows.contains(Row.PUSH) || rows.contains(Row.BUCKET)) {
                 measurePushes(directory);
             }
+            if (rows.contains(Row.SMALL) && smallSource != null) {
+                measureSmallFiles(directory.resolve("real"), smallSource);
+            }
             if (rows.contains(Row.SCALE)) {
                 measureScale(directory);
             }
@@ -142,6 +153,28 @@ public final class DatasetsBenchmark implements Callable<Integer> {
                 add(epoch + " through FUSE, against `rclone mount`", epochs.nokvFuse(), epochs.rclone(rclone));
             }
         }
+    }
+
+    private void measureSmallFiles(Path directory, Path source) throws IOException, InterruptedException {
+        PushedFolder folder = new PushedFolder(directory, 0, 0, 0);
+        Collection<Long> distinct = folder.copyFrom(source, smallFiles);
+        if (distinct.isEmpty()) {
+            throw new IllegalArgumentException("--small-source must have files, and --small-files must be positive");
+        }
+        long distinctBytes = distinct.stream().mapToLong(Long::longValue).sum();
+        PushedFolder.ServedCost cost = folder.throughServer(tool("minio/bin/minio"));
+        System.out.printf(Locale.ROOT, """
+
+                | Case | Count |
+                |---|---|
+                | Distinct files | %,d |
+                | Their bytes | %,d |
+                | Requests to the bucket, for a push through the server | %,d |
+                | Bytes of the pull | %,d |
+                | The same, over the distinct bytes | %.2f |
+                """, distinct.size(), distinctBytes, cost.bucketRequests(), cost.pulledBytes(),
+                (double) cost.pulledBytes() / distinctBytes);
+        folder.besideRclone(tool("s3/bin/rclone"), tool("minio/bin/minio"), this::add);
     }
 
     private void measurePushes(Path directory) throws IOException, InterruptedException {

@@ -1,18 +1,24 @@
 package io.nokv.benchmark.datasets;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import io.nokv.benchmark.process.NokvProgram;
+import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.spark.MinioServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A folder that {@code nokv push} and its peers store. Each time includes the start of the command, and a {@code sync} after it. */
@@ -50,8 +56,57 @@ final class PushedFolder {
         for (int i = 0; i < files; i++) {
             writeSmall(i);
         }
-        for (int i = 0; i < LARGE_FILES; i++) {
+        for (int i = 0; i < (files == 0 ? 0 : LARGE_FILES); i++) {
             write("large", i, Math.multiplyExact(largeMebibytes, (1 << 20) / LARGE_FILES));
+        }
+    }
+
+    /** Adds up to {@code count} files of a tree, evenly spaced in the order of their paths. Returns the size of each distinct file. It skips symlinks. */
+    Collection<Long> copyFrom(Path source, int count) throws IOException {
+        Map<HashCode, Long> distinct = new HashMap<>();
+        try (Stream<Path> all = Files.walk(source)) {
+            List<Path> found = all.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)).sorted()
+                    .toList();
+            int taken = Math.min(count, found.size());
+            for (int i = 0; i < taken; i++) {
+                Path file = found.get((int) ((long) i * found.size() / taken));
+                byte[] bytes = Files.readAllBytes(file);
+                Path copy = folder.resolve(source.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.write(copy, bytes);
+                distinct.put(Hashing.sha256().hashBytes(bytes), (long) bytes.length);
+            }
+        }
+        return distinct.values();
+    }
+
+    /** The costs of a push and a pull whose bytes pass through a server. */
+    record ServedCost(long bucketRequests, long pulledBytes) {}
+
+    ServedCost throughServer(Path minioProgram) throws IOException, InterruptedException {
+        try (MinioServer minio = MinioServer.start(minioProgram, directory.resolve("served-minio"))) {
+            environment.putAll(minio.environment());
+            nokv("served", "init", "--bucket", "s3://" + MinioServer.BUCKET + "/blobs", "--endpoint",
+                    minio.endpoint().toString());
+            Path served = directory.resolve("served");
+            try (ServerProcess server = ServerProcess.launch(
+                    new NokvProgram(List.of(NokvProgram.ownLauncher()), environment), served.resolve("nokv-data"),
+                    served.resolve("log"), List.of("--config", served.resolve("nokv.json").toString()))) {
+                server.awaitReady();
+                environment.put("NOKV_BLOB_ACCESS", "server");
+                long before = minio.requests();
+                push("served", "v1");
+                long requests = minio.requests() - before;
+                Path pulled = directory.resolve("pulled");
+                run(served, List.of(NokvProgram.ownLauncher(), "pull", "/images@v1", pulled.toString()));
+                long bytes = Long.parseLong(Pattern.compile("(\\d+) bytes transferred")
+                        .matcher(Files.readString(directory.resolve("command.log"))).results().findFirst().orElseThrow()
+                        .group(1));
+                run(directory, List.of("diff", "-rq", "-x", ".nokv-*", folder.toString(), pulled.toString()));
+                return new ServedCost(requests, bytes);
+            } finally {
+                environment.remove("NOKV_BLOB_ACCESS");
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.TlsChannelCredentials;
 import io.nokv.base.error.Closer;
+import io.nokv.benchmark.process.DelayedNetwork;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.content.ContentOptions;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -57,6 +59,7 @@ public final class TransfersBenchmark implements Callable<Integer> {
     private static final int SMALL_THREADS = 16;
     private static final int SMALL_FILES_PER_THREAD = 100;
     private static final int WARM_UP_ROUNDS = 4;
+    private static final int DELAY_ROUNDS = 4;
     private static final long LOOKUP_PAUSE_NANOS = 10_000_000;
 
     /** The work of one thread in one round. */
@@ -64,8 +67,11 @@ public final class TransfersBenchmark implements Callable<Integer> {
         void run(int thread, String name) throws IOException;
     }
 
-    @Option(names = "--gib", paramLabel = "N", description = "The size of the large files together. The disk needs room for twice that. Default: 10.")
+    @Option(names = "--gib", paramLabel = "N", description = "The size of the large files together. The disk needs room for twice that, and 6 GiB more. Default: 10.")
     private int gib = 10;
+
+    @Option(names = "--round-trip-millis", paramLabel = "N", description = "The round trip with which the large files are written again. Default: 20.")
+    private int roundTripMillis = 20;
 
     @Option(names = "--directory", paramLabel = "DIR", description = "Where the project is created. Default: the temporary directory.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -100,24 +106,64 @@ public final class TransfersBenchmark implements Callable<Integer> {
                             secrets.resolve("ca.crt"), "--user", "admin",
                             "--password-file", secrets.resolve("admin.password")),
                     log -> log.contains("serving mount"));
-            NamespaceClient client = daemons
-                    .own(NamespaceClient.connect(NamespaceClientOptions.of(address, 1).withLogin("ada", password)
-                            .withCredentials(TlsChannelCredentials.newBuilder()
-                                    .trustManager(secrets.resolve("ca.crt").toFile()).build())));
-            MountContents contents = daemons.own(
-                    MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withAccess(ContentOptions.Access.SERVER)));
-
+            MountContents contents = connect(daemons, address, password, secrets);
             System.out.println(
                     "| Case | Through the server | S3 gateway | Relative speed | A lookup meanwhile: median; 99th percentile |\n|---|---|---|---|---|");
             SocketFactory tls = trusting(secrets.resolve("ca.crt"));
             compare(contents, endpoint, tls, new Shape(LARGE_BYTES, 1, 1, (int) (((long) gib << 30) / LARGE_BYTES)));
             compare(contents, endpoint, tls, new Shape(SMALL_BYTES, SMALL_THREADS, SMALL_FILES_PER_THREAD, gib));
+            DelayedNetwork network = daemons.own(new DelayedNetwork());
+            int proxy = network.proxy(Integer.parseInt(address.replaceFirst(".*:", "")));
+            compareDelays(contents, connect(daemons, "127.0.0.1:" + proxy, password, secrets), network);
             Files.readAllLines(Path.of("/proc/" + server.handle().pid() + "/status")).stream()
                     .filter(line -> line.startsWith("VmHWM"))
                     .forEach(line -> System.out.println("The server's peak resident memory: "
                             + Long.parseLong(line.replaceAll("\\D", "")) / 1024 + " MiB"));
         }
         return 0;
+    }
+
+    private static MountContents connect(Daemons daemons, String address, String password, Path secrets)
+            throws IOException {
+        NamespaceClient client = daemons.own(NamespaceClient
+                .connect(NamespaceClientOptions.of(address, 1).withLogin("ada", password).withCredentials(
+                        TlsChannelCredentials.newBuilder().trustManager(secrets.resolve("ca.crt").toFile()).build())));
+        return daemons
+                .own(MountContents.open(client, MOUNT,
+                        ContentOptions.DEFAULT.withAccess(ContentOptions.Access.SERVER)));
+    }
+
+    /** Writes large files in turns: directly, through the proxy without a delay, and with one. The proxy shares the cores with both sides. */
+    private void compareDelays(MountContents direct, MountContents proxied, DelayedNetwork network) throws IOException {
+        byte[] data = new byte[LARGE_BYTES];
+        new SplittableRandom(1).nextBytes(data);
+        List<String> ways = List.of("Over loopback", "Through the proxy, without a delay",
+                "Through the proxy, with a round trip of " + roundTripMillis + " ms");
+        long[] nanos = new long[ways.size()];
+        for (int round = -1; round < DELAY_ROUNDS; round++) {
+            for (int way = 0; way < ways.size(); way++) {
+                network.setRoundTrip(Duration.ofMillis(way == 2 ? roundTripMillis : 0));
+                long start = System.nanoTime();
+                write(way == 0 ? direct : proxied, "delay." + round + "." + way, data);
+                nanos[way] += round < 0 ? 0 : System.nanoTime() - start;
+            }
+        }
+        System.out.println("\n| Writing files of 256 MiB | Speed | Relative to loopback |\n|---|---|---|");
+        for (int way = 0; way < ways.size(); way++) {
+            System.out.printf(Locale.ROOT, "| %s | %.0f MiB/s | %.2f |%n", ways.get(way),
+                    DELAY_ROUNDS * (LARGE_BYTES >> 20) * 1e9 / nanos[way], (double) nanos[0] / nanos[way]);
+        }
+    }
+
+    private static void write(MountContents contents, String name, byte[] data) throws IOException {
+        try (StagedContent upload = contents.stage(0)) {
+            upload.write(data);
+            List<Operation> steps = new ArrayList<>(
+                    List.of(Change.create(MOUNT, EntryPath.of("/objects/" + name), NewInode.file(0644))));
+            steps.addAll(MountContents.replace(MOUNT, Mutation.resultOf(0), upload.finish()));
+            contents.namespace().transact(steps, null);
+            upload.committed();
+        }
     }
 
     /** @param files the number of files of each thread in each round */
@@ -153,16 +199,8 @@ public final class TransfersBenchmark implements Callable<Integer> {
                 s3.add(new S3Connection(endpoint, tls));
                 opened.register(s3.getLast());
             }
-            measure("Writing", namespace, shape, (_, name) -> {
-                try (StagedContent upload = contents.stage(0)) {
-                    upload.write(data);
-                    List<Operation> steps = new ArrayList<>(
-                            List.of(Change.create(MOUNT, EntryPath.of("/objects/" + name), NewInode.file(0644))));
-                    steps.addAll(MountContents.replace(MOUNT, Mutation.resultOf(0), upload.finish()));
-                    namespace.transact(steps, null);
-                    upload.committed();
-                }
-            }, (thread, name) -> s3.get(thread).put("s3-" + name, data, data.length));
+            measure("Writing", namespace, shape, (_, name) -> write(contents, name, data),
+                    (thread, name) -> s3.get(thread).put("s3-" + name, data, data.length));
             measure("Reading", namespace, shape, (_, name) -> {
                 try (ContentReader in = contents
                         .read(namespace.stat(MOUNT, EntryPath.of("/objects/" + name), Set.of(Stat.Part.CONTENT), 0))) {

@@ -4,9 +4,11 @@ import io.nokv.benchmark.namespace.ChildProcess;
 import io.nokv.content.s3.S3Clients;
 import io.nokv.content.s3.S3Settings;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +34,8 @@ public record MinioServer(ChildProcess process, URI endpoint, Path data) impleme
                 List.of("sh", "-c", "exec \"$@\" 2>&1", "sh", program.toString(), "server", "--address",
                         endpoint.getAuthority(), "--certs-dir", directory.resolve("certs").toString(), data.toString()),
                 Map.of("MINIO_ROOT_USER", ACCESS_KEY, "MINIO_ROOT_PASSWORD", SECRET_KEY, "MINIO_BROWSER", "off",
-                        "MINIO_UPDATE", "off", "MINIO_CI_CD", "on", "HOME", directory.toString()),
+                        "MINIO_UPDATE", "off", "MINIO_CI_CD", "on", "MINIO_PROMETHEUS_AUTH_TYPE", "public", "HOME",
+                        directory.toString()),
                 line -> line.contains("API:"));
         return new MinioServer(process, endpoint, data);
     }
@@ -41,6 +44,15 @@ public record MinioServer(ChildProcess process, URI endpoint, Path data) impleme
     public Map<String, String> environment() {
         return Map.of("AWS_ACCESS_KEY_ID", ACCESS_KEY, "AWS_SECRET_ACCESS_KEY", SECRET_KEY, "AWS_REGION", REGION,
                 "AWS_EC2_METADATA_DISABLED", "true");
+    }
+
+    /** Returns the number of S3 requests so far. */
+    public long requests() throws IOException {
+        try (InputStream metrics = endpoint.resolve("/minio/metrics/v3/api/requests").toURL().openStream()) {
+            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines()
+                    .filter(line -> line.startsWith("minio_api_requests_total{"))
+                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+        }
     }
 
     /**
