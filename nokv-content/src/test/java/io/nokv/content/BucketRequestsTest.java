@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tier.SYSTEM)
 class BucketRequestsTest {
 
-    private enum Conditions {
+    enum Conditions {
         CHECKED, IGNORED, REJECTED
     }
 
