@@ -313,7 +313,11 @@ public final class WorkingCopy implements AutoCloseable {
 
     /** The writer of the pointer to a new version. */
     public interface PointerUpdate {
-        /** @param digest the version's {@link TreeDigest}, or empty if it is unknown */
+        /**
+         * Makes the pointer name a version.
+         *
+         * @param digest the version's {@link TreeDigest}, or empty if it is unknown
+         */
         void write(SnapshotInfo version, String digest) throws IOException;
     }
 

@@ -115,7 +115,7 @@ class ChildOfItsParentTest {
         assertFalse(git("log --remerge-diff -1 HEAD^").contains("label:"));
         assertEquals(labels, repo.ok("log --json").out());
         assertEquals("1", repo.sql("SELECT count(*) FROM files WHERE path = '/datasets/data/d'"));
-        assertEquals("", team.driverOutput.toString());
+        assertEquals(List.of(), team.driverOutput);
     }
 
     @Test

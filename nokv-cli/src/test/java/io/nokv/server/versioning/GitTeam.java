@@ -38,7 +38,8 @@ final class GitTeam implements AutoCloseable {
     final UserShell admin;
     /** The errors of the merge driver. */
     final List<String> driverErrors = new CopyOnWriteArrayList<>();
-    final StringBuffer driverOutput = new StringBuffer();
+    /** The lines that the merge driver has printed to its standard output. */
+    final List<String> driverOutput = new CopyOnWriteArrayList<>();
     /** The labels of the ancestor, of our side and of theirs in the last failed run of the driver. */
     volatile List<String> failedMerge = List.of();
     LocalServer server;
@@ -77,7 +78,7 @@ final class GitTeam implements AutoCloseable {
                     failedMerge = labels;
                     driverErrors.add(run.err());
                 }
-                driverOutput.append(run.out());
+                driverOutput.addAll(run.out().lines().toList());
                 Files.writeString(top.resolve("response"), Integer.toString(run.code()));
             }
         } catch (IOException e) {
