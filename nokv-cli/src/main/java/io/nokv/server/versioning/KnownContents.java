@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The bytes that a push need not upload, because the dataset, a parent version or the patch of an interrupted push has them. */
 final class KnownContents {
+    /** A push of one small file reads the digests of at most so many files of another branch. That limits its calls. */
+    private static final int MIN_CANDIDATES = 8 * Namespace.MAX_PAGE;
+    /** Reading one more digest is cheaper than uploading so many bytes. */
+    private static final int BYTES_PER_CANDIDATE = 1_024;
+
     private final PushPlan plan;
     private final Map<Digest, Content> staged;
     private final List<StoredTree> parents;
@@ -64,20 +69,26 @@ final class KnownContents {
         return files;
     }
 
-    /** Returns the files that a label has added to a parent, and that have the size of a changed file of {@code tree}. */
+    /**
+     * Returns the files that a label has added to a parent, and that have the size of a changed file of {@code tree}.
+     * The size of the changes limits their number.
+     */
     static Map<Digest, Content> readAdded(Dataset dataset, StoredTree parent, SnapshotInfo label, FileTree tree) {
-        Set<Long> sizes = new HashSet<>();
+        List<Long> changed = new ArrayList<>();
         RelativePaths.join(parent.items, tree.items, (_, was, is) -> {
             if (is != null && is.size() > 0 && !Item.areSame(was, is)) {
-                sizes.add(is.size());
+                changed.add(is.size());
             }
         });
+        Set<Long> sizes = new HashSet<>(changed);
+        long limit = Math.max(MIN_CANDIDATES,
+                changed.stream().mapToLong(size -> Math.ceilDiv(size, BYTES_PER_CANDIDATE)).sum());
         List<Long> candidates = new ArrayList<>();
         if (!sizes.isEmpty()) {
             dataset.diff(parent.ref(), new TreeRef(dataset.mount(), dataset.directoryIn(label), label.readVersion()),
                     change -> {
                         if (change.after() != null && change.after().type() == FileType.FILE
-                                && sizes.contains(change.after().size())) {
+                                && sizes.contains(change.after().size()) && candidates.size() < limit) {
                             candidates.add(change.inode());
                         }
                     });
