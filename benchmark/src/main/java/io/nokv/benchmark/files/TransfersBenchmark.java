@@ -73,6 +73,12 @@ public final class TransfersBenchmark implements Callable<Integer> {
     @Option(names = "--round-trip-millis", paramLabel = "N", description = "The round trip with which the large files are written again. Default: 20.")
     private int roundTripMillis = 20;
 
+    @Option(names = "--memory", paramLabel = "SIZE", description = "The memory limit of the server. Default: 512m.")
+    private String memory = "512m";
+
+    @Option(names = "--only-round-trip", description = "Skips the comparison with the S3 gateway.")
+    private boolean onlyRoundTrip;
+
     @Option(names = "--directory", paramLabel = "DIR", description = "Where the project is created. Default: the temporary directory.")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
@@ -87,7 +93,7 @@ public final class TransfersBenchmark implements Callable<Integer> {
                     .own(ServerProcess.launch(new NokvProgram(List.of(NokvProgram.ownLauncher()), Map.of()),
                             project.resolve("nokv-data"), project.resolve("log"),
                             List.of("--config", project.resolve("nokv.json").toString(), "--listen", "127.0.0.1",
-                                    "--memory", "512m")));
+                                    "--memory", memory)));
             server.awaitReady();
             String address = Objects.requireNonNull(server.addresses().get("grpc"));
             String password = Daemons.run(nokv(project, "user", "invite", "ada", "--path", "/objects")).lines().toList()
@@ -107,11 +113,14 @@ public final class TransfersBenchmark implements Callable<Integer> {
                             "--password-file", secrets.resolve("admin.password")),
                     log -> log.contains("serving mount"));
             MountContents contents = connect(daemons, address, password, secrets);
-            System.out.println(
-                    "| Case | Through the server | S3 gateway | Relative speed | A lookup meanwhile: median; 99th percentile |\n|---|---|---|---|---|");
-            SocketFactory tls = trusting(secrets.resolve("ca.crt"));
-            compare(contents, endpoint, tls, new Shape(LARGE_BYTES, 1, 1, (int) (((long) gib << 30) / LARGE_BYTES)));
-            compare(contents, endpoint, tls, new Shape(SMALL_BYTES, SMALL_THREADS, SMALL_FILES_PER_THREAD, gib));
+            if (!onlyRoundTrip) {
+                System.out.println(
+                        "| Case | Through the server | S3 gateway | Relative speed | A lookup meanwhile: median; 99th percentile |\n|---|---|---|---|---|");
+                SocketFactory tls = trusting(secrets.resolve("ca.crt"));
+                compare(contents, endpoint, tls,
+                        new Shape(LARGE_BYTES, 1, 1, (int) (((long) gib << 30) / LARGE_BYTES)));
+                compare(contents, endpoint, tls, new Shape(SMALL_BYTES, SMALL_THREADS, SMALL_FILES_PER_THREAD, gib));
+            }
             DelayedNetwork network = daemons.own(new DelayedNetwork());
             int proxy = network.proxy(Integer.parseInt(address.replaceFirst(".*:", "")));
             compareDelays(contents, connect(daemons, "127.0.0.1:" + proxy, password, secrets), network);
