@@ -20,7 +20,6 @@ import io.nokv.proto.fsmeta.v1.ReadBlobsResponse;
 import io.nokv.proto.fsmeta.v1.WriteBlobsRequest;
 import java.net.SocketTimeoutException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -150,31 +149,25 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
         if (!threads.requests().leaveUploadUnread()) {
             throw new NamespaceException(Reason.OVERLOADED, RequestMemory.CROWDED);
         }
-        int size = uploads.stream().mapToInt(BlobService.Upload::dataBytes).sum();
-        AtomicBoolean isWidened = new AtomicBoolean();
-        try {
-            blobs.write(WireRequests.mount(first.getMount()), uploads, blob -> {
-                if (size > RequestMemory.WINDOW_BYTES && !isWidened.get() && threads.requests().widen(size)) {
-                    isWidened.set(true);
-                    UploadWindows.widen(client.attributes, size);
-                }
-                receive(client, blob);
-            });
+        UploadWindows.Growth window = new UploadWindows.Growth(client.attributes, threads.requests(),
+                uploads.stream().mapToInt(BlobService.Upload::dataBytes).sum());
+        try (window) {
+            blobs.write(WireRequests.mount(first.getMount()), uploads, blob -> receive(client, window, blob));
             client.awaitEnd();
         } finally {
-            threads.requests().narrow(isWidened.get() ? size : 0);
             threads.requests().readAgain();
         }
         client.send(BlobsResponse.getDefaultInstance());
     }
 
-    private static void receive(WatchedClient<WriteBlobsRequest, BlobsResponse> client, byte[] blob)
-            throws InterruptedException {
+    private static void receive(WatchedClient<WriteBlobsRequest, BlobsResponse> client, UploadWindows.Growth window,
+            byte[] blob) throws InterruptedException {
         for (int filled = 0, due = 0; filled < blob.length;) {
             if (filled >= due) {
                 client.watchdog.arm();
                 due = filled + PROGRESS_BYTES;
             }
+            window.tryWiden();
             ByteString data = client.receive().getData();
             if (data.size() > Math.min(BlobTransfers.MAX_MESSAGE_BYTES, blob.length - filled)) {
                 throw new NamespaceException(Reason.INVALID_ARGUMENT, "a message of " + data.size()

@@ -27,6 +27,7 @@ final class RequestMemory extends ServerStreamTracer.Factory {
     private final long maxBytes;
     private final MemoryPool pool;
     private final AtomicLong arriving = new AtomicLong();
+    private final AtomicLong widened = new AtomicLong();
     private final AtomicLong admitted = new AtomicLong();
     private final AtomicLong calls = new AtomicLong();
 
@@ -87,9 +88,12 @@ final class RequestMemory extends ServerStreamTracer.Factory {
         return false;
     }
 
-    /** Returns whether the window of an upload may grow by so many bytes; if so {@link #narrow} must follow. It leaves room for further uploads. */
+    /**
+     * Returns whether the window of an upload may grow by so many bytes; if so {@link #narrow} must follow. The growth has a limit of its own. Otherwise
+     * the uploads that wait for memory would leave none to the uploads that are being read.
+     */
     boolean widen(int bytes) {
-        if (arriving.addAndGet(bytes) <= maxBytes * 3 / 8) {
+        if (widened.addAndGet(bytes) <= maxBytes / 4) {
             return true;
         }
         narrow(bytes);
@@ -97,7 +101,7 @@ final class RequestMemory extends ServerStreamTracer.Factory {
     }
 
     void narrow(int bytes) {
-        arriving.addAndGet(-bytes);
+        widened.addAndGet(-bytes);
     }
 
     void readAgain() {

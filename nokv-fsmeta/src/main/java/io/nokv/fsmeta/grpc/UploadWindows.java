@@ -25,6 +25,8 @@ final class UploadWindows implements ServerInterceptor {
 
     /** The window of a connection with large uploads. It takes no memory, because gRPC refills it when bytes arrive, and not when they are read. */
     private static final int CONNECTION_BYTES = 64 << 20;
+    /** The room in a window for the checksums and the headers of the messages. */
+    private static final int FRAMING_BYTES = 64 << 10;
     private static final Attributes.Key<Window> WINDOW = Attributes.Key.create("nokv-upload-window");
 
     /** The stream whose headers this event loop is passing to gRPC, which does not expose it. */
@@ -86,11 +88,31 @@ final class UploadWindows implements ServerInterceptor {
         }, headers);
     }
 
-    /** Lets the client of an upload send so many more bytes ahead of the reader. Any thread can call it. */
-    static void widen(Attributes call, int bytes) {
-        Window window = call.get(WINDOW);
-        if (window != null) {
-            window.context.executor().execute(() -> window.widen(bytes));
+    /** The growth of one upload's window, which counts against the budget until it is closed. Not thread-safe. */
+    static final class Growth implements AutoCloseable {
+
+        private final @Nullable Window window;
+        private final RequestMemory memory;
+        private final int bytes;
+        private boolean isGranted;
+
+        Growth(Attributes call, RequestMemory memory, int dataBytes) {
+            this.window = call.get(WINDOW);
+            this.memory = memory;
+            this.bytes = dataBytes + FRAMING_BYTES - RequestMemory.WINDOW_BYTES;
+        }
+
+        /** Lets the client send all its bytes ahead of the reader, unless it already may or the budget has no room yet. */
+        void tryWiden() {
+            if (window != null && bytes > 0 && !isGranted && memory.widen(bytes)) {
+                isGranted = true;
+                window.context.executor().execute(() -> window.widen(bytes));
+            }
+        }
+
+        @Override
+        public void close() {
+            memory.narrow(isGranted ? bytes : 0);
         }
     }
 }

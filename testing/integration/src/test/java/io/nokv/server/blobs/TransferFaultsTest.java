@@ -51,6 +51,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -94,47 +96,70 @@ class TransferFaultsTest {
         }
     }
 
-    /** The client sends frames itself, and waits for the window before it sends any data. */
+    /**
+     * The client sends frames itself, and no data. The server has the heap of {@code --memory 512m}, so two of a user's uploads have their memory, while
+     * the others wait.
+     */
     @Test
     @Tag(Tier.SYSTEM)
-    void anUploadWithItsMemoryGetsAWindowForAllItsBytes() throws Exception {
+    void eachUploadWithItsMemoryGetsAWindowForAllItsBytes() throws Exception {
         int size = 4 << 20;
-        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(),
-                        Integer.parseInt(server.grpcAddress().replaceFirst(".*:", "")))) {
-            Namespace admin = server.database().namespace();
-            ServedMount.useStore(admin, scratch.resolve("blobs"));
-            BlobId blob = admin.contents().beginUploads(MOUNT, 0, 1, 0).blobs().getFirst();
-            byte[] request = WriteBlobsRequest.newBuilder().setMount(MOUNT)
-                    .addUploads(
-                            WriteBlobsRequest.Upload.newBuilder().setBlob(WireContents.blob(blob)).setDataBytes(size))
-                    .build().toByteArray();
-            ByteBuf headers = Unpooled.buffer();
-            new DefaultHttp2HeadersEncoder().encodeHeaders(1,
-                    new DefaultHttp2Headers().method("POST").scheme("http").authority("localhost")
-                            .path("/" + Rpc.WRITE_BLOBS.method().getFullMethodName())
-                            .add("content-type", "application/grpc").add("te", "trailers"),
-                    headers);
+        int calls = 8;
+        try (Closer opened = new Closer()) {
+            String address = startServer(opened, "-Xmx240m");
+            NamespaceClient client = NamespaceClient.connect(address, 1);
+            opened.register(client);
+            ServedMount.useStore(client, scratch.resolve("blobs"));
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(),
+                    Integer.parseInt(address.replaceFirst(".*:", "")));
+            opened.register(socket);
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
             writeFrame(out, Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
-            writeFrame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 1, ByteBufUtil.getBytes(headers));
-            writeFrame(out, Http2FrameTypes.DATA, 0, 1,
-                    ByteBuffer.allocate(5 + request.length).put((byte) 0).putInt(request.length).put(request).array());
+            List<BlobId> blobs = client.contents().beginUploads(MOUNT, 0, calls, 0).blobs();
+            for (int i = 0; i < calls; i++) {
+                startUpload(out, 2 * i + 1, blobs.get(i), size);
+            }
 
-            long[] granted = new long[2];
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            while (granted[0] < size || granted[1] < size) {
+            long[] windows = new long[2 * calls];
+            Arrays.fill(windows, 1 << 20);
+            while (windows[0] < 2 * size || Arrays.stream(windows).skip(1).filter(bytes -> bytes > size).count() < 2) {
                 int lengthAndType = in.readInt();
                 in.skipNBytes(1);
                 int stream = in.readInt();
                 byte[] payload = in.readNBytes(lengthAndType >>> 8);
-                assertNotEquals(Http2FrameTypes.HEADERS, (byte) lengthAndType, "the call has ended without its window");
+                assertNotEquals(Http2FrameTypes.HEADERS, (byte) lengthAndType, "a call has ended without its window");
                 if ((byte) lengthAndType == Http2FrameTypes.WINDOW_UPDATE) {
-                    granted[stream] += ByteBuffer.wrap(payload).getInt();
+                    windows[stream] += ByteBuffer.wrap(payload).getInt();
                 }
             }
         }
+    }
+
+    /** Returns the gRPC address of a new process. */
+    private String startServer(Closer opened, String... javaOptions) throws Exception {
+        ChildProcess server = new ChildProcess(
+                Jvm.nokv().with(javaOptions).command("server", "--data", scratch.resolve("data").toString(),
+                        "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0"),
+                scratch.resolve("log"));
+        opened.register(server::terminate);
+        return server.awaitLine("ready").replaceFirst(".*grpc=(\\S+).*", "$1");
+    }
+
+    private static void startUpload(DataOutputStream out, int stream, BlobId blob, int size) throws Exception {
+        byte[] request = WriteBlobsRequest.newBuilder().setMount(MOUNT)
+                .addUploads(WriteBlobsRequest.Upload.newBuilder().setBlob(WireContents.blob(blob)).setDataBytes(size))
+                .build().toByteArray();
+        ByteBuf headers = Unpooled.buffer();
+        new DefaultHttp2HeadersEncoder().encodeHeaders(stream,
+                new DefaultHttp2Headers().method("POST").scheme("http").authority("localhost")
+                        .path("/" + Rpc.WRITE_BLOBS.method().getFullMethodName())
+                        .add("content-type", "application/grpc").add("te", "trailers"),
+                headers);
+        writeFrame(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, ByteBufUtil.getBytes(headers));
+        writeFrame(out, Http2FrameTypes.DATA, 0, stream,
+                ByteBuffer.allocate(5 + request.length).put((byte) 0).putInt(request.length).put(request).array());
     }
 
     private static void writeFrame(DataOutputStream out, byte type, int flags, int stream, byte[] payload)
@@ -149,15 +174,8 @@ class TransferFaultsTest {
     @Test
     @Tag(Tier.SYSTEM)
     void stalledUploadsEndAndReleaseTheirMemory() throws Exception {
-        ChildProcess server = new ChildProcess(
-                Jvm.nokv().with("-Xmx160m", "-XX:+ExitOnOutOfMemoryError", "-Dnokv.stallMillis=2000")
-                        .command("server", "--data", scratch.resolve("data").toString(), "--jdbc-port", "0",
-                                "--grpc-port", "0", "--http-port", "0",
-                                "--postgres-port", "0"),
-                scratch.resolve("log"));
         try (Closer opened = new Closer()) {
-            opened.register(server::terminate);
-            String address = server.awaitLine("ready").replaceFirst(".*grpc=(\\S+).*", "$1");
+            String address = startServer(opened, "-Xmx160m", "-XX:+ExitOnOutOfMemoryError", "-Dnokv.stallMillis=2000");
             NamespaceClient client = NamespaceClient.connect(address, 1);
             opened.register(client);
             ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()).build();
