@@ -124,7 +124,7 @@ class TransferFaultsTest {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             long[] windows = new long[2 * calls];
             Arrays.fill(windows, 1 << 20);
-            while (windows[0] < 2 * size || Arrays.stream(windows).skip(1).filter(bytes -> bytes > size).count() < 2) {
+            while (windows[0] < 2L * size || Arrays.stream(windows).skip(1).filter(bytes -> bytes > size).count() < 2) {
                 int lengthAndType = in.readInt();
                 in.skipNBytes(1);
                 int stream = in.readInt();
