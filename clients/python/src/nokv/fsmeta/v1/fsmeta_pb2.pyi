@@ -1263,15 +1263,17 @@ class IdentifyResponse(_message.Message):
     def __init__(self, proof: _Optional[bytes] = ...) -> None: ...
 
 class ImportInfo(_message.Message):
-    __slots__ = ["address", "coverage", "directory", "kind", "number", "started_at_ms"]
+    __slots__ = ["address", "coverage", "directory", "host", "kind", "number", "started_at_ms"]
     class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
         __slots__ = []
     class Coverage(_message.Message):
-        __slots__ = ["capacity_bytes", "entries", "free_bytes", "maintains_atime", "stale_entries", "started_at_ms", "unread_directories", "unread_paths"]
+        __slots__ = ["capacity_bytes", "entries", "free_bytes", "maintains_atime", "noncurrent_bytes", "rejected_keys", "stale_entries", "started_at_ms", "unread_directories", "unread_paths"]
         CAPACITY_BYTES_FIELD_NUMBER: _ClassVar[int]
         ENTRIES_FIELD_NUMBER: _ClassVar[int]
         FREE_BYTES_FIELD_NUMBER: _ClassVar[int]
         MAINTAINS_ATIME_FIELD_NUMBER: _ClassVar[int]
+        NONCURRENT_BYTES_FIELD_NUMBER: _ClassVar[int]
+        REJECTED_KEYS_FIELD_NUMBER: _ClassVar[int]
         STALE_ENTRIES_FIELD_NUMBER: _ClassVar[int]
         STARTED_AT_MS_FIELD_NUMBER: _ClassVar[int]
         UNREAD_DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
@@ -1280,14 +1282,17 @@ class ImportInfo(_message.Message):
         entries: int
         free_bytes: int
         maintains_atime: bool
+        noncurrent_bytes: int
+        rejected_keys: int
         stale_entries: int
         started_at_ms: int
         unread_directories: int
         unread_paths: _containers.RepeatedScalarFieldContainer[str]
-        def __init__(self, started_at_ms: _Optional[int] = ..., entries: _Optional[int] = ..., stale_entries: _Optional[int] = ..., unread_directories: _Optional[int] = ..., unread_paths: _Optional[_Iterable[str]] = ..., capacity_bytes: _Optional[int] = ..., free_bytes: _Optional[int] = ..., maintains_atime: bool = ...) -> None: ...
+        def __init__(self, started_at_ms: _Optional[int] = ..., entries: _Optional[int] = ..., stale_entries: _Optional[int] = ..., unread_directories: _Optional[int] = ..., unread_paths: _Optional[_Iterable[str]] = ..., capacity_bytes: _Optional[int] = ..., free_bytes: _Optional[int] = ..., maintains_atime: bool = ..., rejected_keys: _Optional[int] = ..., noncurrent_bytes: _Optional[int] = ...) -> None: ...
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
     COVERAGE_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    HOST_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
     KIND_FOLLOWER: ImportInfo.Kind
     KIND_IMPORT: ImportInfo.Kind
@@ -1298,10 +1303,11 @@ class ImportInfo(_message.Message):
     address: str
     coverage: ImportInfo.Coverage
     directory: int
+    host: str
     kind: ImportInfo.Kind
     number: int
     started_at_ms: int
-    def __init__(self, number: _Optional[int] = ..., directory: _Optional[int] = ..., address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., started_at_ms: _Optional[int] = ..., coverage: _Optional[_Union[ImportInfo.Coverage, _Mapping]] = ...) -> None: ...
+    def __init__(self, number: _Optional[int] = ..., directory: _Optional[int] = ..., address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., started_at_ms: _Optional[int] = ..., coverage: _Optional[_Union[ImportInfo.Coverage, _Mapping]] = ..., host: _Optional[str] = ...) -> None: ...
 
 class IndexInfo(_message.Message):
     __slots__ = ["mount", "name", "ready", "xattr"]
@@ -2727,10 +2733,11 @@ class ReadDirPlusResponse(_message.Message):
     def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ..., packed_facts: _Optional[bytes] = ...) -> None: ...
 
 class ReadDirRequest(_message.Message):
-    __slots__ = ["accepts_all_facts", "accepts_packed", "accepts_sources", "after", "directory", "limit", "mount", "version", "with_content"]
+    __slots__ = ["accepts_all_facts", "accepts_packed", "accepts_sources", "accepts_unconfirmed", "after", "directory", "limit", "mount", "version", "with_content"]
     ACCEPTS_ALL_FACTS_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_PACKED_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_SOURCES_FIELD_NUMBER: _ClassVar[int]
+    ACCEPTS_UNCONFIRMED_FIELD_NUMBER: _ClassVar[int]
     AFTER_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
@@ -2740,13 +2747,14 @@ class ReadDirRequest(_message.Message):
     accepts_all_facts: bool
     accepts_packed: bool
     accepts_sources: bool
+    accepts_unconfirmed: bool
     after: bytes
     directory: int
     limit: int
     mount: str
     version: int
     with_content: bool
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ..., accepts_all_facts: bool = ..., accepts_sources: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ..., accepts_all_facts: bool = ..., accepts_sources: bool = ..., accepts_unconfirmed: bool = ...) -> None: ...
 
 class ReadDirResponse(_message.Message):
     __slots__ = ["items", "next", "version"]
@@ -2783,7 +2791,7 @@ class ReadPatchResponse(_message.Message):
     def __init__(self, attempt: _Optional[int] = ..., batches: _Optional[int] = ..., commit_version: _Optional[int] = ..., edits: _Optional[_Iterable[_Union[PatchStep, _Mapping]]] = ...) -> None: ...
 
 class RecordScanRequest(_message.Message):
-    __slots__ = ["begin", "directory", "finish", "keep", "mount", "release", "settle_grants", "suspend_grants"]
+    __slots__ = ["begin", "directory", "drop", "finish", "keep", "mount", "release", "settle_grants", "suspend_grants"]
     class Begin(_message.Message):
         __slots__ = ["address", "deletes", "dry_run", "kind", "mirrors", "top"]
         ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -2842,6 +2850,7 @@ class RecordScanRequest(_message.Message):
         def __init__(self) -> None: ...
     BEGIN_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    DROP_FIELD_NUMBER: _ClassVar[int]
     FINISH_FIELD_NUMBER: _ClassVar[int]
     KEEP_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
@@ -2850,13 +2859,14 @@ class RecordScanRequest(_message.Message):
     SUSPEND_GRANTS_FIELD_NUMBER: _ClassVar[int]
     begin: RecordScanRequest.Begin
     directory: int
+    drop: int
     finish: RecordScanRequest.Finish
     keep: RecordScanRequest.Keep
     mount: str
     release: RecordScanRequest.Release
     settle_grants: RecordScanRequest.SettleGrants
     suspend_grants: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., begin: _Optional[_Union[RecordScanRequest.Begin, _Mapping]] = ..., finish: _Optional[_Union[RecordScanRequest.Finish, _Mapping]] = ..., keep: _Optional[_Union[RecordScanRequest.Keep, _Mapping]] = ..., release: _Optional[_Union[RecordScanRequest.Release, _Mapping]] = ..., suspend_grants: _Optional[int] = ..., settle_grants: _Optional[_Union[RecordScanRequest.SettleGrants, _Mapping]] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., begin: _Optional[_Union[RecordScanRequest.Begin, _Mapping]] = ..., finish: _Optional[_Union[RecordScanRequest.Finish, _Mapping]] = ..., keep: _Optional[_Union[RecordScanRequest.Keep, _Mapping]] = ..., release: _Optional[_Union[RecordScanRequest.Release, _Mapping]] = ..., suspend_grants: _Optional[int] = ..., settle_grants: _Optional[_Union[RecordScanRequest.SettleGrants, _Mapping]] = ..., drop: _Optional[int] = ...) -> None: ...
 
 class RecordScanResponse(_message.Message):
     __slots__ = ["awaited", "kept", "resumed", "sources", "suspended"]
@@ -3626,7 +3636,7 @@ class SnapshotSubtreeRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., keep_existing: bool = ...) -> None: ...
 
 class SourceFactsInfo(_message.Message):
-    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "merged", "mount_point", "owner_name", "shared", "source", "unread"]
+    __slots__ = ["allocated_bytes", "birth_ns", "ctime_ns", "excluded", "group_name", "handle", "inode", "mapped", "merged", "mount_point", "owner_name", "shared", "source", "unconfirmed", "unread"]
     ALLOCATED_BYTES_FIELD_NUMBER: _ClassVar[int]
     BIRTH_NS_FIELD_NUMBER: _ClassVar[int]
     CTIME_NS_FIELD_NUMBER: _ClassVar[int]
@@ -3640,6 +3650,7 @@ class SourceFactsInfo(_message.Message):
     OWNER_NAME_FIELD_NUMBER: _ClassVar[int]
     SHARED_FIELD_NUMBER: _ClassVar[int]
     SOURCE_FIELD_NUMBER: _ClassVar[int]
+    UNCONFIRMED_FIELD_NUMBER: _ClassVar[int]
     UNREAD_FIELD_NUMBER: _ClassVar[int]
     allocated_bytes: int
     birth_ns: int
@@ -3654,8 +3665,9 @@ class SourceFactsInfo(_message.Message):
     owner_name: str
     shared: bool
     source: int
+    unconfirmed: bool
     unread: bool
-    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ..., merged: _Optional[_Iterable[_Union[MergedDirectoryInfo, _Mapping]]] = ...) -> None: ...
+    def __init__(self, allocated_bytes: _Optional[int] = ..., owner_name: _Optional[str] = ..., group_name: _Optional[str] = ..., inode: _Optional[int] = ..., birth_ns: _Optional[int] = ..., mount_point: bool = ..., ctime_ns: _Optional[int] = ..., unread: bool = ..., excluded: bool = ..., handle: _Optional[int] = ..., mapped: bool = ..., source: _Optional[int] = ..., shared: bool = ..., merged: _Optional[_Iterable[_Union[MergedDirectoryInfo, _Mapping]]] = ..., unconfirmed: bool = ...) -> None: ...
 
 class SourceHealthInfo(_message.Message):
     __slots__ = ["applied_request", "compared_request", "failed_request", "last_event_at_ms", "maintains_atime", "problems", "rejected_events", "repaired_entries"]

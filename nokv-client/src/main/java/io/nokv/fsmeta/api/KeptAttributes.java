@@ -17,6 +17,10 @@ public record KeptAttributes(Id id, Fate fate, String path, String relativePath,
         long notBeforeMillis, long keptAtMillis, List<Xattr> xattrs, List<Long> ancestors) {
     /** The attribute in which an entry lists those that came from its source, with one escaped name per line. */
     public static final XattrName IMPORTED = XattrName.of("nokv.imported");
+    public static final XattrName ETAG = XattrName.of("user.etag");
+    public static final XattrName STORAGE_CLASS = XattrName.of("user.storage_class");
+    /** The attributes that every object of a bucket imports, although no entry lists them. */
+    public static final List<XattrName> OF_OBJECTS = List.of(ETAG, STORAGE_CLASS);
 
     public KeptAttributes {
         xattrs = List.copyOf(xattrs);

@@ -19,7 +19,10 @@ public sealed interface ScanStep {
         }
     }
 
-    /** Stores the result of a scan. The server sets its start. */
+    /** Deletes the record of a source of the directory, if it exists. The entries stay. */
+    record Drop(long number) implements ScanStep {}
+
+    /** Stores the result of a scan. The server sets its start. A scan of a subdirectory updates only the facts about that subdirectory. */
     record Finish(long number, Import.Coverage coverage) implements ScanStep {}
 
     /**

@@ -27,10 +27,11 @@ import org.jspecify.annotations.Nullable;
  * @param source the {@linkplain Import#number number} of the source that owns the entry, or 0
  * @param isShared whether a directory may contain the entries of other sources
  * @param merged the directories that other sources last had at this entry; empty unless it is shared
+ * @param isUnconfirmed whether the entry was renamed, linked or restored in NoKV since a scan last found it at its path
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
         boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
-        boolean isShared, List<MergedDirectory> merged) {
+        boolean isShared, List<MergedDirectory> merged, boolean isUnconfirmed) {
     public static final long UNKNOWN = -1;
     public static final SourceFacts NONE = new SourceFacts(UNKNOWN, "", "", 0, 0);
     public static final long MAX_ALLOCATED_BYTES = 1L << 53;
@@ -58,7 +59,9 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
     private static final int SOURCE = 128;
     /** Announces the merged directories, which the source then follows. No source has this code, which would be a shared 0. */
     private static final long MERGED = 1;
-    private static final long MAX_SOURCE = 1L << 53;
+    /** The bit that an unconfirmed entry adds to the code of its source. */
+    private static final long UNCONFIRMED = 1L << 53;
+    private static final long MAX_SOURCE = (1L << 52) - 1;
 
     /** The outcome of the last attempt to read the entries of a directory. */
     public enum ScanState {
@@ -79,7 +82,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the allocated bytes must be between 0 and " + MAX_ALLOCATED_BYTES + ", not " + allocatedBytes);
         }
-        if (source < 0 || source > MAX_SOURCE || (isShared && source == 0)) {
+        if (source < 0 || source > MAX_SOURCE || ((isShared || isUnconfirmed) && source == 0)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid number of a source: " + source);
         }
         merged = List.copyOf(merged);
@@ -93,6 +96,14 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the name of an owner or group must have at most " + MAX_NAME_BYTES + " bytes and no NUL");
         }
+    }
+
+    /** Creates the facts of a confirmed entry. */
+    public SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
+            boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,
+            boolean isShared, List<MergedDirectory> merged) {
+        this(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
+                source, isShared, merged, false);
     }
 
     /** Creates facts without merged directories. */
@@ -124,14 +135,22 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     public SourceFacts withScanState(ScanState state) {
         return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
-                handle, isMapped, source, isShared, merged);
+ handle, isMapped, source, isShared, merged, isUnconfirmed);
     }
 
     public SourceFacts withMerged(List<MergedDirectory> directories) {
         return directories.equals(merged)
                 ? this
                 : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
-                        scanState, handle, isMapped, source, isShared, directories);
+                        scanState, handle, isMapped, source, isShared, directories, isUnconfirmed);
+    }
+
+    /** Returns the facts with another value of {@link #isUnconfirmed}. An entry without a source is never unconfirmed. */
+    public SourceFacts withUnconfirmed(boolean value) {
+        return value == isUnconfirmed || source == 0
+                ? this
+                : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
+                        scanState, handle, isMapped, source, isShared, merged, value);
     }
 
     /** Returns the facts with another owner. Any change drops the merged directories. */
@@ -139,7 +158,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         return number == source && shared == isShared
                 ? this
                 : new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs,
-                        scanState, handle, isMapped, number, shared);
+                        scanState, handle, isMapped, number, shared, List.of(), isUnconfirmed && number != 0);
     }
 
     /** Returns the facts that data format 7 and the clients of release 0.7.0 can read. */
@@ -185,7 +204,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
                         gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
-                        source, isShared, merged);
+ source, isShared, merged, isUnconfirmed);
     }
 
     /**
@@ -215,7 +234,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
                 }
             }
             if (source != 0) {
-                out.varint(2 * source + (isShared ? 1 : 0));
+                out.varint(2 * source + (isShared ? 1 : 0) + (isUnconfirmed ? UNCONFIRMED : 0));
             }
         }
         int present = (allocatedBytes == UNKNOWN ? 0 : allocatedBytes % BLOCK_BYTES == 0 ? BLOCKS : BYTES)
@@ -265,7 +284,8 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         long birthNs = (present & BIRTH) == 0 ? 0 : baseNs + in.signedVarint();
         try {
             return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0, ctimeNs,
-                    state, handle, (extension & MAPPED) != 0, source >>> 1, (source & 1) != 0, merged);
+                    state, handle, (extension & MAPPED) != 0, (source & ~UNCONFIRMED) >>> 1, (source & 1) != 0,
+ merged, (source & UNCONFIRMED) != 0);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }

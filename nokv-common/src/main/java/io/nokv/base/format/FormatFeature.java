@@ -24,6 +24,8 @@ public enum FormatFeature {
     LABEL_EVENTS(9, "an event for a new label"),
     /** An earlier release would reject these calls, and the fragments of trees and tables. */
     NODE_BATCHES(9, "a call for several regions of a node"),
+    /** An earlier release would take the entry for that of another source. */
+    UNCONFIRMED_ENTRIES(9, "the mark of an indexed entry that was moved"),
     ;
 
     private final int format;

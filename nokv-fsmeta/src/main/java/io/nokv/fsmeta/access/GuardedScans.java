@@ -101,7 +101,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
                 new Import.Coverage(coverage.startedAtMillis(), unknown, unknown,
                         unread.size() + (hasUnlisted ? 1L : 0L), List.copyOf(unread),
                         isWhole ? coverage.capacityBytes() : unknown, isWhole ? coverage.freeBytes() : unknown,
-                        accessTimes));
+ accessTimes),
+ isWhole ? oldest.host() : "");
     }
 
     private static boolean isVisible(SubtreeView part, byte[] target, String path) {
@@ -151,7 +152,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
                         keep.imported(), keep.onlyGrants());
             }
             case ScanStep.SuspendGrants suspend -> steps.requireLock(view, mount, suspend.directory());
-            case ScanStep.Release _ -> rights.requireWholeTrees("releasing kept attributes");
+            case ScanStep.Drop _ -> rights.requireWholeTrees("dropping a source");
+case ScanStep.Release _ -> rights.requireWholeTrees("releasing kept attributes");
             case ScanStep.Begin _,ScanStep.Finish _ -> steps.requireLock(view, mount, directory);
             case ScanStep.SettleGrants _ -> {}
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * source of its own, without anything about the rest of the tree. Following takes the right to write the whole tree.
  */
 record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
-    static final String HIDDEN = "(hidden)";
+    static final String HIDDEN = Import.HIDDEN;
     /** A message may name any file or quota of the source, and the source's own path. */
     private static final String HIDDEN_PROBLEM = "the follower reports a problem";
 

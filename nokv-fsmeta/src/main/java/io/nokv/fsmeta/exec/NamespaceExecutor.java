@@ -297,4 +297,11 @@ public final class NamespaceExecutor
             parts.close();
         }
     }
+
+    /** Leaves the filling of the column cache to the next process, because this one exits after its load. */
+    public void postponeColumnFills() {
+        if (parts.columns != null) {
+            parts.columns.postponeFills();
+        }
+    }
 }

@@ -176,7 +176,7 @@ final class ReadCalls {
         ReadDirPlusResponse.Builder out = ReadDirPlusResponse.newBuilder();
         if (q.getAcceptsPacked()) {
             PackedEntries packed = new PackedEntries().withAllFacts(q.getAcceptsAllFacts())
-                    .withSources(q.getAcceptsSources());
+                    .withSources(q.getAcceptsSources()).withUnconfirmed(q.getAcceptsUnconfirmed());
             readEntries(q, out, entry -> packed.add(entry, maxPageBytes));
             return out.setPackedEntries(packed.finish()).setPackedFacts(packed.finishFacts()).build();
         }

@@ -22,6 +22,9 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
     private static final List<SourceHealth.AccessTimes> ACCESS_TIMES = List.of(SourceHealth.AccessTimes.UNKNOWN,
             SourceHealth.AccessTimes.MAINTAINED, SourceHealth.AccessTimes.NOT_MAINTAINED);
 
+    /** The version that appends the rejected keys and the noncurrent bytes. Earlier releases ignore them. */
+    private static final int WITH_OMITTED = 2;
+
     public static byte[] prefix(long mount) {
         return SourceRecord.start(mount, SourceRecord.IMPORT).toBytes();
     }
@@ -36,21 +39,28 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
 
     public byte[] encode() {
         Import.Coverage coverage = source.coverage();
-        ByteWriter out = ValueHeader.write(RowKind.SOURCE).varint(source.number()).varint(source.directory())
+        boolean hasOmitted = coverage.rejectedKeys() != Import.Coverage.UNKNOWN
+                || coverage.noncurrentBytes() != Import.Coverage.UNKNOWN;
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE, hasOmitted ? WITH_OMITTED : ValueHeader.VERSION)
+.varint(source.number()).varint(source.directory())
                 .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind()))
                 .varint(source.startedAtMillis())
                 .varint(coverage.startedAtMillis()).signedVarint(coverage.entries())
                 .signedVarint(coverage.staleEntries())
                 .varint(coverage.unreadDirectories()).varint(coverage.unreadPaths().size());
         coverage.unreadPaths().forEach(path -> out.bytes(path.getBytes(UTF_8)));
-        return out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
+        out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
                 .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).bytes(host.getBytes(UTF_8))
-                .u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0).toBytes();
+                .u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0);
+        if (hasOmitted) {
+            out.signedVarint(coverage.rejectedKeys()).signedVarint(coverage.noncurrentBytes());
+        }
+        return out.toBytes();
     }
 
     public static ImportRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.SOURCE);
+        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_OMITTED);
         ImportRecord row = new ImportRecord(
                 new Import(in.varint(), in.varint(), new String(in.bytes(), UTF_8),
                         KINDS.get(in.varint(KINDS.size() - 1)), in.varint(),
@@ -59,8 +69,15 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
                                 in.signedVarint(), in.signedVarint(),
                                 ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
                 new String(in.bytes(), UTF_8), new Sources.Identity(in.u64(), in.u64()), in.u8() != 0);
-        ValueHeader.end(in, version);
+        if (version >= WITH_OMITTED) {
+            row = row.withCoverage(row.source.coverage().withOmitted(in.signedVarint(), in.signedVarint()));
+        }
+        ValueHeader.end(in, version, WITH_OMITTED);
         return row;
+    }
+
+    public ImportRecord withCoverage(Import.Coverage coverage) {
+        return new ImportRecord(source.withCoverage(coverage), host, top, takesOver);
     }
 
     private static List<String> readPaths(ByteReader in) {

@@ -105,7 +105,8 @@ public final class BucketImport {
             chunk.close();
         }
         target.publish(null);
-        scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(),
+        scan.coverage().setOmitted(rejected, isResumed ? Import.Coverage.UNKNOWN : listing.noncurrentBytes());
+scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(),
                 options.delete() ? 0 : Import.Coverage.UNKNOWN,
                 FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
         return rejected;

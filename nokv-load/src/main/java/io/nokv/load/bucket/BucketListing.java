@@ -1,18 +1,35 @@
 package io.nokv.load.bucket;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The objects of a bucket. It shows the current version of each object. Thread-safe. */
 public interface BucketListing {
+    /** The order of S3's listings. */
+    Comparator<String> KEY_ORDER = Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
+
     /** An object. A field is null if the service does not report it. */
     record Item(String key, @Nullable Long size, @Nullable Instant lastModified, @Nullable String etag,
             @Nullable String storageClass, @Nullable String versionId) {}
 
-    /** A page of objects. Its token stands for the next page, and is null if the listing is complete. */
-    record Page(List<Item> items, @Nullable String nextToken) {}
+    /**
+     * A page of objects.
+     *
+     * @param nextToken stands for the next page; null if the listing is complete
+     * @param noncurrentBytes the size of the page's noncurrent versions by key; null if the user may not list versions
+     */
+    record Page(List<Item> items, @Nullable String nextToken, @Nullable Map<String, Long> noncurrentBytes) {
+        /** Creates a page of a bucket without versions. */
+        public Page(List<Item> items, @Nullable String nextToken) {
+            this(items, nextToken, Map.of());
+        }
+    }
 
     /** The headers of an object. The names of its user metadata have no prefix. */
     record Metadata(@Nullable String contentType, Map<String, String> user) {}

@@ -1,6 +1,7 @@
 package io.nokv.load.bucket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.CallContext;
@@ -84,6 +85,10 @@ public final class BucketMirror implements Mirror, TreeSource {
     private volatile boolean isSparse = true;
     private long repaired;
     private long listedObjects;
+    private long rejectedKeys;
+    /** The noncurrent bytes up to {@link #listedUpTo}, and those before the start of the current listing. */
+    private long noncurrentBytes;
+    private long earlierNoncurrentBytes;
 
     public BucketMirror(ObjectEntries objects, Context context, TemporarySpace scratch) {
         this.objects = objects;
@@ -216,7 +221,11 @@ public final class BucketMirror implements Mirror, TreeSource {
         }).iterator();
         List<PathEntry> sorted = new ArrayList<>();
         try (PathList list = new PathList(scratch, SORT_BYTES,
-                rejection -> context.problems().skipped(rejection.path().replaceFirst("^/", ""), rejection.cause()))) {
+                rejection -> {
+            // Only the pages of a comparison are written densely.
+            rejectedKeys += isSparse ? 0 : 1;
+            context.problems().skipped(rejection.path().replaceFirst("^/", ""), rejection.cause());
+        })) {
             items.forEach(item -> ObjectKeys.add(list, edits.mount(), objects.relativeKey(item), entries.next()));
             list.check();
             list.read(edits.mount(), entry -> {
@@ -240,6 +249,8 @@ public final class BucketMirror implements Mirror, TreeSource {
         listedUpTo = "";
         repaired = 0;
         listedObjects = 0;
+ rejectedKeys = 0;
+ noncurrentBytes = 0;
         return scan.start();
     }
 
@@ -280,7 +291,8 @@ public final class BucketMirror implements Mirror, TreeSource {
     private Range listNextPage() {
         try {
             if (listing == null) {
-                listing = objects.list(listedUpTo.isEmpty() ? null : address(listedUpTo).key());
+ earlierNoncurrentBytes = noncurrentBytes;
+ listing = objects.list(listedUpTo.isEmpty() ? null : address(listedUpTo).key());
             }
             List<BucketListing.Item> page = listing.next();
             // The folder marker of the prefix itself has no key to continue from.
@@ -319,6 +331,7 @@ public final class BucketMirror implements Mirror, TreeSource {
             isSparse = true;
         }
         listedObjects += page.size();
+ noncurrentBytes = ParallelListing.sum(earlierNoncurrentBytes, requireNonNull(listing).noncurrentBytes());
         String from = listedUpTo;
         listedUpTo = page.isEmpty() ? "" : listed.last();
         refreshed.headSet(listedUpTo, true).clear();
@@ -368,7 +381,8 @@ public final class BucketMirror implements Mirror, TreeSource {
 
     @Override
     public void recordCoverage(ScanRecord scan) {
-        scan.finish(listedObjects, 0, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
+        scan.coverage().setOmitted(rejectedKeys, noncurrentBytes);
+scan.finish(listedObjects, 0, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
     }
 
     @Override

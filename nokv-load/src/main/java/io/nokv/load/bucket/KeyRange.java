@@ -1,26 +1,27 @@
 package io.nokv.load.bucket;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.bucket.BucketListing.Item;
 import io.nokv.load.input.InputException;
 import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the objects between two keys on a thread of its own, a few pages ahead of its consumer. */
 final class KeyRange implements AutoCloseable {
-    /** The order of S3's listings. */
-    static final Comparator<String> ORDER = Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
+    
 
     private static final long MAX_BUFFERED_BYTES = 2 << 20;
     private static final int ITEM_BYTES = 250;
+
+    /** Objects, and the size of the noncurrent versions between the previous batch and the last of these objects. */
+    private record Batch(List<Item> items, long noncurrentBytes) {}
 
     /** The last key of the range, or null if it extends to the end. */
     final @Nullable String upTo;
@@ -31,8 +32,12 @@ final class KeyRange implements AutoCloseable {
     private final Semaphore requests;
     /** Whether the range is one of several, so that a key out of order could be lost between them. */
     private final boolean needsOrder;
-    private final Deque<List<Item>> pages = new ArrayDeque<>();
+    private final Deque<Batch> pages = new ArrayDeque<>();
     private long bufferedBytes;
+    /** The noncurrent bytes after the last batch. They count once the end of the range is taken. */
+    private long trailingBytes;
+    private long takenBytes;
+    private boolean hasUnknownVersions;
     private @Nullable Thread thread;
     private @Nullable Throwable failure;
     private boolean hasEnded;
@@ -83,25 +88,37 @@ final class KeyRange implements AutoCloseable {
             token = page.nextToken();
             for (int i = 0; needsOrder && i < items.size(); i++) {
                 String key = items.get(i).key();
-                if (previous != null && ORDER.compare(previous, key) >= 0) {
+                if (previous != null && BucketListing.KEY_ORDER.compare(previous, key) >= 0) {
                     throw new InputException("cannot list " + prefix + " in parallel, because the service returned "
                             + key + " after " + previous + "; pass --scan-threads 1");
                 }
                 previous = key;
-                if (upTo != null && ORDER.compare(key, upTo) > 0) {
+                if (upTo != null && BucketListing.KEY_ORDER.compare(key, upTo) > 0) {
                     items = List.copyOf(items.subList(0, i));
                     token = null;
                 }
             }
-            // A page is empty if it has only old versions and delete markers.
-            if (!items.isEmpty()) {
-                offer(items, token == null);
-            }
+            offer(items, page.noncurrentBytes(), token == null);
         } while (token != null);
     }
 
-    private synchronized void offer(List<Item> items, boolean isLast) throws InterruptedException {
-        pages.add(items);
+    private synchronized void offer(List<Item> items, @Nullable Map<String, Long> noncurrent, boolean isLast)
+            throws InterruptedException {
+        hasUnknownVersions |= noncurrent == null;
+        long later = 0;
+        for (Map.Entry<String, Long> key : noncurrent == null ? Set.<Map.Entry<String, Long>>of() : noncurrent.entrySet()) {
+            if (!items.isEmpty() && BucketListing.KEY_ORDER.compare(key.getKey(), items.getLast().key()) <= 0) {
+                trailingBytes += key.getValue();
+            } else if (upTo == null || BucketListing.KEY_ORDER.compare(key.getKey(), upTo) <= 0) {
+                later += key.getValue();
+            }
+        }
+        // A page is empty if it has only old versions and delete markers.
+        if (!items.isEmpty()) {
+            pages.add(new Batch(items, trailingBytes));
+            trailingBytes = 0;
+        }
+        trailingBytes += later;
         bufferedBytes += bytes(items);
         hasEnded = isLast;
         notifyAll();
@@ -140,15 +157,23 @@ final class KeyRange implements AutoCloseable {
             throw new NamespaceException(Reason.CANCELLED, "the listing of " + prefix + " was interrupted", e);
         }
         if (pages.isEmpty()) {
-            return switch (failure) {
+ takenBytes += trailingBytes;
+ trailingBytes = 0;
+ return switch (failure) {
                 case null -> null;
                 case RuntimeException unchecked -> throw unchecked;
                 default -> throw new IllegalStateException("the listing of " + prefix + " has failed", failure);
             };
         }
-        bufferedBytes -= bytes(pages.element());
+        bufferedBytes -= bytes(pages.element().items);
+        takenBytes += pages.element().noncurrentBytes;
         notifyAll();
-        return pages.pop();
+        return pages.pop().items;
+    }
+
+    /** Returns the size of the noncurrent versions up to the last key that was taken, or {@link Import.Coverage#UNKNOWN}. */
+    synchronized long noncurrentBytes() {
+        return hasUnknownVersions ? Import.Coverage.UNKNOWN : takenBytes;
     }
 
     /** Starts no further request. One that is in flight ends by itself. */

@@ -3,6 +3,7 @@ package io.nokv.load.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.InputException;
@@ -34,10 +35,10 @@ public record ObjectEntries(BucketListing s3, S3Address source, boolean withMeta
     /** The number of requests for single objects that run at once. */
     static final int REQUESTS = 16;
 
-    private static final XattrName ETAG = XattrName.of("user.etag");
-    private static final XattrName STORAGE_CLASS = XattrName.of("user.storage_class");
+    private static final XattrName ETAG = KeptAttributes.ETAG;
+    private static final XattrName STORAGE_CLASS = KeptAttributes.STORAGE_CLASS;
     /** The attributes that every object has. They are not listed as imported. */
-    static final List<XattrName> ATTRIBUTES = List.of(ETAG, STORAGE_CLASS);
+    static final List<XattrName> ATTRIBUTES = KeptAttributes.OF_OBJECTS;
 
     public ObjectEntries {
         source = source.asFolder();

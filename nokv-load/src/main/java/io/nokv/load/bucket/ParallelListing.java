@@ -1,5 +1,6 @@
 package io.nokv.load.bucket;
 
+import io.nokv.fsmeta.api.Import;
 import io.nokv.load.bucket.BucketListing.Item;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ public final class ParallelListing implements AutoCloseable {
     /** Adjacent ranges. Pages are taken from the first. */
     private final Deque<KeyRange> ranges = new ArrayDeque<>();
     private int started;
+    /** The noncurrent bytes of the ranges that were removed. */
+    private long noncurrentBytes;
     /** The number of pages taken from the first range, and the number at which it is cut. */
     private int taken;
     private int cutAfter = 1;
@@ -61,7 +64,7 @@ public final class ParallelListing implements AutoCloseable {
             List<Item> page = ranges.element().take();
             if (page != null) {
                 for (Item item : page) {
-                    isSorted = isSorted && KeyRange.ORDER.compare(lastKey, item.key()) < 0;
+                    isSorted = isSorted && BucketListing.KEY_ORDER.compare(lastKey, item.key()) < 0;
                     lastKey = item.key();
                 }
                 taken++;
@@ -74,7 +77,18 @@ public final class ParallelListing implements AutoCloseable {
         return null;
     }
 
+    /** Returns the size of the noncurrent versions up to the last returned key, or of all after the end. It can be {@link Import.Coverage#UNKNOWN}. */
+    long noncurrentBytes() {
+        return ranges.isEmpty() ? noncurrentBytes : sum(noncurrentBytes, ranges.element().noncurrentBytes());
+    }
+
+    /** Adds two sizes, each of which can be {@link Import.Coverage#UNKNOWN}. */
+    static long sum(long a, long b) {
+        return a == Import.Coverage.UNKNOWN || b == Import.Coverage.UNKNOWN ? Import.Coverage.UNKNOWN : a + b;
+    }
+
     private void removeFirst() {
+        noncurrentBytes = noncurrentBytes();
         ranges.pop().close();
         started--;
         taken = 0;
@@ -148,7 +162,7 @@ public final class ParallelListing implements AutoCloseable {
     }
 
     private NavigableSet<String> cutsIn(String directory, @Nullable String upTo, int perPage) {
-        NavigableSet<String> names = new TreeSet<>(KeyRange.ORDER);
+        NavigableSet<String> names = new TreeSet<>(BucketListing.KEY_ORDER);
         String after = lastKey;
         for (int sent = 0; sent < MAX_PREFIX_REQUESTS
                 && names.size() < (long) concurrency * PAGES_PER_RANGE * perPage; sent++) {
@@ -156,8 +170,8 @@ public final class ParallelListing implements AutoCloseable {
             int known = names.size();
             // Without its slash, a prefix precedes all its keys, including a folder marker.
             found.stream().map(each -> each.substring(0, Math.max(0, each.length() - 1)))
-                    .filter(name -> KeyRange.ORDER.compare(name, lastKey) > 0
-                            && (upTo == null || KeyRange.ORDER.compare(name, upTo) < 0))
+                    .filter(name -> BucketListing.KEY_ORDER.compare(name, lastKey) > 0
+                            && (upTo == null || BucketListing.KEY_ORDER.compare(name, upTo) < 0))
                     .forEach(names::add);
             if (names.size() == known) {
                 break;
@@ -166,7 +180,7 @@ public final class ParallelListing implements AutoCloseable {
         }
         // With few prefixes, shorter ranges keep more requests in flight.
         int step = Math.clamp(names.size() / concurrency, perPage, PAGES_PER_RANGE * perPage);
-        NavigableSet<String> cuts = new TreeSet<>(KeyRange.ORDER);
+        NavigableSet<String> cuts = new TreeSet<>(BucketListing.KEY_ORDER);
         int count = 0;
         for (String name : names) {
             if (++count % step == 0) {

@@ -45,12 +45,13 @@ final class DirectorySource implements TreeSource {
     private volatile boolean isEmpty;
     private volatile @Nullable MovedLabels labels;
 
-    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix) {
+    DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix,
+ LocalEntries.@Nullable Postponement postponement) {
         this.options = options;
         this.tally = tally;
         this.posix = posix;
-        this.entries = new LocalEntries(options, (_, cause) -> tally.failed(cause));
-        this.mounts = new MissingMounts(namespace, entries, entry -> MissingMounts.isEmpty(posix, entries, entry));
+        this.entries = new LocalEntries(options, (_, cause) -> tally.failed(cause), postponement);
+ this.mounts = new MissingMounts(namespace, entries, entry -> MissingMounts.isEmpty(posix, entries, entry));
     }
 
     /**

@@ -28,10 +28,19 @@ import org.jspecify.annotations.Nullable;
  * Turns the files of a local tree into entries.
  *
  * @param failures receives the path and the reason why an attribute or a location is left out
+ * @param postponement null if every ACL and handle is read at once
  */
-record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) {
+record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, @Nullable Postponement postponement) {
     private static final String UNESCAPED = "/-._~";
+ private static final String UNREADABLE_ACL = "only the owner gets access, because the ACL cannot be read: ";
     private static final XattrName CEPH_RECURSIVE_BYTES = XattrName.of("ceph.dir.rbytes");
+
+    /** The rule that files with an earlier ctime are probably stored already, so that {@code threads} read their ACLs and handles only on demand. */
+    record Postponement(long beforeNs, ScanThreads threads) {}
+
+    LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) {
+        this(options, failures, null);
+    }
 
     /** Reads a name that no rule excludes by its path alone. Returns null for an excluded directory. */
     PathReader.@Nullable Found read(Posix.Directory parent, byte[] path, byte[] name, long parentDevice) {
@@ -39,11 +48,43 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         if (status.type() == FileType.DIRECTORY && options.excludes(path, status)) {
             return null;
         }
-        PathEntry entry = entry(path, status, parent, name, parentDevice);
+        PathEntry entry = withoutAcl(path, status, parent, name, parentDevice);
+        if (postponement != null && status.ctimeNs() < postponement.beforeNs && !options.xattrs()
+                && (entry.isDirectory() || (status.type() != FileType.SYMLINK && status.linkCount() == 1))) {
+            ScanThreads threads = postponement.threads;
+            entry.postponedReads = () -> threads.submit(posix -> readPostponed(posix, entry, status, parentDevice));
+        } else {
+            readAclAndHandle(entry, status, parent, name, parentDevice);
+        }
+        return new PathReader.Found(BytePaths.of(path), entry, status);
+    }
+
+    private void readAclAndHandle(PathEntry entry, FileStatus status, Posix.Directory parent, byte[] name,
+            long parentDevice) {
+        readAcl(entry, status, parent, name);
         if (entry.isDirectory() && status.device() == parentDevice) {
             entry.set(EntryField.SOURCE_HANDLE, parent.handleHash(name));
         }
-        return new PathReader.Found(BytePaths.of(path), entry, status);
+    }
+
+    /** If the file has changed since its status was read, the ACL may not belong to the mode. Only the owner then has access until the next scan. */
+    private void readPostponed(Posix posix, PathEntry entry, FileStatus status, long parentDevice) {
+        String path = BytePaths.of(entry.path);
+        byte[] above = BytePaths.bytes(BytePaths.parent(path));
+        byte[] name = BytePaths.name(path).bytes();
+        try (Posix.Directory parent = posix.openDirectory(localPath(above), above.length == 0)) {
+            readAclAndHandle(entry, status, parent, name, parentDevice);
+            FileStatus now = parent.status(name, !options.oneFileSystem());
+            if (now.inode() == status.inode() && now.ctimeNs() == status.ctimeNs()) {
+                return;
+            }
+        } catch (PosixException e) {
+            if (!e.vanished()) {
+                failures.accept(entry.path, UNREADABLE_ACL + e.getMessage());
+            }
+        }
+        entry.clear(EntryField.SOURCE_HANDLE);
+        entry.set(EntryField.MODE, status.mode() & ~077);
     }
 
     /** Returns whether the entries below a file are read. */
@@ -52,6 +93,12 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
     }
 
     PathEntry entry(byte[] path, FileStatus status, Posix.Directory directory, byte[] name, long parentDevice) {
+        PathEntry entry = withoutAcl(path, status, directory, name, parentDevice);
+        readAcl(entry, status, directory, name);
+        return entry;
+    }
+
+    private PathEntry withoutAcl(byte[] path, FileStatus status, Posix.Directory directory, byte[] name, long parentDevice) {
         PathEntry entry = new PathEntry();
         entry.path = path;
         entry.type = status.type();
@@ -80,9 +127,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
         if (options.xattrs()) {
             readXattrs(entry, directory, name);
         }
-        if (!entry.hasAllXattrs && status.type() != FileType.SYMLINK) {
-            readAcl(entry, status, directory, name);
-        }
+        
         if (options.locations() && status.type() == FileType.FILE) {
             setLocation(entry);
         }
@@ -123,8 +168,11 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
 
     /** Reads the access ACL, because the mode alone would give the mask's rights to the whole group, and would drop the entries that deny access. */
     private void readAcl(PathEntry entry, FileStatus status, Posix.Directory directory, byte[] name) {
-        try {
-            Xattr acl = directory.findXattr(name, PosixAcl.ACCESS);
+ if (entry.hasAllXattrs || status.type() == FileType.SYMLINK) {
+ return;
+}
+ try {
+ Xattr acl = directory.findXattr(name, PosixAcl.ACCESS);
             entry.xattrs = acl == null ? List.of() : List.of(acl);
             entry.hasOnlyAcl = true;
         } catch (PosixException e) {
@@ -133,7 +181,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures) 
             }
             entry.set(EntryField.MODE, status.mode() & ~077);
             failures.accept(entry.path,
-                    "only the owner gets access, because the ACL cannot be read: " + e.getMessage());
+                    UNREADABLE_ACL + e.getMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.load.directory;
 
 import io.nokv.load.posix.Posix;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,11 @@ final class ScanThreads implements AutoCloseable {
         pool.execute(() -> task.accept(POSIX.get()));
     }
 
-    /** Changes the number of threads, to make up for those that hang. */
+    Future<?> submit(Consumer<Posix> task) {
+ return pool.submit(() -> task.accept(POSIX.get()));
+}
+
+/** Changes the number of threads, to make up for those that hang. */
     synchronized void resize(int count) {
         pool.setMaximumPoolSize(Math.max(count, pool.getMaximumPoolSize()));
         pool.setCorePoolSize(count);

@@ -22,11 +22,15 @@ import io.nokv.load.tree.TreeWriter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
 public final class TreeImport {
-    private final Namespace namespace;
+    /** A second change of a file within this time may leave its ctime as it is. */
+ private static final long CTIME_TICK_MILLIS = 2_000;
+
+private final Namespace namespace;
     private final ImportOptions options;
     private final TemporarySpace scratch;
     private final Supplier<Posix> opener;
@@ -128,9 +132,11 @@ public final class TreeImport {
 
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
-        try (Posix posix = opener.get();
+ long lastScanMillis = target.scan().lastScanMillis();
+ try (Posix posix = opener.get();
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(namespace, options, tally, posix);
+            DirectorySource source = new DirectorySource(namespace, options, tally, posix, lastScanMillis == 0 ? null
+ : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS), threads));
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, options, tally, opener);
                     MovedLabels labels = keepsLabels

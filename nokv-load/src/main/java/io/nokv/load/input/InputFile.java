@@ -127,7 +127,12 @@ public final class InputFile implements AutoCloseable {
         List<String> first = format.isListing() || (detect && options.columns().isEmpty())
                 ? lines.firstLines(ListingRows.SAMPLE_LINES)
                 : List.of();
-        ListingFormat listing = ListingFormat.find(format, first.stream().map(ListingRows::withoutPadding).toList());
+        List<String> unpadded = first.stream().map(ListingRows::withoutPadding).toList();
+        if ((format == InputFormat.AUTO || format == InputFormat.LS) && RecursiveNameRows.matches(unpadded, format == InputFormat.LS)
+                && !ListingFormat.hasLongLines(unpadded)) {
+            return new RecursiveNameRows(lines, options);
+        }
+        ListingFormat listing = ListingFormat.find(format, unpadded);
         if (listing != null) {
             return new ListingRows(lines, listing, options);
         }

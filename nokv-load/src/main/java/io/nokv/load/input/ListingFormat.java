@@ -87,4 +87,10 @@ record ListingFormat(InputFormat format, String command, Pattern entry, Pattern 
         }
         return best;
     }
+
+    /** Returns whether any of the lines is an entry or a total of {@code ls -l}. */
+    static boolean hasLongLines(List<String> lines) {
+        return ALL.stream().filter(layout -> layout.format == InputFormat.LS).anyMatch(layout -> lines.stream()
+                .anyMatch(line -> layout.entry.matcher(line).matches() || line.matches("total [\\d.,]+[BKkMGTPE]?")));
+    }
 }

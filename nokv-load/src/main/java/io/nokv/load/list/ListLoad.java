@@ -112,7 +112,8 @@ public final class ListLoad {
                 new PrunedDirectories(namespace, target).update(list.gaps(),
                         new TreeEdits(namespace, target, effective, list, counters));
             }
-            target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN,
+            target.scan().coverage().setOmitted(list.rejectedRows(), Import.Coverage.UNKNOWN);
+target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN,
                     FileSystems.Space.UNKNOWN,
                     target.scan().coverage().accessTimesOfList());
         }

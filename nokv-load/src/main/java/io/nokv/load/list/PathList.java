@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -45,7 +46,7 @@ public final class PathList implements TreeSource, AutoCloseable {
     private boolean hasAllXattrs;
     private boolean hasObjectKeys;
     private boolean hasUnreadRows;
-    private boolean hasRejectedRows;
+    private final LongAdder rejectedRows = new LongAdder();
     private long size;
     private @Nullable TreeCursor cursor;
     private @Nullable PathEntry pending;
@@ -91,7 +92,7 @@ public final class PathList implements TreeSource, AutoCloseable {
     public void reject(Rejection rejection) {
         hasUnreadRows |= rejection.kind() == Rejection.Kind.MALFORMED
                 || rejection.kind() == Rejection.Kind.INVALID_VALUE;
-        hasRejectedRows = true;
+        rejectedRows.increment();
         rejects.accept(rejection);
     }
 
@@ -255,10 +256,14 @@ public final class PathList implements TreeSource, AutoCloseable {
         return hasAllXattrs;
     }
 
-    /** Returns whether a rejected row may name an entry that exists. The list then does not show what the source has lost. */
+    long rejectedRows() {
+ return rejectedRows.sum();
+}
+
+/** Returns whether a rejected row may name an entry that exists. The list then does not show what the source has lost. */
     public boolean hasUnreadRows() {
         // If no row was accepted, a wrong prefix is more likely than an empty source.
-        return hasUnreadRows || (hasRejectedRows && size == 0);
+        return hasUnreadRows || (rejectedRows() > 0 && size == 0);
     }
 
     void addNotice(String notice) {

@@ -23,8 +23,13 @@ public final class PurgeCheck implements AutoCloseable {
      * The reason why a file must stay.
      *
      * @param isError whether the file could not be checked
+     * @param isMissingTree whether even the first name of the path does not exist
      */
-    public record Objection(String reason, boolean isError) {}
+    public record Objection(String reason, boolean isError, boolean isMissingTree) {
+        Objection(String reason, boolean isError) {
+            this(reason, isError, false);
+        }
+    }
 
     private final Posix posix = Posix.open();
     private final FilesInUse inUse = new FilesInUse(posix);
@@ -82,8 +87,26 @@ public final class PurgeCheck implements AutoCloseable {
             return null;
         } catch (PosixException e) {
             return e.vanished()
-                    ? new Objection("it no longer exists", false)
+                    ? new Objection("it no longer exists", false, !exists(firstName(path)))
                     : new Objection(String.valueOf(e.getMessage()), true);
+        }
+    }
+
+    /** Returns the path up to its first name. */
+    private static byte[] firstName(byte[] path) {
+        int end = 1;
+        while (end < path.length && path[end] != '/') {
+            end++;
+        }
+        return Arrays.copyOf(path, end);
+    }
+
+    private boolean exists(byte[] path) {
+        try {
+            posix.status(path, true);
+            return true;
+        } catch (PosixException e) {
+            return !e.vanished();
         }
     }
 

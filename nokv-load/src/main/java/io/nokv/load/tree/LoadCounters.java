@@ -61,7 +61,8 @@ public final class LoadCounters {
         return retained == 0
                 ? ""
                 : "kept " + retained + " entries that the source lacks, such as " + BytePaths.shown(firstRetained)
-                        + ", because they have bytes that NoKV stores or belong to other sources; pass --mirror to delete them too";
+                        + ", because they have bytes that NoKV stores or belong to other sources; to remove only another source, call the SQL"
+ + " function drop_source(path, true), and to delete stored files too, pass --mirror";
     }
 
     synchronized void addDeletion(String path) {

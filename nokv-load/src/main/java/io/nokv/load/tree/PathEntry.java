@@ -12,6 +12,7 @@ import static io.nokv.load.tree.EntryField.UID;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
@@ -20,9 +21,13 @@ import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +65,8 @@ public final class PathEntry {
     /** The line or row in the input file, or 0. */
     public long line;
 
+    /** Starts the reads of the ACL and the file handle if the source has postponed them, and is otherwise null. */
+    public @Nullable Supplier<Future<?>> postponedReads;
     /** The scan that writes the entry, and so decides which source owns it. */
     ScanRecord scan = ScanRecord.NONE;
     private final long[] numbers = new long[NUMBERS.size()];
@@ -125,8 +132,50 @@ public final class PathEntry {
         return get(SIZE, get(EntryField.ROUNDED_SIZE, 0));
     }
 
+    /**
+     * Runs the postponed reads of some entries together, except where the stored entry makes them needless. Every change of an ACL changes the ctime.
+     *
+     * @param stored the stored entry at the path of each, or null
+     */
+    static void readPostponed(List<@Nullable PathEntry> entries, List<@Nullable Entry> stored) {
+        Map<PathEntry, Future<?>> running = new IdentityHashMap<>();
+        for (int i = 0; i < entries.size(); i++) {
+            PathEntry entry = entries.get(i);
+            if (entry != null && entry.postponedReads != null && !entry.isUnchangedSince(stored.get(i))) {
+                running.put(entry, entry.postponedReads.get());
+            }
+        }
+        running.forEach(PathEntry::awaitReads);
+    }
+
+    /** Runs the postponed reads, because the entry gets a new inode. */
+    void readPostponed() {
+        if (postponedReads != null) {
+            awaitReads(postponedReads.get());
+        }
+    }
+
+    private void awaitReads(Future<?> reads) {
+        Tasks.await(reads);
+        postponedReads = null;
+        EntryAcls.correct(this);
+    }
+
+    /** An entry without a source may be from a release that stored no ACLs. */
+    private boolean isUnchangedSince(@Nullable Entry stored) {
+        if (stored == null) {
+            return false;
+        }
+        Attributes known = stored.attributes();
+        SourceFacts facts = known.facts();
+        return facts.source() != 0 && known.type() == type && !hasOtherIdentityThan(known)
+                && facts.ctimeNs() == get(EntryField.SOURCE_CTIME, 0) && known.ctimeNs() == facts.ctimeNs()
+                && !EntryPlanner.differs(this, known);
+    }
+
     /** Returns the inode to create for this entry. */
     public NewInode newInode(long nowNs) {
+        readPostponed();
         FileType actual = type == null ? FileType.FILE : type;
         int mode = actual == FileType.DIRECTORY ? 0755 : actual == FileType.SYMLINK ? 0777 : 0644;
         NewInode.Times times = has(ATIME) || has(MTIME) || has(CTIME)
@@ -156,7 +205,7 @@ public final class PathEntry {
                 scanState == null ? old.scanState() : scanState,
                 get(EntryField.SOURCE_HANDLE,
                         get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
-                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared()), isDirectory());
+                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared(), List.of(), old.isUnconfirmed()), isDirectory());
         return facts.isShared() ? facts.withMerged(scan.mergedAfter(old, has(EntryField.SOURCE_INODE))) : facts;
     }
 

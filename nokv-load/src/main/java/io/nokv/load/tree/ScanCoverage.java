@@ -19,10 +19,18 @@ public final class ScanCoverage {
     private final Set<String> unread = new TreeSet<>();
     private long untracked;
     private volatile boolean hasAccessTimes;
+    private long rejectedKeys = Import.Coverage.UNKNOWN;
+    private long noncurrentBytes = Import.Coverage.UNKNOWN;
 
     synchronized void reset() {
         unread.clear();
         untracked = 0;
+    }
+
+    /** Sets the counts of the data that has no entries. Each one can be {@link Import.Coverage#UNKNOWN}. */
+    public synchronized void setOmitted(long keys, long bytes) {
+        rejectedKeys = keys;
+        noncurrentBytes = bytes;
     }
 
     void add(PathEntry entry) {
@@ -62,6 +70,6 @@ public final class ScanCoverage {
             paths.add(path);
         }
         return new Import.Coverage(0, entries, staleEntries, unread.size() + untracked, paths, space.capacityBytes(),
-                space.freeBytes(), accessTimes);
+                space.freeBytes(), accessTimes, rejectedKeys, noncurrentBytes);
     }
 }

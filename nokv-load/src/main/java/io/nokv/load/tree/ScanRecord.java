@@ -65,6 +65,7 @@ public final class ScanRecord {
     private volatile ScanStatus.@Nullable Owners owners;
     private volatile boolean isRecorded;
     private volatile boolean ownsRow;
+    private volatile long lastScanMillis;
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
     private final AtomicBoolean hasChanges = new AtomicBoolean();
@@ -112,18 +113,24 @@ public final class ScanRecord {
      * @return the warning for each source with another address whose entries the import takes over
      */
     public List<String> beginImport(Sources.Identity identity) {
-        List<Import> before = top == 0 || !settings.options.delete()
-                ? List.of()
+        List<Import> before = top == 0 ? List.of()
                 : TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().imports(mount, 0));
         begin(identity);
+        lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
+                .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
         return before.stream()
-                .filter(source -> source.directory() == top
+                .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
                         && !place(source.address()).equals(place(settings.address)))
                 .map(source -> settings.address + " replaces the source " + source.address()
                         + " of the target directory, so the import deletes the entries that only that source has;"
                         + " to index both, import each with a --path of its own")
                 .toList();
+    }
+
+    /** Returns the time at which the last finished scan of an import's source started, or 0 if there is none. */
+    public long lastScanMillis() {
+        return lastScanMillis;
     }
 
     /** Returns an address without the host of a file tree, and without a final slash. */
@@ -260,8 +267,10 @@ public final class ScanRecord {
     }
 
     /** Returns the facts with the source that owns an entry once this scan has found it. A list takes no entry from another source. */
-    SourceFacts claim(SourceFacts facts, boolean isDirectory) {
+    SourceFacts claim(SourceFacts stored, boolean isDirectory) {
         ScanStatus.Owners known = owners;
+        // A list can name any path, so it does not show that the source has the entry there.
+        SourceFacts facts = settings.kind == Import.Kind.LOAD ? stored : stored.withUnconfirmed(false);
         if (known == null || known.own() == 0 || facts.source() == known.own()
                 || known.joint().contains(facts.source())) {
             return facts;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** A bucket in memory, with the order and the pages of S3. Thread-safe. */
 public final class MemoryBucket implements BucketListing {
     /** The size of each object, by key. */
-    public final NavigableMap<String, Long> sizes = new ConcurrentSkipListMap<>(KeyRange.ORDER);
+    public final NavigableMap<String, Long> sizes = new ConcurrentSkipListMap<>(BucketListing.KEY_ORDER);
     /** Receives each request before it is answered, as "list AFTER", "prefixes PREFIX", "find KEY", "probe PREFIX" or "head KEY". */
     public volatile Consumer<String> onRequest = _ -> {};
     /** Receives each page after it has been read. */
@@ -25,7 +25,7 @@ public final class MemoryBucket implements BucketListing {
     }
 
     private Stream<String> keys(String prefix, String after) {
-        return (KeyRange.ORDER.compare(after, prefix) < 0 ? sizes.tailMap(prefix, true) : sizes.tailMap(after, false))
+        return (BucketListing.KEY_ORDER.compare(after, prefix) < 0 ? sizes.tailMap(prefix, true) : sizes.tailMap(after, false))
                 .keySet().stream().takeWhile(key -> key.startsWith(prefix));
     }
 

@@ -1,14 +1,18 @@
 package io.nokv.server.s3;
 
+import com.google.common.base.Strings;
 import io.nokv.load.bucket.BucketListing;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.load.input.InputException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,6 +23,7 @@ import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Lists buckets. It lists the versions of a bucket that has them, because a plain listing lacks their ids. Thread-safe. */
@@ -32,6 +37,8 @@ final class S3Listing implements BucketListing {
     private final S3Retries retries;
     private final Consumer<String> notices;
     private final Map<String, Boolean> versioned = new ConcurrentHashMap<>();
+    /** The buckets that may have versions which the user cannot list. */
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
 
     S3Listing(S3Client client, S3Retries retries, Consumer<String> notices) {
         this.client = client;
@@ -43,7 +50,7 @@ final class S3Listing implements BucketListing {
     public Page list(S3Address prefix, @Nullable String startAfter, @Nullable String token) {
         // Versioning may have been enabled since the last listing.
         return ((startAfter == null && token == null) ? checkVersioning(prefix) : isVersioned(prefix))
-                ? versions(prefix, startAfter, token, null)
+                ? versions(prefix, token == null ? startAfter : token)
                 : objects(prefix, startAfter, token, null);
     }
 
@@ -73,8 +80,9 @@ final class S3Listing implements BucketListing {
                 if (isEnabled) {
                     client.listObjectVersions(list -> list.bucket(prefix.bucket()).prefix(prefix.key()).maxKeys(1));
                 }
-                return isEnabled;
-            } catch (S3Exception e) {
+ denied.remove(prefix.bucket());
+ return isEnabled;
+ } catch (S3Exception e) {
                 if (e.statusCode() != FORBIDDEN && !UNSUPPORTED.contains(e.statusCode())) {
                     throw e;
                 }
@@ -83,6 +91,9 @@ final class S3Listing implements BucketListing {
                     client.listObjectsV2(list -> list.bucket(prefix.bucket()).prefix(prefix.key()).maxKeys(1));
                     notices.accept("the objects of " + prefix + " are pinned by ETag only, because the permission "
                             + (isEnabled ? "s3:ListBucketVersions" : "s3:GetBucketVersioning") + " is missing");
+                }
+                if (e.statusCode() == FORBIDDEN) {
+                    denied.add(prefix.bucket());
                 }
                 return false;
             }
@@ -104,23 +115,54 @@ final class S3Listing implements BucketListing {
         return new Page(
                 page.contents().stream().map(object -> new Item(object.key(), object.size(), object.lastModified(),
                         object.eTag(), object.storageClassAsString(), null)).toList(),
-                page.isTruncated() ? requireToken(prefix, page.nextContinuationToken()) : null);
+                page.isTruncated() ? requireToken(prefix, page.nextContinuationToken()) : null,
+ denied.contains(prefix.bucket()) ? null : Map.of());
     }
 
-    /** The current version of a key is listed first, so a token is a key, and the next page skips the older versions of that key. */
-    private Page versions(S3Address prefix, @Nullable String startAfter, @Nullable String token,
-            @Nullable Integer limit) {
-        ListObjectVersionsResponse page = retries.run(prefix, () -> {
+    /** Returns a page with all versions of its keys, so that a token is a key. A response can end inside a key, which is then left to the next page. */
+    private Page versions(S3Address prefix, @Nullable String afterKey) {
+        List<Item> items = new ArrayList<>();
+        Map<String, Long> noncurrent = new HashMap<>();
+        NavigableSet<String> keys = new TreeSet<>(BucketListing.KEY_ORDER);
+        ListObjectVersionsResponse page = requestVersions(prefix, afterKey, null, null);
+        while (true) {
+            items.addAll(currentItems(page));
+            for (ObjectVersion version : page.versions()) {
+                keys.add(version.key());
+                if (!Boolean.TRUE.equals(version.isLatest()) && version.size() != null) {
+                    noncurrent.merge(version.key(), version.size(), Long::sum);
+                }
+            }
+            page.deleteMarkers().forEach(marker -> keys.add(marker.key()));
+            if (!page.isTruncated()) {
+                return new Page(items, null, noncurrent);
+            } else if (keys.size() > 1) {
+                String unfinished = keys.removeLast();
+                items.removeIf(item -> item.key().equals(unfinished));
+                noncurrent.remove(unfinished);
+                return new Page(items, keys.last(), noncurrent);
+            }
+            page = requestVersions(prefix, requireToken(prefix, page.nextKeyMarker()), page.nextVersionIdMarker(),
+                    null);
+        }
+    }
+
+    private ListObjectVersionsResponse requestVersions(S3Address prefix, @Nullable String keyMarker,
+            @Nullable String versionMarker, @Nullable Integer limit) {
+        return retries.run(prefix, () -> {
             ListObjectVersionsResponse response = client.listObjectVersions(list -> list.bucket(prefix.bucket())
-                    .prefix(prefix.key()).encodingType(EncodingType.URL).keyMarker(token == null ? startAfter : token)
-                    .maxKeys(limit));
+                    .prefix(prefix.key()).encodingType(EncodingType.URL).keyMarker(keyMarker)
+                    .versionIdMarker(Strings.emptyToNull(versionMarker)).maxKeys(limit));
             requirePage(response.isTruncated());
             return response;
         });
-        return new Page(page.versions().stream().filter(version -> Boolean.TRUE.equals(version.isLatest()))
+    }
+
+    private static List<Item> currentItems(ListObjectVersionsResponse page) {
+        return page.versions().stream().filter(version -> Boolean.TRUE.equals(version.isLatest()))
                 .map(version -> new Item(version.key(), version.size(), version.lastModified(), version.eTag(),
                         version.storageClassAsString(), version.versionId()))
-                .toList(), page.isTruncated() ? requireToken(prefix, page.nextKeyMarker()) : null);
+                .toList();
     }
 
     /** The SDK takes an empty body, or any other XML document, for an empty page. */
@@ -141,8 +183,8 @@ final class S3Listing implements BucketListing {
     /** HEAD would round the time to seconds, and could not tell a missing object from a missing bucket. */
     @Override
     public @Nullable Item find(S3Address object) {
-        Page page = isVersioned(object) ? versions(object, null, null, 1) : firstObject(object);
-        return page.items().stream().filter(item -> item.key().equals(object.key())).findFirst().orElse(null);
+        List<Item> first = isVersioned(object) ? currentItems(requestVersions(object, null, null, 1)) : firstObject(object).items();
+ return first.stream().filter(item -> item.key().equals(object.key())).findFirst().orElse(null);
     }
 
     @Override

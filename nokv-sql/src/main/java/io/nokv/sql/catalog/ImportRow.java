@@ -4,6 +4,7 @@ import static io.nokv.sql.catalog.TableColumn.bigint;
 import static io.nokv.sql.catalog.TableColumn.text;
 import static io.nokv.sql.catalog.TableColumn.timestamp;
 
+import com.google.common.base.Strings;
 import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Source;
@@ -47,7 +48,13 @@ public record ImportRow(Import source, String path) {
                 count("free_bytes", "Space that was available on that file system", Import.Coverage::freeBytes),
                 TableColumn.of("maintains_atime", Column.Type.BOOLEAN, 0, 0, true).described(
                         "Whether atime is the time of the last read; false for a bucket and for a list without access times, NULL if unknown",
-                        (_, s) -> SourceRow.maintainsAtime(of(s).coverage().accessTimes()))));
+                        (_, s) -> SourceRow.maintainsAtime(of(s).coverage().accessTimes())),
+                text("host", Source.MAX_TEXT_BYTES, "Machine that scanned a file tree last; NULL for other sources",
+                        (_, s) -> Strings.emptyToNull(of(s).host())).asNullable().asSystem(),
+                count("rejected_keys", "Number of a bucket's keys or a list's rows that this scan has rejected",
+                        Import.Coverage::rejectedKeys).asSystem(),
+                count("noncurrent_bytes", "Size of a bucket's noncurrent versions, which have no entries",
+                        Import.Coverage::noncurrentBytes).asSystem()));
     }
 
     private static TableColumn count(String name, String remarks, ToLongFunction<Import.Coverage> field) {

@@ -37,7 +37,11 @@ final class SourceFunctions {
         table.add(COMPARE, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR),
                 Computed.ofSession(COMPARE, (v, frame) -> compare((Execution) frame, (String) v[0]))));
         table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR),
-                Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]))));
+                Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]).stopOrForget())));
+        table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR, Column.Type.BOOLEAN),
+                Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]).drop(null, (Boolean) v[1]))));
+        table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR, Column.Type.BOOLEAN, Column.Type.VARCHAR),
+                Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]).drop((String) v[2], (Boolean) v[1]))));
         table.add(RESUME, Signature.of(Column.Type.BIGINT, List.of(Column.Type.VARCHAR),
                 Computed.ofSession(RESUME, (v, frame) -> resumeGrants((Execution) frame, (String) v[0]))));
     }
@@ -113,7 +117,7 @@ final class SourceFunctions {
         return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Request(true)).address();
     }
 
-    private static String drop(Execution x, String path) {
+    private static SourceDrop drop(Execution x, String path) {
         if (x.terms().effectScope() != EffectScope.AUTOCOMMIT) {
             throw SqlState.ACTIVE_TRANSACTION
                     .failure("cannot drop a source inside a transaction block or a read-only transaction")
@@ -121,7 +125,7 @@ final class SourceFunctions {
         }
         Followed at = resolve(x, path);
         x.acquireDeferredLocks();
-        return x.namespace().sources().change(at.mount, at.directory, new SourceChange.Drop()).address();
+        return new SourceDrop(x, at.mount, at.directory, path);
     }
 
     /** Gives the suspended grants at or below a path to the directories that have their paths now, and returns their number. */

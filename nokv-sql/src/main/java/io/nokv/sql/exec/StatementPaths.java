@@ -1,9 +1,16 @@
 package io.nokv.sql.exec;
 
+import com.google.common.base.Strings;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.SourcePaths;
 import io.nokv.sql.catalog.ContentColumn;
+import io.nokv.sql.catalog.SourceColumn;
 import io.nokv.sql.expr.PathFunctions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The path functions over the views of one execution. */
@@ -33,8 +40,19 @@ record StatementPaths(Execution x) implements PathFunctions {
     @Override
     public @Nullable String contentOf(String mount, long inode, String column, long version) {
         x.tick();
+        int slash = column.indexOf('/');
+        SourceColumn ofSource = slash < 0 ? null : SourceColumn.named(column.substring(0, slash));
+        if (ofSource != null) {
+            SourcePaths.Place place = sourcePaths(x.views().at(version), mount).of(inode, column.substring(slash));
+            return place == null ? null : ofSource == SourceColumn.SOURCE_PATH ? place.path() : Strings.emptyToNull(place.host());
+        }
         ContentColumn named = ContentColumn.named(column);
         return named == null ? null : ContentColumnReader.read(x.views().at(version), mount, inode, named);
+    }
+
+    private SourcePaths sourcePaths(NamespaceView view, String mount) {
+        return x.memos().<Map<List<Object>, SourcePaths>>stateOf(SourcePaths.class, HashMap::new).computeIfAbsent(
+                List.of(view.version(), mount), _ -> new SourcePaths(x.namespace().sources(), view, mount));
     }
 
     @Override

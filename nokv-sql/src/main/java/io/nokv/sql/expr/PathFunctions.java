@@ -12,7 +12,7 @@ public interface PathFunctions {
     @Nullable
     Long inodeOf(String mount, String path, long version);
 
-    /** Returns a content column of an inode at the version as text, or null if it has no value. */
+    /** Returns a content column of an inode at the version as text, or null if it has no value. The name of a source column is followed by the entry's path. */
     @Nullable
     String contentOf(String mount, long inode, String column, long version);
 

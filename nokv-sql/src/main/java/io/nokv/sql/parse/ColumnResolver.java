@@ -6,6 +6,7 @@ import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.CompetingColumns;
 import io.nokv.sql.catalog.ContentColumn;
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.SourceColumn;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
@@ -28,6 +29,7 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlWithItem;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.validate.DelegatingScope;
 import org.apache.calcite.sql.validate.ListScope;
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ColumnResolver {
-    private static final Set<String> SYSTEM_NAMES = Stream.concat(ContentColumn.TARGETS.stream(),
+    private static final Set<String> SYSTEM_NAMES = Stream.concat(Stream.concat(ContentColumn.TARGETS.stream(), SourceColumn.ALL.stream()),
             Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::columns),
                     Arrays.stream(TableFunction.values()).map(TableFunction::columns)).flatMap(List::stream)
                     .filter(TableColumn::isSystem))
@@ -146,7 +148,7 @@ public final class ColumnResolver {
     /** Returns the name of the built-in table or function from which a system column comes. */
     private static String relationOf(SqlValidatorNamespace table, String column) {
         SqlValidatorTable stored = table.getTable();
-        if (ContentColumn.named(column) != null) {
+        if (SourceColumn.isLookedUp(column)) {
             return NamespaceTable.FILES.tableName();
         } else if (stored != null) {
             return stored.getQualifiedName().getLast().toLowerCase(Locale.ROOT);
@@ -186,23 +188,27 @@ public final class ColumnResolver {
     /** A content column becomes a call on the row's mount and inode, to which the mount analysis adds the row's version. Any other is a field. */
     private static SqlNode value(String table, String column, SqlIdentifier written) {
         SqlParserPos at = written.getParserPosition().withQuoting(false);
-        ContentColumn content = ContentColumn.named(column);
-        if (content == null) {
+        if (!SourceColumn.isLookedUp(column)) {
             return new SqlIdentifier(List.of(table, TableColumn.systemField(column)), at);
         }
+        SqlNode name = SqlLiteral.createCharString(column, at);
+        if (SourceColumn.named(column) != null) {
+            // Each name of a hard-linked file has its own source path.
+            name = SqlStdOperatorTable.CONCAT.createCall(at, name, new SqlIdentifier(List.of(table, "path"), at));
+        }
         SqlNode text = FunctionOperator.CONTENT_OF.createCall(at, new SqlIdentifier(List.of(table, "mount"), at),
-                new SqlIdentifier(List.of(table, "inode"), at), SqlLiteral.createCharString(column, at));
-        return content == ContentColumn.CONTENT ? TypedCall.cast(text, Column.Type.JSONB) : text;
+                new SqlIdentifier(List.of(table, "inode"), at), name);
+        return ContentColumn.named(column) == ContentColumn.CONTENT ? TypedCall.cast(text, Column.Type.JSONB) : text;
     }
 
     private static boolean has(SqlValidatorNamespace table, String field) {
         return table.getRowType().getField(field, false, false) != null;
     }
 
-    /** The content columns belong to {@code files}, and to each query that has its columns {@code mount} and {@code inode}. */
+    /** The content columns belong to {@code files}, and to each query that has its columns {@code mount} and {@code inode}. The source columns also need {@code path}. */
     private static boolean hasSystem(SqlValidatorNamespace table, String column) {
-        if (ContentColumn.named(column) == null) {
-            return has(table, TableColumn.systemField(column));
+        if (!SourceColumn.isLookedUp(column)) {
+ return has(table, TableColumn.systemField(column));
         }
         SqlValidatorTable stored = table.getTable();
         if (stored != null) {
@@ -210,7 +216,8 @@ public final class ColumnResolver {
         }
         SqlNode source = table.resolve().getNode();
         return (source instanceof SqlWithItem item ? item.query : source) instanceof SqlSelect query
-                && isOfFiles(query, table, "mount") && isOfFiles(query, table, "inode");
+                && isOfFiles(query, table, "mount") && isOfFiles(query, table, "inode")
+ && (SourceColumn.named(column) == null || isOfFiles(query, table, "path"));
     }
 
     private static boolean isOfFiles(SqlSelect query, SqlValidatorNamespace table, String column) {

@@ -1,6 +1,6 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.catalog.ContentColumn;
+import io.nokv.sql.catalog.SourceColumn;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,7 +50,7 @@ final class SystemColumnRewriter {
 
     /** Returns a copy of a column that RETURNING takes from a joined table. It is read before the change, unlike the columns of the changed table. */
     static SqlNode ofJoinedTable(SqlIdentifier name) {
-        return name.isSimple() && ContentColumn.named(name.getSimple()) != null
+        return name.isSimple() && SourceColumn.isLookedUp(name.getSimple())
                 ? new OfJoinedTable(name.names, name.getParserPosition())
                 : SqlNode.clone(name);
     }

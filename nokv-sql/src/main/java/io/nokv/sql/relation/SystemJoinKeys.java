@@ -1,8 +1,8 @@
 package io.nokv.sql.relation;
 
 import io.nokv.sql.catalog.Catalog;
-import io.nokv.sql.catalog.ContentColumn;
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.SourceColumn;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.parse.RelationResolver;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class SystemJoinKeys {
     }
 
     private static boolean hasSystem(NamespaceTable table, String column) {
-        return (table == NamespaceTable.FILES && ContentColumn.named(column) != null)
+        return (table == NamespaceTable.FILES && SourceColumn.isLookedUp(column))
                 || table.columns().stream().anyMatch(each -> each.isSystem() && each.name().equals(column));
     }
 

@@ -1,7 +1,10 @@
 package io.nokv.server.cli.transfer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.bucket.S3Address;
@@ -11,6 +14,7 @@ import io.nokv.load.directory.TreeImport;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
@@ -39,7 +43,7 @@ import picocli.CommandLine.Parameters;
         "Run the command again to update the namespace or to resume after a crash. Entries that "
                 + "are not in the source are kept unless you pass --delete. Exits with 1 if part of the "
                 + "source could not be read."}, footer = {"",
-                        "Example: nokv import /usr --mount usr",
+                        "Example: nokv import /usr --same-path",
                         "         nokv import /data/sets --path /datasets --delete --addr 127.0.0.1:8090",
                         "         nokv import s3://photos/2026 --path /photos",
                         "         nokv import /data/sets --path /live --follow --addr 127.0.0.1:8090"})
@@ -56,7 +60,10 @@ public final class ImportCommand implements Callable<Integer> {
     private String mount;
 
     @Option(names = "--path", paramLabel = "P", description = "The target directory in the mount. Default: /.")
-    private String path = "/";
+    private String path;
+
+    @Option(names = "--same-path", description = "Imports a directory under its own absolute path, and s3://BUCKET/PREFIX under /BUCKET/PREFIX, instead of --path.")
+    private boolean samePath;
 
     @Option(names = {"-x",
             "--one-file-system"}, description = "Does not descend into directories on other file systems.")
@@ -104,6 +111,10 @@ public final class ImportCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LoadOptions limits = write.options(true);
+        if (samePath && path != null) {
+            throw new CommandFailure(ExitCode.USAGE, "--same-path cannot be combined with --path");
+        }
+        path = samePath ? ownPath(source) : Objects.requireNonNullElse(path, "/");
         if (scanThreads != null && (scanThreads < 1 || scanThreads > MAX_SCAN_THREADS)) {
             throw new CommandFailure(ExitCode.USAGE,
                     "--scan-threads must be between 1 and " + MAX_SCAN_THREADS + ", not " + scanThreads);
@@ -127,7 +138,7 @@ public final class ImportCommand implements Callable<Integer> {
         requireDirectory(source);
         try (OpenNamespace open = where.openForImport(dryRun)) {
             ImportOptions options = new ImportOptions(
-                    locations || follow.follow ? absoluteSource() : NativePath.bytes(source),
+                    locations || follow.follow || samePath ? absolute(source) : NativePath.bytes(source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
                     subtrees.exclusions(source,
                             where.namesServer() || where.choice().url() != null ? null : where.dataDirectory(),
@@ -161,13 +172,23 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /** Returns the source without "..", which no location may have. Later symlinks stay, because they can be redirected. */
-    private byte[] absoluteSource() {
+    private static byte[] absolute(String source) {
         String absolute = NativePath.absolute(source);
         int last = (absolute + "/").lastIndexOf("/../");
         int end = last + "/..".length();
         return last < 0
                 ? NativePath.bytes(absolute)
                 : Bytes.concat(realPath(absolute.substring(0, end)), NativePath.bytes(absolute.substring(end)));
+    }
+
+    /** Returns the target directory of {@code --same-path}, in the form that {@code --path} takes. */
+    public static String ownPath(String source) {
+        if (S3Address.matches(source)) {
+            S3Address bucket = S3Address.parse(source);
+            return NameEscapes.escape(("/" + bucket.bucket() + "/" + bucket.key()).replaceFirst("/$", "").getBytes(UTF_8));
+        }
+        String address = ScanRecord.addressOf(absolute(source));
+        return address.substring("file://".length()).replaceFirst("(?<=.)/$", "");
     }
 
     static byte[] realPath(String directory) {

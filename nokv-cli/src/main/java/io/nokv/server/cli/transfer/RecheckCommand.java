@@ -43,7 +43,7 @@ public final class RecheckCommand implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "LIST", description = "A query's rows as CSV or TSV, with the columns path, source_inode, size, mtime_ns and source_ctime_ns. "
+    @Parameters(paramLabel = "LIST", description = "A query's rows as CSV or TSV, with the columns source_path or path, source_inode, size, mtime_ns and source_ctime_ns. "
             + "Use - for standard input.")
     private Path list = Path.of("");
 
@@ -64,6 +64,7 @@ public final class RecheckCommand implements Callable<Integer> {
     private long printed;
     private long kept;
     private long failed;
+ private long missing;
 
     RecheckCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -76,11 +77,11 @@ public final class RecheckCommand implements Callable<Integer> {
                 InputFile input = new InputFile(
                         list.toString().equals("-") ? terminal.in() : Files.newInputStream(list))) {
             RowSource rows = input.rows(list.toString(), null, new InputOptions(Map.of("spaces", "keep"), false),
-                    cells -> lowerCase(cells).contains("path"), TemporarySpace.of(() -> {
+                    cells -> columnsOf(cells).contains("path"), TemporarySpace.of(() -> {
                         throw new InputException("it must be CSV or TSV, not Parquet");
                     }));
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                List<String> columns = lowerCase(rows.columns());
+                List<String> columns = columnsOf(rows.columns());
                 requireColumns(columns);
                 try {
                     check(check, columns, row);
@@ -94,6 +95,10 @@ public final class RecheckCommand implements Callable<Integer> {
                     "cannot read " + list + ": " + (e instanceof InputException ? e.getMessage() : e));
         }
         terminal.err().println(printed + " unchanged, " + kept + " kept, " + failed + " not checked");
+        if (missing > 0 && missing == printed + kept) {
+            throw new CommandFailure(ExitCode.FAILED, "no path of the list starts with a directory of this machine,"
+                    + " so they seem to be paths in NoKV; select source_path instead of path, and run recheck on source_host");
+        }
         return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -111,8 +116,12 @@ public final class RecheckCommand implements Callable<Integer> {
         }
     }
 
-    private static List<String> lowerCase(List<String> names) {
-        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    /** Returns the names in lower case. The column {@code source_path} takes the place of {@code path} if the list has no such column. */
+    private static List<String> columnsOf(List<String> header) {
+        List<String> names = header.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+        return names.contains("path")
+                ? names
+                : names.stream().map(name -> name.equals("source_path") ? "path" : name).toList();
     }
 
     private void requireColumns(List<String> columns) {
@@ -139,6 +148,7 @@ public final class RecheckCommand implements Callable<Integer> {
             throw new InputException(path + ": " + objection.reason());
         } else {
             kept++;
+ missing += objection.isMissingTree() ? 1 : 0;
             terminal.err().println("keeping " + path + ": " + objection.reason());
         }
     }

@@ -28,6 +28,13 @@ public final class PackedEntries {
     private int factsLength;
     private boolean hasAllFacts = true;
     private boolean hasSources = true;
+    private boolean hasUnconfirmed = true;
+
+    /** Declares whether the client can decode the mark of an unconfirmed entry. */
+    public PackedEntries withUnconfirmed(boolean accepted) {
+        hasUnconfirmed = accepted;
+        return this;
+    }
 
     /** Declares whether the client can decode the facts of format 8. */
     public PackedEntries withSources(boolean accepted) {
@@ -57,7 +64,8 @@ public final class PackedEntries {
         } else {
             out.varint(target.length + 1L).raw(target);
         }
-        (!hasAllFacts ? a.facts().inFormat5() : hasSources ? a.facts() : a.facts().inFormat7()).write(facts,
+        SourceFacts known = hasUnconfirmed ? a.facts() : a.facts().withUnconfirmed(false);
+(!hasAllFacts ? known.inFormat5() : hasSources ? known : known.inFormat7()).write(facts,
                 a.mtimeNs());
         int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
         if (length > 0 && out.size() + neededFacts > maxBytes) {

@@ -55,6 +55,12 @@ public final class WireScans {
                 .setEntries(of.entries()).setStaleEntries(of.staleEntries())
                 .setUnreadDirectories(of.unreadDirectories())
                 .addAllUnreadPaths(of.unreadPaths()).setCapacityBytes(of.capacityBytes()).setFreeBytes(of.freeBytes());
+        if (of.rejectedKeys() != Import.Coverage.UNKNOWN) {
+            out.setRejectedKeys(of.rejectedKeys());
+        }
+        if (of.noncurrentBytes() != Import.Coverage.UNKNOWN) {
+            out.setNoncurrentBytes(of.noncurrentBytes());
+        }
         return of.accessTimes() == SourceHealth.AccessTimes.UNKNOWN
                 ? out
                 : out.setMaintainsAtime(of.accessTimes() == SourceHealth.AccessTimes.MAINTAINED);
@@ -66,7 +72,9 @@ public final class WireScans {
                 : SourceHealth.AccessTimes.NOT_MAINTAINED;
         return new Import.Coverage(info.getStartedAtMs(), info.getEntries(), info.getStaleEntries(),
                 info.getUnreadDirectories(), info.getUnreadPathsList(), info.getCapacityBytes(), info.getFreeBytes(),
-                info.hasMaintainsAtime() ? known : SourceHealth.AccessTimes.UNKNOWN);
+                info.hasMaintainsAtime() ? known : SourceHealth.AccessTimes.UNKNOWN,
+                info.hasRejectedKeys() ? info.getRejectedKeys() : Import.Coverage.UNKNOWN,
+                info.hasNoncurrentBytes() ? info.getNoncurrentBytes() : Import.Coverage.UNKNOWN);
     }
 
     public static ListImportsResponse imports(List<Import> imports) {
@@ -76,7 +84,7 @@ public final class WireScans {
             chars += each.coverage().unreadPaths().stream().mapToLong(String::length).sum();
             ImportInfo.Coverage.Builder coverage = coverage(each.coverage());
             out.addImportsBuilder().setNumber(each.number()).setDirectory(each.directory()).setAddress(each.address())
-                    .setKind(kind(each.kind())).setStartedAtMs(each.startedAtMillis())
+                    .setKind(kind(each.kind())).setStartedAtMs(each.startedAtMillis()).setHost(each.host())
                     .setCoverage(chars > MAX_LISTED_PATH_CHARS ? coverage.clearUnreadPaths() : coverage);
         }
         return out.build();
@@ -85,7 +93,7 @@ public final class WireScans {
     public static List<Import> imports(ListImportsResponse response) {
         return response.getImportsList().stream().map(info -> new Import(info.getNumber(), info.getDirectory(),
                 info.getAddress(), constant(Import.Kind.class, info.getKind()), info.getStartedAtMs(),
-                coverage(info.getCoverage()))).toList();
+                coverage(info.getCoverage()), info.getHost())).toList();
     }
 
     public static RecordScanRequest request(String mount, long directory, ScanStep step) {
@@ -112,7 +120,10 @@ public final class WireScans {
         if (step instanceof ScanStep.SuspendGrants suspend) {
             out.setSuspendGrants(suspend.directory());
         }
-        if (step instanceof ScanStep.SettleGrants) {
+        if (step instanceof ScanStep.Drop drop) {
+ out.setDrop(drop.number());
+}
+if (step instanceof ScanStep.SettleGrants) {
             out.setSettleGrants(RecordScanRequest.SettleGrants.getDefaultInstance());
         }
         return out.build();
@@ -135,6 +146,7 @@ public final class WireScans {
                     ids(request.getRelease().getDecidedList()));
             case SUSPEND_GRANTS -> new ScanStep.SuspendGrants(request.getSuspendGrants());
             case SETTLE_GRANTS -> new ScanStep.SettleGrants();
+ case DROP -> new ScanStep.Drop(request.getDrop());
             case STEP_NOT_SET ->
                 throw new NamespaceException(Reason.INVALID_ARGUMENT, "set one of the fields of `step`");
         };

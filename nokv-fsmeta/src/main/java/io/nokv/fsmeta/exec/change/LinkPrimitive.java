@@ -46,7 +46,8 @@ final class LinkPrimitive {
                     "inode " + l.inode() + " has " + before.links()
                             + " hard links; no more can be added, because the limit is " + NamespaceLimits.MAX_LINKS);
         }
-        InodeBody body = m.touched(before.body());
+        // Only the scan of a file tree makes links, and confirms them by setting the ctime.
+        InodeBody body = m.touched(before.body().facts().ctimeNs() == 0 ? before.body() : m.withNewName(before.body()));
         InodeRecord.Whole after = new InodeRecord.Whole(body, before.links() + 1, before.home());
         m.txn.put(Keys.inode(m.mount, l.inode()), after.encode());
         m.txn.insert(Keys.dentry(m.mount, l.parent(), l.name()),

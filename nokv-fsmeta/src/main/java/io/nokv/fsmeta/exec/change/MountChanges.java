@@ -4,6 +4,7 @@ import io.nokv.base.format.FormatFeature;
 import io.nokv.base.memory.BoundedCache;
 import io.nokv.base.tree.Memo;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -29,6 +30,7 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.SourceRecord;
 import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.record.inode.InodeBody;
 import io.nokv.fsmeta.record.inode.InodeRecord;
@@ -478,5 +480,13 @@ public final class MountChanges {
             removalPrefix = RemoveSubtreePrimitive.namePrefix(nowNs());
         }
         return removalPrefix;
+    }
+
+    /** Returns the body of an inode that gets a new name. Only a follower has seen that name in the source, so any other caller leaves it unconfirmed. */
+    InodeBody withNewName(InodeBody body) {
+        return body.facts().source() == 0 || (CallContext.current().era() & SourceRecord.TOKEN_FLAG) != 0
+                || !changes.shared.runner.isActive(FormatFeature.UNCONFIRMED_ENTRIES)
+                        ? body
+                        : body.withFacts(body.facts().withUnconfirmed(true));
     }
 }

@@ -153,7 +153,8 @@ final class RenamePrimitive {
         effects.entries(moved.parent(), -1, moved.isDirectory()).entries(toParent, 1, moved.isDirectory());
         DentryRecord dentry = switch (moved.record()) {
             case DentryRecord.Embedded e -> {
-                InodeBody body = e.body().isDirectory() || !touches ? e.body().rewritten() : m.touched(e.body());
+                InodeBody body = touches
+ ? m.withNewName(e.body().isDirectory() ? e.body().rewritten() : m.touched(e.body())) : e.body().rewritten();
                 effects.discharge(moved.parent(), body).charge(toParent, body);
                 if (body.isDirectory()) {
                     moveDirectory(m, effects, moved, toParent, touches);
@@ -205,7 +206,7 @@ final class RenamePrimitive {
         LinkedScopes.afterNameRemoved(m, effects, inode, before, moved.parent());
         LinkedScopes.beforeNameAdded(m, effects, inode, before, toParent);
         m.txn.insert(Keys.linkName(m.mount, inode, toParent, toName), LinkNameRecord.encode());
-        InodeBody body = touches ? m.touched(before.body()) : before.body().rewritten();
+        InodeBody body = touches ? m.withNewName(m.touched(before.body())) : before.body().rewritten();
         long home = Removal.isHomeWithout(m, inode, before.home(), moved.parent()) ? before.home() : toParent;
         m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Whole(body, before.links(), home).encode());
         if (home != before.home()) {

@@ -166,6 +166,10 @@ final class SetAttrPrimitive {
                 ? replacing(b.facts(), s.facts())
                 : b.facts().after(size != b.size(), s.uid() != null && s.uid() != b.uid(),
                         s.gid() != null && s.gid() != b.gid());
+        // An import sets the source's ctime after each link that it has found there.
+        if (s.facts() == null && s.ctimeNs() != null && s.ctimeNs() == facts.ctimeNs()) {
+            facts = facts.withUnconfirmed(false);
+        }
         IndexEntries.factsChanged(m, s.inode(), b.facts(), facts);
         boolean directory = b.isDirectory();
         long mtime = directory ? 0 : time(m, s.has(SetAttrOption.MTIME_NOW), s.mtimeNs(), b.mtimeNs());
@@ -188,6 +192,6 @@ final class SetAttrPrimitive {
 
     /** Returns the facts to store. The entry keeps its source unless they name one, which the commands of earlier releases never do. */
     private static SourceFacts replacing(SourceFacts stored, SourceFacts given) {
-        return given.source() == 0 ? given.withSource(stored.source(), stored.isShared()) : given;
+        return given.source() == 0 ? given.withSource(stored.source(), stored.isShared()).withUnconfirmed(stored.isUnconfirmed()) : given;
     }
 }

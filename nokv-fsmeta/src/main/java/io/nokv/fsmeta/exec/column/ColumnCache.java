@@ -121,7 +121,12 @@ public final class ColumnCache implements AutoCloseable {
         }
     }
 
-    /** Waits for the filling that is due. */
+    /** Leaves the filling after a load to the next process. */
+ public void postponeFills() {
+ Objects.requireNonNull(warmer).postpone();
+}
+
+/** Waits for the filling that is due. */
     public void awaitFilled() {
         Objects.requireNonNull(warmer).await();
         if (regionWarmer != null) {

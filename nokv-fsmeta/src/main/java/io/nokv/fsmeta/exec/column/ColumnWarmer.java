@@ -64,6 +64,7 @@ final class ColumnWarmer {
     private final ColumnCache cache;
     private final BackgroundRounds rounds;
     private final Map<Long, Growth> mounts = new ConcurrentSkipListMap<>();
+ private volatile boolean isPostponed;
 
     ColumnWarmer(ColumnCache cache) {
         this.cache = cache;
@@ -99,7 +100,12 @@ final class ColumnWarmer {
         }
     }
 
-    /** Writes the markers for {@link #resume}, after {@link #close}. */
+    /** Leaves all fills to the next process. */
+ void postpone() {
+ isPostponed = true;
+}
+
+/** Writes the markers for {@link #resume}, after {@link #close}. */
     void saveUnfinished(ColumnFiles files) {
         Vfs vfs = cache.ports.vfs();
         try {
@@ -135,6 +141,9 @@ final class ColumnWarmer {
 
     private long round() {
         long dueNanos = BackgroundRounds.NEVER;
+ if (isPostponed) {
+ return dueNanos;
+}
         for (Map.Entry<Long, Growth> mount : mounts.entrySet()) {
             Growth growth = mount.getValue();
             long entries = growth.entries.get();

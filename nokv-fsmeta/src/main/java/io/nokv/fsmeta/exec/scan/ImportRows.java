@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The recorded sources, as a scan into the directory {@code top} sees them. A scan continues the source with its address and host, or with
  * its top directory. Otherwise a scan that deletes continues the only source of the directory,
- * as after a move or with a dated path. So only a merge adds a second one.
+ * as after a move or with a dated path. So only a merge adds a second one. An import of a subdirectory continues the source that encloses it.
  */
 record ImportRows(NamespaceReads reads, long top) {
     private static final String FILE = "file://";
@@ -101,7 +101,7 @@ record ImportRows(NamespaceReads reads, long top) {
                     ? FILE + row.host() + each.address().substring(FILE.length())
                     : each.address();
             all.add(new Import(each.number(), each.directory(), address, kind, each.startedAtMillis(),
-                    each.coverage()));
+ each.coverage(), row.host()));
         }
         followers.forEach((directory, follower) -> {
             long unknown = Import.Coverage.UNKNOWN;
@@ -126,9 +126,15 @@ record ImportRows(NamespaceReads reads, long top) {
         List<ImportRecord> others = rows(reads);
         ImportRecord old = continued(others.stream().filter(row -> row.source().directory() == top).toList(), begin);
         requireNotFollowed(old, begin, nowMillis);
-        ImportRecord own = updated(old, begin, txn == null ? 0 : last + 1, nowMillis);
-        others.remove(old);
         prefetch(reads, others);
+        ImportRecord own = updated(old, begin, txn == null ? 0 : last + 1, nowMillis);
+        ImportRecord enclosing = enclosing(others, old, own, begin);
+        if (enclosing != null) {
+            own = new ImportRecord(new Import(enclosing.source().number(), top, own.source().address(), begin.kind(),
+                    nowMillis, Import.Coverage.NONE), own.host(), own.top(), false);
+        }
+        others.remove(old);
+        others.remove(enclosing);
         Set<Long> separate = new HashSet<>();
         Set<Long> joint = new HashSet<>();
         for (ImportRecord other : others) {
@@ -142,7 +148,11 @@ record ImportRows(NamespaceReads reads, long top) {
             }
         }
         last = Math.max(last, own.source().number());
-        if (txn != null) {
+        if (txn != null && enclosing != null) {
+            if (old != null) {
+                txn.delete(ImportRecord.key(reads.mount, old.source().number()));
+            }
+        } else if (txn != null) {
             // Each new source writes the counter, so two of them cannot miss each other.
             if (old == null) {
                 txn.put(ImportRecord.lastNumberKey(reads.mount), NumberRecord.encode(RowKind.SOURCE, last));
@@ -150,6 +160,24 @@ record ImportRows(NamespaceReads reads, long top) {
             txn.put(ImportRecord.key(reads.mount, own.source().number()), own.encode());
         }
         return new ScanStatus.Owners(own.source().number(), last, separate, joint);
+    }
+
+    /**
+     * Returns the source above the directory that has the same files there, or null. An earlier record of just this subdirectory is merged into it,
+     * unless a follower needs that record.
+     */
+    private @Nullable ImportRecord enclosing(List<ImportRecord> rows, @Nullable ImportRecord old, ImportRecord own,
+            ScanStep.Begin begin) {
+        if (begin.kind() != Import.Kind.IMPORT || (old != null && (!place(old).equals(place(own))
+                || !old.host().equals(own.host()) || reads.view.get(SourceRecord.key(reads.mount, top)) != null))) {
+            return null;
+        }
+        return rows.stream()
+                .filter(row -> row.source().kind() != Import.Kind.LOAD && row.host().equals(own.host())
+                        && row.source().directory() != top && reads.inode(row.source().directory()) != null
+                        && OwnedInventory.isAtOrBelow(reads, top, row.source().directory())
+                        && isPartOf(own.source(), row.source()))
+                .max(Comparator.comparingInt(row -> row.source().address().length())).orElse(null);
     }
 
     /** Returns the source that a scan continues, among those of its directory. */
@@ -230,12 +258,50 @@ record ImportRows(NamespaceReads reads, long top) {
         Import.Coverage coverage = finish.coverage();
         validate(coverage);
         byte[] key = ImportRecord.key(reads.mount, Math.max(0, finish.number()));
-        byte[] stored = txn.get(key);
-        ImportRecord row = stored == null ? null : NamespaceReads.decoded(key, stored, ImportRecord::decode);
+        ImportRecord row = read(txn, key);
         if (row != null && row.source().directory() == top) {
             txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())),
                     row.host(), row.top(), false).encode());
+        } else if (row != null && reads.inode(row.source().directory()) != null
+                && OwnedInventory.isAtOrBelow(reads, top, row.source().directory())) {
+            String below = SourceHealth.relativePath(reads.pathOf(row.source().directory()), reads.pathOf(top));
+            txn.put(key, row.withCoverage(withSubdirectory(row.source().coverage(), below, coverage)).encode());
         }
+    }
+
+    /** Returns the coverage of a source after a scan of one subdirectory. Its time and its totals stay those of the last whole scan. */
+    private static Import.Coverage withSubdirectory(Import.Coverage whole, String below, Import.Coverage part) {
+        List<String> paths = new ArrayList<>(whole.unreadPaths());
+        paths.removeIf(path -> (path + "/").startsWith(below + "/"));
+        long unread = whole.unreadDirectories() - whole.unreadPaths().size() + paths.size() + part.unreadDirectories();
+        long bytes = paths.stream().mapToLong(path -> path.getBytes(UTF_8).length).sum();
+        for (String relative : part.unreadPaths()) {
+            String path = relative.isEmpty() ? below : below + "/" + relative;
+            bytes += path.getBytes(UTF_8).length;
+            if (paths.size() < Import.Coverage.MAX_PATHS && bytes <= Import.Coverage.MAX_PATH_BYTES) {
+                paths.add(path);
+            }
+        }
+        paths.sort(null);
+        // The earlier counts do not say how much of them was in the subdirectory, so the larger count is the better estimate.
+        return new Import.Coverage(whole.startedAtMillis(), whole.entries(),
+                Math.max(whole.staleEntries(), part.staleEntries()), unread, paths, whole.capacityBytes(),
+                whole.freeBytes(), whole.accessTimes(), Math.max(whole.rejectedKeys(), part.rejectedKeys()),
+                Math.max(whole.noncurrentBytes(), part.noncurrentBytes()));
+    }
+
+    /** Deletes the record of a source of the directory. */
+    void drop(Txn txn, long number) {
+        byte[] key = ImportRecord.key(reads.mount, Math.max(0, number));
+        ImportRecord row = read(txn, key);
+        if (row != null && row.source().directory() == top) {
+            txn.delete(key);
+        }
+    }
+
+    private static @Nullable ImportRecord read(Txn txn, byte[] key) {
+        byte[] stored = txn.get(key);
+        return stored == null ? null : NamespaceReads.decoded(key, stored, ImportRecord::decode);
     }
 
     private static void validate(Import.Coverage coverage) {
@@ -247,7 +313,8 @@ record ImportRows(NamespaceReads reads, long top) {
                     + " unread directories of " + Import.Coverage.MAX_PATH_BYTES
                     + " bytes, and no more than it has counted");
         }
-        if (LongStream.of(coverage.entries(), coverage.staleEntries(), coverage.capacityBytes(), coverage.freeBytes())
+        if (LongStream.of(coverage.entries(), coverage.staleEntries(), coverage.capacityBytes(), coverage.freeBytes(),
+ coverage.rejectedKeys(), coverage.noncurrentBytes())
                 .anyMatch(value -> value < Import.Coverage.UNKNOWN)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the coverage of a scan has a count or a size below -1");

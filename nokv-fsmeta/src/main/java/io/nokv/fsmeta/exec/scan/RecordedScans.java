@@ -91,6 +91,12 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
                     return ScanStatus.NONE;
                 });
             }
+            case ScanStep.Drop drop -> {
+                return commit(mount, (txn, reads) -> {
+                    new ImportRows(reads, top).drop(txn, drop.number());
+                    return ScanStatus.NONE;
+                });
+            }
             case ScanStep.Release release -> {
                 requireBatch(release.settled().size() + release.decided().size());
                 return commit(mount, (txn, reads) -> {
