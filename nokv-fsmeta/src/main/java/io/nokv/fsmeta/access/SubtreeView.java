@@ -9,9 +9,11 @@ import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -34,12 +36,14 @@ import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.auth.ModeBits;
 import io.nokv.fsmeta.exec.read.CachedAncestors;
+import io.nokv.fsmeta.exec.read.LevelScan;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +67,8 @@ import java.util.stream.LongStream;
  * as in Linux. An inode that was {@linkplain #reached reached} by name is visible in this view from then on.
  */
 final class SubtreeView {
+    private static final Set<EntryBlock.Field> SUMMED_FIELDS = EnumSet.of(EntryBlock.Field.INODE, EntryBlock.Field.TYPE,
+            EntryBlock.Field.LINK_COUNT, EntryBlock.Field.SIZE, EntryBlock.Field.ALLOCATED_BYTES);
     private static final long MAX_LISTABLE_BYTES = 5 << 20;
 
     private final NamespaceView all;
@@ -626,7 +632,7 @@ final class SubtreeView {
         return modes == null ? all.du(mount, directory, tick) : sumOfSeen(directory, tick);
     }
 
-    /** What directories count includes what is hidden. */
+    /** Sums the columns of the visible entries, because the stored totals include hidden ones. */
     private DiskUsage sumOfSeen(long directory, Runnable tick) {
         long files = 0;
         long directories = 1;
@@ -634,18 +640,22 @@ final class SubtreeView {
         long bytes = own.size();
         long allocated = own.facts().countedBytes();
         Set<Long> linked = new HashSet<>();
-        try (Rows<TreeEntry> tree = walk(directory, 0)) {
-            for (TreeEntry next = tree.next(); next != null; next = tree.next()) {
+        try (Rows<EntryBlock> blocks = LevelScan.ofBlocks(all, mount, List.of(directory), SUMMED_FIELDS,
+                this::retainListable)) {
+            for (EntryBlock block = blocks.next(); block != null; block = blocks.next()) {
                 tick.run();
-                Attributes found = next.entry().attributes();
-                if (found.isDirectory()) {
-                    directories++;
-                    bytes += found.size();
-                    allocated += found.facts().countedBytes();
-                } else if (found.linkCount() == 1 || linked.add(found.inode())) {
-                    files++;
-                    bytes += found.size();
-                    allocated += found.facts().countedBytes();
+                long[] types = block.numbers(EntryBlock.Field.TYPE);
+                long[] links = block.numbers(EntryBlock.Field.LINK_COUNT);
+                long[] sizes = block.numbers(EntryBlock.Field.SIZE);
+                long[] allocations = block.numbers(EntryBlock.Field.ALLOCATED_BYTES);
+                for (int i = 0; i < block.count(); i++) {
+                    boolean isDirectory = types[i] == FileType.DIRECTORY.code();
+                    if (isDirectory || links[i] == 1 || linked.add(block.number(EntryBlock.Field.INODE, i))) {
+                        directories += isDirectory ? 1 : 0;
+                        files += isDirectory ? 0 : 1;
+                        bytes += sizes[i];
+                        allocated += Math.max(0, allocations[i]);
+                    }
                 }
             }
         }

@@ -33,6 +33,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The console of a server: lets users in, and answers with files of the page and with what the page shows. Thread-safe. */
 public final class Console implements Pages, AutoCloseable {
@@ -67,7 +68,8 @@ public final class Console implements Pages, AutoCloseable {
             "sql.js", "results.js", "csv.js", "trash.js", "sessions.js", "query.js", "dialog.js", "snapshots.js",
             "search.js", "changes.js", "quotas.js", "users.js", "backups.js", "pipelines.js", "catalog.js",
             "completion.js", "recent.js", "signin.js", "versions.js", "review.js", "usage.js", "breakdown.js",
-            "growth.js", "bytes.js", "preview.js", "gallery.js", "compare.js", "lines.js", "coverage.js", "sources.js");
+            "growth.js", "bytes.js", "preview.js", "gallery.js", "compare.js", "lines.js", "coverage.js", "sources.js",
+ "menu.js", "tiles.js", "trees.js");
 
     /** Sums of large trees at a time: people who look must not slow clients down. */
     private static final int SUMS = 2;
@@ -298,6 +300,9 @@ public final class Console implements Pages, AutoCloseable {
             case "format" -> json(visitor.namespace().storageFormat());
             case "nodes" -> json(nodes(visitor));
             case "sources" -> json(sources(request, visitor));
+            case "pages" -> json(pages(request, visitor));
+            case "treemap" -> json(surveying(request, visitor, TreemapPage::of));
+            case "trees" -> json(surveying(request, visitor, (namespace, mount, path, options) -> NotableTrees.of(namespace, mount, path == null ? "/" : path, options)));
             case "coverage" -> json(coverage(request, visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
@@ -413,10 +418,35 @@ public final class Console implements Pages, AutoCloseable {
     }
 
     private Space.Page space(Map<String, String> query, Visitor visitor) {
-        return new Space(visitor.namespace(), Principals.name(visitor.user), isAllocated(query)).page(
-                query.get("mount"),
-                host.config().mount(),
-                query.get("path"), query.get("next"));
+        Boolean isAllocated = "auto".equals(query.get("bytes")) ? null : isAllocated(query);
+        return new Space(visitor.namespace(), Principals.name(visitor.user), isAllocated).page(query.get("mount"),
+                host.config().mount(), query.get("path"), query.get("next"), query.containsKey("descend"));
+    }
+
+    private PageContents pages(PageRequest request, Visitor visitor) {
+        return visitor.clients == null
+                ? PageContents.NONE
+                : PageContents.of(visitor.namespace(), visitor.permitted(),
+                        DataPages.isEnabled(request, host.config(), visitor.clients),
+                        !statements(all -> all.running(visitor::knows)).isEmpty()
+                                || !statements(all -> all.slow(visitor::knows)).isEmpty());
+    }
+
+    /** A response that is computed from a {@link TreeSurvey}. */
+    private interface Surveyed {
+        Object of(LocalNamespace namespace, String mount, @Nullable String path, TreeSurvey.Options options);
+    }
+
+    private Object surveying(PageRequest request, Visitor visitor, Surveyed response) {
+        ConsoleClients.DataAccess data = DataPages.requireEnabled(request, host.config(), visitor.known());
+        Map<String, String> query = request.query();
+        TreeSurvey.Options options = new TreeSurvey.Options(
+                "files".equals(query.get("bytes")) ? TreeSurvey.Measure.FILES
+                        : isAllocated(query) ? TreeSurvey.Measure.ALLOCATED : TreeSurvey.Measure.APPARENT,
+                "kind".equals(query.get("by")), "atime".equals(query.get("time")));
+        LocalNamespace namespace = visitor.namespace();
+        String mount = MountChoice.of(namespace, query.get("mount"), host.config().mount()).mount();
+        return summing(() -> DataPages.onLongThread(data.scheduler(), () -> response.of(namespace, mount, query.get("path"), options)));
     }
 
     /** Reports disabled data pages without an error, because every browser requests this to choose its first page. */

@@ -186,7 +186,7 @@ final class DataPages {
     }
 
     /** Runs CPU-bound work off the virtual threads, which it would block, along with the request that cancels it. */
-    private static <T> T onLongThread(Scheduler scheduler, Supplier<T> work) {
+    static <T> T onLongThread(Scheduler scheduler, Supplier<T> work) {
         try {
             return CompletableFuture.supplyAsync(work, task -> scheduler.executeLong("console", task)).join();
         } catch (CompletionException e) {

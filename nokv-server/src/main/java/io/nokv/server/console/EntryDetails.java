@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.api.SourcePaths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content null unless the entry is a regular file
  * @param moreXattrs whether the inode has more extended attributes than are listed
+ * @param source the place in the source; null unless a visible source has shown the entry at this path
  */
 record EntryDetails(String path, Stat stat, @Nullable ContentReference content, List<ExtendedAttribute> xattrs,
-        boolean moreXattrs) {
+        boolean moreXattrs, SourcePaths.@Nullable Place source) {
     private static final int MAX_XATTRS = 100;
     private static final int MAX_PREVIEW_BYTES = 1_024;
 
@@ -47,7 +49,7 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
     record ExtendedAttribute(String name, Preview value) {}
 
     static EntryDetails of(NamespaceView view, String mount, String path, Attributes attributes,
-            BooleanSupplier servesBlobs) {
+            BooleanSupplier servesBlobs, SourcePaths.@Nullable Place source) {
         List<ExtendedAttribute> xattrs = new ArrayList<>();
         try (Rows<InodeXattr> rows = view.scanXattrs(mount, attributes.inode(), attributes.inode() + 1)) {
             InodeXattr row = rows.next();
@@ -56,7 +58,7 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
             }
             return new EntryDetails(path, Stat.of(attributes),
                     ContentReference.of(view, mount, attributes, servesBlobs), xattrs,
-                    row != null);
+ row != null, source);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SourcePaths;
 import io.nokv.server.console.EntryDetails.Stat;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,7 +72,18 @@ final class FileBrowser {
 
     private EntryDetails details(NamespaceView view, String path, Attributes attributes) {
         return EntryDetails.of(view, mount, path, attributes,
-                () -> namespace.mount(mount).has(MountOption.SERVE_BLOBS));
+                () -> namespace.mount(mount).has(MountOption.SERVE_BLOBS), source(view, path, attributes));
+    }
+
+    private SourcePaths.@Nullable Place source(NamespaceView view, String path, Attributes attributes) {
+        if (attributes.facts().source() == 0) {
+            return null;
+        }
+        // The path may lead through symlinks.
+        Entry entry = EscapedPaths.lookup(view, mount, path);
+        String directory = EscapedPaths.of(view, mount, attributes.isDirectory() ? entry.inode() : entry.parent());
+        return directory == null ? null : new SourcePaths(namespace.sources(), view, mount).of(entry.inode(),
+                attributes.isDirectory() ? directory : EscapedPaths.join(directory, entry.name().escaped()));
     }
 
     /**

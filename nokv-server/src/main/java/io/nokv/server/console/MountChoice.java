@@ -1,7 +1,8 @@
 package io.nokv.server.console;
 
+import io.nokv.fsmeta.api.BoundGrant;
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import java.util.List;
@@ -14,14 +15,16 @@ record MountChoice(String mount, List<String> mounts) {
      *
      * @throws NamespaceException MOUNT_NOT_FOUND if the user cannot see the requested mount, or any mount
      */
-    static MountChoice of(Namespace namespace, @Nullable String requested, String defaultMount) {
+    static MountChoice of(LocalNamespace namespace, @Nullable String requested, String defaultMount) {
         List<String> mounts = namespace.mounts().stream().map(Mount::name).toList();
         if (requested != null) {
             return new MountChoice(namespace.mount(requested).name(), mounts);
         }
         if (mounts.isEmpty()) {
             throw new NamespaceException(Reason.MOUNT_NOT_FOUND,
-                    "you have no access to any mount; ask an administrator for a grant");
+                    namespace.users().boundGrants().stream().filter(BoundGrant::isSuspended).findFirst()
+                            .map(BoundGrant::explainSuspension)
+                            .orElse("you have no access to any mount; ask an administrator for a grant"));
         }
         return new MountChoice(mounts.contains(defaultMount) ? defaultMount : mounts.getFirst(), mounts);
     }

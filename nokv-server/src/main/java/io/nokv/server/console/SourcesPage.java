@@ -30,7 +30,7 @@ record SourcesPage(@Nullable String disabled, long nowMillis, int mounts, List<C
             @Nullable Long scannedMillis, @Nullable Long staleEntries, @Nullable Long unreadDirectories,
             List<String> unread,
             @Nullable Long capacityBytes, @Nullable Long freeBytes, @Nullable Boolean maintainsAtime,
-            @Nullable Follower follower) {}
+            @Nullable Follower follower, String host, @Nullable Long rejectedKeys, @Nullable Long noncurrentBytes) {}
 
     record Follower(boolean active, @Nullable Long caughtUpMillis, int problems) {}
 
@@ -64,7 +64,8 @@ record SourcesPage(@Nullable String disabled, long nowMillis, int mounts, List<C
                 source.follower() == null
                         ? null
                         : new Follower(source.follower().isActive(), time(source.follower().caughtUpAtMillis()),
-                                source.follower().problems().size()));
+                                source.follower().problems().size()),
+ scans.host(), known(coverage.rejectedKeys()), known(coverage.noncurrentBytes()));
     }
 
     private static @Nullable Long time(long millis) {

@@ -1,5 +1,6 @@
 package io.nokv.server.console;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
@@ -32,6 +33,8 @@ final class Space {
     /** What a single directory may take. */
     private static final long LONGEST_NANOS = 20_000_000_000L;
     private static final int MOST_SHOWN = 1_000;
+    /** The entries of a directory that decide whether it has allocated bytes. */
+    private static final int SAMPLED_ENTRIES = 500;
     /** Links of a directory without subdirectories. */
     private static final long OWN_LINKS = 2;
     private static final String TRASH_NAME = ".trash";
@@ -74,21 +77,24 @@ final class Space {
      * @param way from the root to the directory; empty for a list of what the user may see of the mount
      * @param own null for such a list, and after the first page
      * @param next where the next page begins; null at the end
+     * @param allocated whether the bytes are allocated bytes
      */
     record Page(String mount, List<String> mounts, String path, List<Step> way, Own own, List<Part> parts, Rest rest,
-            String next) {}
+            String next, boolean allocated) {}
 
     private final LocalNamespace namespace;
     private final String user;
-    private final boolean isAllocated;
+    private final boolean choosesMeasure;
+    private boolean isAllocated;
     private final long began = System.nanoTime();
 
     /**
      * @param namespace as the user has it
-     * @param isAllocated whether all bytes are allocated bytes instead of apparent sizes
+     * @param isAllocated whether all bytes are allocated bytes instead of apparent sizes; null uses them if they are known
      */
-    Space(LocalNamespace namespace, String user, boolean isAllocated) {
-        this.isAllocated = isAllocated;
+    Space(LocalNamespace namespace, String user, Boolean isAllocated) {
+ this.choosesMeasure = isAllocated == null;
+ this.isAllocated = Boolean.TRUE.equals(isAllocated);
         this.namespace = namespace;
         this.user = user;
     }
@@ -97,16 +103,20 @@ final class Space {
      * @param wanted a mount; null for {@code usual}, or the first that the user sees
      * @param path escaped; null for the root, or for what the user may see of the mount
      * @param next of the page before; null for the first one
+     * @param descends whether the page starts below a chain of single directories
      */
-    Page page(String wanted, String usual, String path, String next) {
+    Page page(String wanted, String usual, String path, String next, boolean descends) {
         try (NamespaceView view = namespace.view(0)) {
             List<String> mounts = view.mounts().stream().map(Mount::name).toList();
             if (wanted == null && mounts.isEmpty()) {
-                return new Page(null, mounts, null, List.of(), null, List.of(), null, null);
+                return new Page(null, mounts, null, List.of(), null, List.of(), null, null, false);
             }
             String mount = wanted != null ? wanted : mounts.contains(usual) ? usual : mounts.getFirst();
             Set<Long> granted = path == null ? grantedParts(mount) : Set.of();
-            if (!granted.isEmpty()) {
+            String top = descends && granted.size() == 1 ? EscapedPaths.of(view, mount, granted.iterator().next()) : null;
+            if (!granted.isEmpty() && top == null) {
+                isAllocated |= choosesMeasure && view.batchGetAttr(mount, List.copyOf(granted)).stream()
+                        .allMatch(directory -> directory != null && isMeasured(directory));
                 List<Part> parts = new ArrayList<>();
                 for (long directory : granted) {
                     try {
@@ -116,10 +126,41 @@ final class Space {
                         continue;
                     }
                 }
-                return new Page(mount, mounts, null, List.of(), null, parts, null, null);
+                return new Page(mount, mounts, null, List.of(), null, parts, null, null, isAllocated);
             }
-            return below(view, mount, mounts, path == null ? "/" : path, next);
+            top = top != null ? top : path == null ? "/" : path;
+            return below(view, mount, mounts, descends ? belowChain(view, mount, top) : top, next);
         }
+    }
+
+    /** Returns the first directory, from {@code top} down, that has anything but one subdirectory. A trash with entries is part of the root. */
+    private String belowChain(NamespaceView view, String mount, String top) {
+        List<Part> trash = new ArrayList<>();
+        if (top.equals("/")) {
+            addTrash(view, mount, trash);
+        }
+        String path = top;
+        List<Entry> entries = firstEntries(view, mount, EscapedPaths.directory(view, mount, top), 2);
+        while (trash.isEmpty() && entries.size() == 1 && entries.getFirst().attributes().isDirectory()) {
+            Entry only = entries.getFirst();
+            entries = firstEntries(view, mount, only.inode(), 2);
+            path = entries.isEmpty() ? path : EscapedPaths.join(path, only.name().escaped());
+        }
+        return path;
+    }
+
+    private static List<Entry> firstEntries(NamespaceView view, String mount, long directory, int count) {
+        List<Entry> first = new ArrayList<>();
+        try (Rows<Entry> entries = view.scanEntries(mount, EntryRange.of(directory), true)) {
+            for (Entry entry = entries.next(); entry != null && first.size() < count; entry = entries.next()) {
+                first.add(entry);
+            }
+        }
+        return first;
+    }
+
+    private static boolean isMeasured(Attributes entry) {
+        return entry.facts().knownAllocatedBytes() != null;
     }
 
     /** Directories that the user may see of a mount that is not his as a whole. */
@@ -134,6 +175,8 @@ final class Space {
             throw new NamespaceException(Reason.NOT_A_DIRECTORY, "not a directory: " + path);
         }
         long inode = directory.inode();
+        isAllocated |= choosesMeasure && isMeasured(directory.attributes())
+                && firstEntries(view, mount, inode, SAMPLED_ENTRIES).stream().allMatch(entry -> isMeasured(entry.attributes()));
         long left = directory.attributes().linkCount() - OWN_LINKS;
         Own own = next == null ? own(view, mount, inode, left) : null;
         List<Part> parts = new ArrayList<>();
@@ -160,7 +203,7 @@ final class Space {
             }
         }
         List<Part> shown = largest(parts);
-        return new Page(mount, mounts, path, way(view, mount, path), own, shown, rest(parts, shown), goesOn);
+        return new Page(mount, mounts, path, way(view, mount, path), own, shown, rest(parts, shown), goesOn, isAllocated);
     }
 
     /** What was removed counts for the mount until it is gone for good, and no listing has it. */

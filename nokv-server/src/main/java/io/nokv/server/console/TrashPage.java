@@ -33,9 +33,10 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
      * @param path where it is now
      * @param origin where it was; null if that was not recorded
      * @param usage null if the page ran out of time to sum it
+     * @param indexed whether it came from a source, whose files a restore does not bring back
      */
     record Removed(String name, String path, @Nullable String origin, FileType type, long removedNs,
-            @Nullable DiskUsage usage, boolean mayRestore) {}
+            @Nullable DiskUsage usage, boolean mayRestore, boolean indexed) {}
 
     static TrashPage of(LocalNamespace namespace, PermittedActions may, MountChoice choice, long keptMillis,
             @Nullable FileName after) {
@@ -54,7 +55,8 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
                     items.add(new Removed(name, "/.trash/" + name + "/" + entry.name().escaped(),
                             parent == null ? null : EscapedPaths.join(parent, entry.name().escaped()),
                             entry.attributes().type(), holder.attributes().createdNs(),
-                            usage(view, mount, entry, start), may.write(mount, holder.inode())));
+                            usage(view, mount, entry, start), may.write(mount, holder.inode()),
+ entry.attributes().facts().source() != 0));
                 }
             }
             return new TrashPage(mount, choice.mounts(), keptMillis, items,

@@ -1,9 +1,10 @@
 // Shows the page that the address names.
 
-import { ask, el, notice, secret, to, visitor } from './page.js';
+import { el, notice, released, secret, visitor } from './page.js';
 import { backups } from './backups.js';
 import { files } from './files.js';
 import { hot } from './hot.js';
+import { drawMenu, readContents, titleOf } from './menu.js';
 import { nodes } from './nodes.js';
 import { overview } from './overview.js';
 import { past } from './past.js';
@@ -20,54 +21,23 @@ import { shown } from './text.js';
 import { users } from './users.js';
 import { versions } from './versions.js';
 
-const always = () => true;
-const withData = () => visitor.mayAct;
-/** For each group, its pages with their titles, the functions that draw them, and whether the user can use them. */
-const GROUPS = {
-  Data: {
-    sources: ['Sources', sources, withData], files: ['Files', files, withData], space: ['Space', space, always],
-    versions: ['Versions', versions, withData], sql: ['SQL', sql, withData],
-    pipelines: ['Pipelines', pipelines, withData], trash: ['Trash', trash, withData], quotas: ['Quotas', quotas, withData],
-  },
-  Operation: {
-    overview: ['Overview', overview, always], users: ['Users', users, withData], backups: ['Backups', backups, () => visitor.mayAct && visitor.isSuperuser],
-    history: ['History', past, always], sessions: ['Sessions', sessions, withData], statements: ['Statements', statements, always],
-    hot: ['Hot directories', hot, always], nodes: ['Nodes', nodes, always],
-  },
-};
-const PAGES = Object.assign({}, ...Object.values(GROUPS));
+/** The function that draws each address. */
+const PAGES = { sources, quotas, files, trash, space, versions, history: past, sql, statements, pipelines, users, overview, nodes, backups, sessions, hot };
 
 const main = document.getElementById('main');
-const menu = document.getElementById('pages');
 const signOutButton = document.getElementById('sign-out');
-const links = new Map(Object.entries(PAGES).map(([name, [title]]) => [name, el('a', { href: to(name) }, title)]));
-// Every data page explains why it is disabled.
-const missing = el('a', { href: to('files'), class: 'missing' }, 'Why are pages missing?');
-menu.append(...Object.entries(GROUPS).map(([group, pages]) => el('div', { class: 'group' }, el('span', { id: `group-${group}` }, group),
-  el('ul', { 'aria-labelledby': `group-${group}` }, ...Object.keys(pages).map((name) => el('li', {}, links.get(name)))))), missing);
 
 function showVisitor() {
-  menu.hidden = !visitor.isKnown;
-  links.forEach((link, name) => { link.parentElement.hidden = !PAGES[name][2](); });
-  missing.hidden = visitor.mayAct;
+  drawMenu();
   document.getElementById('who').textContent = visitor.user;
   signOutButton.hidden = !visitor.isSignedIn;
 }
 
-/** Scrolls a phone's row of links to the current page. */
-function revealCurrent() {
-  const link = menu.querySelector('[aria-current]');
-  const row = link?.closest('ul');
-  row?.scrollBy(link.getBoundingClientRect().left - row.getBoundingClientRect().left - (row.clientWidth - link.offsetWidth) / 2, 0);
-}
-new ResizeObserver(revealCurrent).observe(menu);
-
 let leaving = new AbortController();
 
-/** Returns the page for an address that names none: the sources if the user sees any. The page that is then drawn reports a failure. */
-async function firstPage(signal) {
-  const answer = await ask('sources', {}, { signal }).catch(() => null);
-  return answer?.sources.length > 0 ? 'sources' : 'overview';
+/** Returns the page for an address that names none. */
+function firstPage() {
+  return visitor.contents.sources ? 'sources' : visitor.isSuperuser || visitor.user === '' ? 'overview' : 'space';
 }
 
 async function show(isFirst) {
@@ -75,20 +45,17 @@ async function show(isFirst) {
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
-  const known = Object.hasOwn(PAGES, name) ? name : await firstPage(signal);
+  const contents = readContents(signal).then(released).then(() => drawMenu());
+  if (!Object.hasOwn(PAGES, name)) {
+    await contents;
+  }
   if (signal.aborted) {
     return;
   }
-  const [title, draw] = PAGES[known];
+  const known = Object.hasOwn(PAGES, name) ? name : firstPage();
+  const title = titleOf(known);
   document.title = `${title} – NoKV`;
-  links.forEach((link) => {
-    if (link.getAttribute('href') === to(known)) {
-      link.setAttribute('aria-current', 'page');
-    } else {
-      link.removeAttribute('aria-current');
-    }
-  });
-  revealCurrent();
+  drawMenu(known);
   main.setAttribute('aria-busy', 'true');
   // The old page stays until the new one has something to show.
   const page = el('div', { class: 'page' });
@@ -107,12 +74,13 @@ async function show(isFirst) {
   const watch = new MutationObserver(appear);
   watch.observe(page, { childList: true });
   try {
-    await draw(page, new URLSearchParams(query ?? ''), signal);
+    await PAGES[known](page, new URLSearchParams(query ?? ''), signal);
   } catch (error) {
     if (!signal.aborted) {
       page.prepend(...(page.hasChildNodes() ? [] : [el('h1', {}, title)]), notice('problem', shown(error.message)));
     }
   }
+  await contents;
   // The figures that arrive after the page has appeared are now there too.
   page.classList.add('complete');
 }
@@ -142,7 +110,7 @@ addEventListener('unauthenticated', () => {
   document.querySelector('dialog')?.close();
   const previous = visitor.user;
   const hasEnded = secret.get() !== null;
-  Object.assign(visitor, { isKnown: false, user: '', isSignedIn: false });
+  Object.assign(visitor, { isKnown: false, user: '', isSignedIn: false, contents: {} });
   showVisitor();
   document.title = 'Sign in – NoKV';
   main.removeAttribute('aria-busy');

@@ -53,7 +53,7 @@ export function pager(first, next) {
 /** Returns links to the other pages about a directory. `path` is null or undefined for the top of the mount. */
 export function relatedPages(current, mount, path) {
   return !visitor.mayAct ? null : el('nav', { class: 'related', 'aria-label': 'This directory on other pages' },
-    ...[['files', 'Files'], ['space', 'Space'], ['versions', 'Versions']].map(([page, title]) =>
+    ...[['files', 'Files'], ['space', 'Space'], ['versions', 'Versions']].filter(([page]) => page !== 'versions' || page === current || visitor.contents.versions !== false).map(([page, title]) =>
       el('a', { href: to(page, { mount, path }), 'aria-current': page === current ? 'true' : null }, title)));
 }
 

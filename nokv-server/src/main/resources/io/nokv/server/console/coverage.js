@@ -3,7 +3,7 @@
 import { name } from './controls.js';
 import { ask, el, notice, to, visitor } from './page.js';
 import { visibleLiteral } from './query.js';
-import { count } from './text.js';
+import { bytes, count } from './text.js';
 
 const MAX_NAMED = 3;
 
@@ -24,7 +24,9 @@ export function unknownSize(scan, files, directories) {
 
 function sentence({ kind, path, count: number }) {
   return {
-    UNFINISHED: ['No scan of ', name(path), ' has finished yet.'],
+    UNFINISHED: ['No scan of ', name(path), ' has finished yet. Repeat it, or remove the source with ', el('code', { class: 'option' }, 'drop_source'), '.'],
+    REJECTED: ['The last scan of ', name(path), ` rejected ${count(number, 'key or row', 'keys or rows')}, which no total counts.`],
+    NONCURRENT: ['The bucket of ', name(path), ` also stores ${bytes(number)} of noncurrent versions, which no total counts.`],
     UNLISTED: ['The source of ', name(path), ' has more unreadable directories than are listed. Any total below it may miss entries.'],
     STALE: [`${count(number, 'entry', 'entries')} below `, name(path), ` no longer ${number === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.'],
   }[kind];

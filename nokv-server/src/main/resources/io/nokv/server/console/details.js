@@ -80,11 +80,14 @@ function fileBytes({ path, stat, content }, { mount, at }, isBeside, signal) {
 /** Returns the elements of the details panel. `where` has the mount and the version, and `isBeside` says that the panel is beside a listing. */
 export function details(entry, where, isBeside, signal) {
   const { stat } = entry;
-  return [el('h2', {}, icon(stat.type), name(entry.path.slice(entry.path.lastIndexOf('/') + 1) || '/')), ...fileBytes(entry, where, isBeside, signal),
-    facts(['Path', name(entry.path)], ['Type', typeName(stat.type)], stat.target === null ? null : ['Target', name(stat.target)],
-      stat.type === 'DIRECTORY' ? null : ['Size', size(stat.size)], stat.type.endsWith('DEVICE') ? ['Device', stat.rdev] : null,
-      ['Mode', el('code', {}, permissions(stat)), ` (${stat.mode.toString(8).padStart(4, '0')})`],
-      ['Owner', `${account(stat.owner_name, 'uid', stat.uid)}, ${account(stat.group_name, 'gid', stat.gid)}`],
+  const { source } = entry;
+  return [el('h2', {}, icon(stat.type), name(entry.path.slice(entry.path.lastIndexOf('/') + 1) || '/')),
+    facts(source === null ? ['Path', name(entry.path)]
+      : ['Real path', el('span', { class: 'copy' }, name(source.path)), source.host === '' ? null : el('span', { class: 'quiet' }, ' on ', name(source.host))],
+    ['Owner', `${account(stat.owner_name, 'uid', stat.uid)}, ${account(stat.group_name, 'gid', stat.gid)}`], stat.type === 'DIRECTORY' ? null : ['Size', size(stat.size)]),
+    ...fileBytes(entry, where, isBeside, signal),
+    facts(source === null || source.path === entry.path ? null : ['In NoKV', name(entry.path)], ['Type', typeName(stat.type)], stat.target === null ? null : ['Target', name(stat.target)],
+      stat.type.endsWith('DEVICE') ? ['Device', stat.rdev] : null, ['Mode', el('code', {}, permissions(stat)), ` (${stat.mode.toString(8).padStart(4, '0')})`],
       sourceMarks(stat) === '' ? null : ['In the source', sourceMarks(stat)], ['Links', stat.links], ['Inode', stat.inode], ['Version', stat.version], ['Modified', instant(stat.mtime_ns)],
       ['Changed', instant(stat.ctime_ns)], ['Accessed', instant(stat.atime_ns)], ['Created', instant(stat.created_ns)]),
     ...reference(entry), ...xattrs(entry), changes(where, entry, signal)].filter((part) => part !== null);

@@ -127,6 +127,19 @@ function emptyText(listing, where, from) {
     : from === null ? 'This directory is empty.' : 'There are no entries from this name on.';
 }
 
+function exportButton(listing) {
+  const status = el('span', { class: 'quiet', role: 'status' });
+  return el('p', { class: 'export' }, el('button', {
+    type: 'button', class: 'plain small',
+    onclick: async ({ target }) => {
+      target.disabled = true;
+      status.textContent = 'Reading the matches…';
+      status.textContent = await listing.download().catch((error) => shown(error.message));
+      target.disabled = false;
+    },
+  }, 'Download CSV'), status);
+}
+
 /** Adds a page of a listing or of a search to `page`, and then the figures that take longer. */
 async function directory(page, listing, where, query, signal) {
   const position = isSearch(where) || where.sort !== null || where.order !== null ? 'after' : 'from';
@@ -163,6 +176,7 @@ async function directory(page, listing, where, query, signal) {
   const total = el('b', { class: 'total', role: 'status' });
   page.append(el('div', { class: 'split' }, el('section', { class: 'card', 'aria-label': 'Entries' }, scanWarning(listing.way),
     !isSearch(where) ? null : el('p', { class: 'found quiet' }, total, ...describeSearch(where), el('a', { href: to('files', { ...where, ...NO_SEARCH }) }, 'Clear the search')),
+    isSearch(where) && rows.size > 0 ? exportButton(listing) : null,
     rows.size === 0 ? el('p', { class: 'quiet' }, emptyText(listing, where, from)) : entries,
     pager(from === null ? null : to('files', where), listing.next === null ? null : to('files', { ...where, [position]: listing.next }))), panel),
   isSearch(where) ? offeredSql(where.mount, listing.sql) : '');

@@ -3,7 +3,7 @@
 import { linked } from './breakdown.js';
 import { Chart } from './chart.js';
 import { grid, name, offeredSql } from './controls.js';
-import { el, notice, to } from './page.js';
+import { el, notice, to, visitor } from './page.js';
 import { read } from './query.js';
 import { filesLink } from './search.js';
 import { scheduledAt } from './snapshots.js';
@@ -14,6 +14,9 @@ import { growthQuery, MEASURES, signed } from './usage.js';
 export async function growth(area, view, snapshots, signal) {
   const scheduled = snapshots.filter((one) => !Number.isNaN(scheduledAt(one.label)));
   const title = el('h2', {}, 'Growth');
+  if (scheduled.length === 0 && visitor.contents.versions === false) {
+    return;
+  }
   if (scheduled.length === 0) {
     area.replaceChildren(title, el('p', { class: 'quiet' }, 'The growth is drawn over scheduled snapshots, and none contains this directory. The ',
       el('a', { href: to('versions', { mount: view.mount, path: view.path }) }, 'Versions page'), ' shows its schedule.'));

@@ -32,8 +32,8 @@ export function to(page, query = {}) {
 /** The options of a request that changes something. A page of another site cannot send the header. */
 export const POST = { method: 'POST', headers: { 'X-NoKV-Console': '1' } };
 
-/** The user of the last response. `mayAct` says whether `http.dataPages` allows data pages and actions in this browser. */
-export const visitor = { isKnown: false, user: '', mayAct: false, isSuperuser: false, maySetPassword: false, isSignedIn: false };
+/** The user of the last response. `mayAct` says whether `http.dataPages` allows data pages and actions in this browser, and `contents` which pages have any. */
+export const visitor = { isKnown: false, user: '', mayAct: false, isSuperuser: false, maySetPassword: false, isSignedIn: false, contents: {} };
 
 /** The secret of the sign-in. All tabs of this origin share it, unless the browser forbids storage. */
 export const secret = {

@@ -1,12 +1,18 @@
 // The search of the file browser, which is a query of the table files, and the sizes of directories.
 
+import { save } from './bytes.js';
 import { name } from './controls.js';
+import { csv } from './csv.js';
 import { ask, el, to } from './page.js';
 import { integer, literal, read, visibleLiteral } from './query.js';
 import { bytes, count } from './text.js';
 import { isOfAccount, totalsQuery } from './usage.js';
 
 const PAGE_SIZE = 100;
+/** The console's limit for the rows of one statement. */
+const EXPORT_PAGE_SIZE = 10000;
+const MAX_EXPORTED = 200000;
+const EXPORTED = [['source_path'], ['path'], ['type'], ['size', true], ['owner_name'], ['uid', true], ['mtime'], ['atime']].map(([column, number]) => ({ name: column, number }));
 const COLUMNS = { size: 'size', modified: 'mtime_ns' };
 const SIZE = '\\s*(\\d+(?:\\.\\d+)?)\\s*(?:([kKmMgGtTpP])i?)?[bB]?\\s*';
 /**
@@ -118,7 +124,7 @@ function clauses(where, { tree, details }, coverage, ofOwner) {
 }
 
 /**
- * Returns one page of a search: its `items`, the position of the `next` page or null, the `sql` for all matches, and a function for their `total`.
+ * Returns one page of a search: its `items`, the position of the `next` page or null, the `sql` for all matches, and functions for their `total` and their `download`.
  *
  * @param after the position that the previous page returned: the values of its last row's sort keys, separated by colons; null for the first page
  * @param coverage needed only for a search by access time
@@ -129,11 +135,11 @@ export async function searchPage(where, listing, coverage, after, signal) {
   // A condition on the path would need a walk instead of a scan.
   const keys = where.sort === null ? ['path'] : [COLUMNS[where.sort], 'parent', 'name'];
   const order = `ORDER BY ${keys.map((key) => `${key} ${direction}`).join(', ')}`;
-  const values = after?.split(':') ?? [];
-  const later = (i) => (i === keys.length - 1 ? `${keys[i]} ${beyond} ${literal(values.slice(i).join(':'))}`
-    : `(${keys[i]} ${beyond} ${integer(values[i])} OR ${keys[i]} = ${integer(values[i])} AND ${later(i + 1)})`);
+  const later = (values, i = 0) => (i === keys.length - 1 ? `${keys[i]} ${beyond} ${literal(values.slice(i).join(':'))}`
+    : `(${keys[i]} ${beyond} ${integer(values[i])} OR ${keys[i]} = ${integer(values[i])} AND ${later(values, i + 1)})`);
+  const isInTrash = `${listing.tree}/`.startsWith('/.trash/');
   const [rows] = await read(where.mount, signal, `SELECT path, parent, name, inode, type, size, mode, uid, gid, owner_name, group_name, mtime_ns, atime_ns ${from}`
-    + `${after === null ? '' : ` AND ${later(0)}`} ${order} LIMIT ${PAGE_SIZE + 1}`);
+    + `${after === null ? '' : ` AND ${later(after.split(':'))}`} ${order} LIMIT ${PAGE_SIZE + 1}`);
   const prefix = listing.tree === null ? '' : listing.tree === '/' ? '/' : `${listing.tree}/`;
   const last = rows[PAGE_SIZE - 1];
   return {
@@ -141,7 +147,20 @@ export async function searchPage(where, listing, coverage, after, signal) {
       name: row.path.slice(prefix.length), path: row.path, stat: { ...row, mode: Number(row.mode), target: null, scan: 'READ' },
     })),
     next: rows.length > PAGE_SIZE ? keys.map((key) => last[key]).join(':') : null,
-    sql: `SELECT path, size, mtime, owner_name\n${from}\n${order}`,
+    sql: `SELECT path, ${isInTrash ? '' : 'source_path, '}size, mtime, owner_name\n${from}\n${order}`,
+    /** Saves the matches as a CSV file, and returns a sentence about it. */
+    download: async () => {
+      const all = [];
+      for (let hasMore = true; hasMore && all.length < MAX_EXPORTED;) {
+        // The real path is looked up only for the rows of this page.
+        const [some] = await read(where.mount, signal, `SELECT ${isInTrash ? 'NULL AS ' : ''}source_path, t.* FROM (SELECT ${isInTrash ? '' : 'mount, '}inode, path, parent, name, type, size,`
+          + ` owner_name, uid, mtime, mtime_ns, atime ${from}${all.length === 0 ? '' : ` AND ${later(keys.map((key) => all.at(-1)[key]))}`} ${order} LIMIT ${EXPORT_PAGE_SIZE}) t ${order}`);
+        all.push(...some);
+        hasMore = some.length === EXPORT_PAGE_SIZE || some.truncated;
+      }
+      save(new Blob([csv({ columns: EXPORTED, rows: all.map((row) => EXPORTED.map((column) => row[column.name])) })], { type: 'text/csv;charset=utf-8' }), 'search.csv');
+      return all.length < MAX_EXPORTED ? `Saved ${count(all.length, 'row', 'rows')}.` : `Saved only the first ${count(all.length)} rows. For all, run the SQL below with nokv sql.`;
+    },
     total: async () => {
       const sizes = [...new Map(rows.filter((row) => row.type !== 'DIRECTORY').map((row) => [row.inode, Number(row.size)])).values()];
       // If the page has all matches, a second scan is not needed.

@@ -1,4 +1,4 @@
-// The first page: the capacity, the coverage and the age of each source.
+// The first page: how full each source is, its notable trees, and the coverage and the age of its index.
 
 import { name } from './controls.js';
 import { incompleteMark } from './coverage.js';
@@ -6,6 +6,7 @@ import { facts } from './details.js';
 import { ask, el, meter, notice, to } from './page.js';
 import { filesLink, readSizes } from './search.js';
 import { bytes, count, date, percent, time } from './text.js';
+import { notableTrees } from './trees.js';
 
 const KINDS = { IMPORT: 'import', LOAD: 'listing', FOLLOWER: 'follower' };
 
@@ -37,6 +38,8 @@ function coverage(source) {
   unread.length === 0 ? null : el('ul', {}, ...unread.map((path) => el('li', {}, el('a', { href: to('files', { mount, path }) }, name(path)))),
     missed > unread.length ? el('li', { class: 'quiet' }, `and ${count(missed - unread.length)} more`) : null),
   stale > 0 ? el('p', {}, `${count(stale, 'entry', 'entries')} no longer ${stale === 1 ? 'exists' : 'exist'} in the source. Import it with `, el('code', { class: 'option' }, '--delete'), '.') : null,
+  source.rejected_keys > 0 ? el('p', {}, `It rejected ${count(source.rejected_keys, ...(source.kind === 'LOAD' ? ['row', 'rows'] : ['key', 'keys']))}, which no total counts.`) : null,
+  source.noncurrent_bytes > 0 ? el('p', {}, `The bucket also stores ${bytes(source.noncurrent_bytes)} of noncurrent versions.`) : null,
   source.maintains_atime === false ? quiet('The source has no access times.') : null];
 }
 
@@ -49,28 +52,33 @@ function age({ mount, started_millis: started, scanned_millis: scanned, follower
   started !== null && (scanned === null || started > scanned) ? quiet(`A scan that started ${ago(started)} is running, or was interrupted.`) : null];
 }
 
-/** Returns the card of a source, and a function that adds the size of its directory. */
+/** Returns the card of a source, and the functions that add its size and its notable trees. */
 function card(source, answer) {
   const { mount, path } = source;
   const total = el('p', { class: 'big' }, el('small', {}, 'Summing…'));
   const space = el('div', {}, ...capacity(source, null));
   // The directory's total then includes the entries of another source.
   const isShared = answer.sources.some((other) => other !== source && other.mount === mount && `${other.path}/`.startsWith(path === '/' ? '/' : `${path}/`));
+  const trees = el('div', { class: 'notable' });
+  let isAllocated = false;
   const showSize = (size) => {
     if (size === null) {
       total.replaceChildren(el('small', {}, 'The size is unknown.'));
       return;
     }
     const allocated = Number(size.allocated_bytes);
+    isAllocated = allocated > 0 && !isShared;
     total.replaceChildren(el('a', { href: to('space', { mount, path }) }, bytes(Number(size.bytes))),
       el('small', {}, ' in ', el('a', { href: filesLink({ mount, path }) }, count(Number(size.files), 'file', 'files')), isShared ? ', with other sources ' : ' '),
-      source.unread_directories > 0 || source.scanned_millis === null ? incompleteMark() : '');
+      source.unread_directories > 0 || source.rejected_keys > 0 || source.noncurrent_bytes > 0 || source.scanned_millis === null ? incompleteMark() : '');
     space.replaceChildren(...capacity(source, isShared || allocated === 0 ? null : allocated).filter((part) => part !== null));
   };
   const element = el('section', { class: 'card stack source' },
     el('div', {}, el('h2', {}, el('a', { href: to('files', { mount, path }) }, name(answer.mounts > 1 ? `${mount}:${path}` : path)), ' ', badge('', KINDS[source.kind])),
-      quiet(name(source.address))), total, facts(['Capacity', space], ['Coverage', ...coverage(source)], ['Age', ...age(source, answer.now_millis)]));
-  return { source, element, showSize };
+      quiet(name(source.address), source.host === '' ? null : ' on ', name(source.host))), total,
+    facts(['Capacity', space], ['Coverage', ...coverage(source)], ['Age', ...age(source, answer.now_millis)]), trees);
+  const showTrees = async (signal) => trees.replaceChildren(...await notableTrees(source, isAllocated, signal).catch((error) => [quiet(name(error.message))]));
+  return { source, element, showSize, showTrees };
 }
 
 export async function sources(page, _, signal) {
@@ -79,11 +87,14 @@ export async function sources(page, _, signal) {
     throw new Error(answer.disabled);
   }
   const cards = answer.sources.map((source) => card(source, answer));
-  page.append(el('h1', {}, 'Sources'),
+  page.append(el('h1', { class: 'unseen' }, 'Sources'),
     answer.more ? notice('warning', `Only the first ${cards.length} sources are shown. The table nokv.imports has all of them.`) : '',
     cards.length > 0 ? el('div', { class: 'sources' }, ...cards.map(({ element }) => element))
       : el('p', { class: 'card' }, 'You can see no source. ', el('code', {}, 'nokv import'), ' indexes a file tree or a bucket, and ', el('code', {}, 'nokv load'), ' a listing.'));
   for (const [mount, some] of Map.groupBy(cards, ({ source }) => source.mount)) {
     await readSizes({ mount, at: null }, some.map(({ source }) => source.inode), signal, (i, size) => some[i].showSize(size));
+  }
+  for (const { showTrees } of cards) {
+    await showTrees(signal);
   }
 }

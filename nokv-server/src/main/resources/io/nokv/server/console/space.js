@@ -8,11 +8,11 @@ import { growth } from './growth.js';
 import { ask, el, released, to, visitor } from './page.js';
 import { filesLink } from './search.js';
 import { versionOptions } from './snapshots.js';
-import { bytes, count, percent, shown } from './text.js';
-import { squarify } from './treemap.js';
+import { bytes, count, shown } from './text.js';
+import { label, legend, Tiles, topTiles } from './tiles.js';
 import { ACCOUNTS, GROUPINGS, MEASURES, viewQuery } from './usage.js';
 
-const MOST_TILES = 80;
+
 const MOST_ROWS = 200;
 const MOST_FILES = 50;
 
@@ -77,45 +77,6 @@ class Sum {
   }
 }
 
-function label(item) {
-  return item.kind === 'directory' || item.kind === 'file' ? shown(item.name) : item.name;
-}
-
-/** The largest ones; what is too small to be seen together. */
-function tiles(items, key) {
-  const some = items.filter((item) => item[key] > 0 && !item.unknown);
-  const total = some.reduce((sum, item) => sum + item[key], 0);
-  const large = some.filter((item, i) => i < MOST_TILES && item[key] > total / 2000);
-  const small = some.slice(large.length);
-  if (small.length === 1) {
-    large.push(small[0]);
-  } else if (small.length > 1) {
-    large.push({
-      kind: 'rest', name: `${count(small.length)} more`, [key]: small.reduce((sum, item) => sum + item[key], 0),
-    });
-    large.sort((a, b) => b[key] - a[key]);
-  }
-  return { shown: large, total };
-}
-
-function tile(item, place, box, share, amount) {
-  const element = el(item.href ? 'a' : 'div', {
-    class: `tile ${item.kind} ${share > 0.2 ? 'large' : share > 0.05 ? 'middle' : ''}`, href: item.href,
-    title: `${label(item)}: ${amount}, ${percent(share)}${item.isIncomplete ? ', incomplete' : ''}`,
-  });
-  const style = element.style;
-  style.left = `${place.x / box.width * 100}%`;
-  style.top = `${place.y / box.height * 100}%`;
-  style.width = `${place.w / box.width * 100}%`;
-  style.height = `${place.h / box.height * 100}%`;
-  // What has no room is still read aloud.
-  const isNamed = place.w > 44 && place.h > 26;
-  element.classList.toggle('tiny', !isNamed);
-  element.append(el('b', { class: isNamed ? null : 'unseen' }, el('bdi', {}, label(item))), ' ',
-    el('span', { class: place.w > 68 && place.h > 46 ? null : 'unseen' }, amount, item.isIncomplete ? ', incomplete' : null));
-  return element;
-}
-
 function rows(items, key, total) {
   return items.slice(0, MOST_ROWS).map((item) => {
     const name = el('bdi', {}, label(item));
@@ -134,13 +95,15 @@ async function directories(area, view, sum, where, signal) {
   const body = el('tbody', {});
   const amount = el('p', { class: 'big', role: 'status' });
   const more = el('p', { class: 'quiet' });
+  const colours = el('ul', { class: 'legend' });
+  let survey = null;
   const draw = () => {
     const items = sum.items(key, view);
-    const chosen = tiles(items, key);
+    const chosen = topTiles(items, key);
     const box = { width: map.clientWidth || 1, height: map.clientHeight || 1 };
-    const places = squarify(chosen.shown.map((item) => item[key]), box.width, box.height);
+    
     const focused = map.contains(document.activeElement) ? document.activeElement.getAttribute('href') : null;
-    map.replaceChildren(...chosen.shown.map((item, i) => tile(item, places[i], box, item[key] / chosen.total, format(item[key]))));
+    map.replaceChildren(...new Tiles(box, view, survey, format).addTop(chosen, key));
     map.classList.toggle('empty', chosen.shown.length === 0);
     if (chosen.shown.length === 0) {
       map.append(items.length > 0 && view.measure === 'allocated' ? unknownAllocation()
@@ -161,7 +124,7 @@ async function directories(area, view, sum, where, signal) {
       view.coverage.markOfTotal() ?? (scanWarning(sum.page.way) !== null || items.some((item) => item.isIncomplete) ? incompleteMark() : ''));
   };
   const query = view.path !== null ? viewQuery(view) : sum.parts.map((part) => viewQuery({ ...view, path: part.name })).join(';\n');
-  area.append(amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
+  area.append(el('div', { class: 'tools' }, amount, colours), map, el('div', { class: 'card' }, el('table', { class: 'parts' },
     el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, key === 'files' ? MEASURES.apparent.heading : heading), el('td', { class: 'share wide' }),
       el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), showAll(), more), offeredSql(view.mount, query));
   const redraw = () => released().then(draw);
@@ -169,6 +132,19 @@ async function directories(area, view, sum, where, signal) {
   draw();
   resized.observe(map);
   signal.addEventListener('abort', () => resized.disconnect());
+  const readSurvey = async () => {
+    const usesReads = view.coverage.access_times.every((source) => source.maintained !== false);
+    const { top, groups } = await ask('treemap', { mount: view.mount, path: sum.page.path, bytes: view.measure, by: view.colour, time: usesReads ? 'atime' : null }, { signal });
+    survey = top;
+    colours.replaceChildren(...(top === null ? [el('li', {}, 'This tree is too large for more levels. Open a directory to see them.')]
+      : [view.colour === 'age' && top.value > 0 ? el('li', {}, usesReads ? 'Last used:' : 'Last modified:') : '', ...legend(view.colour, groups, format)]));
+    await redraw();
+  };
+  await Promise.all([view.hasQueries ? readSurvey() : null, readRest(sum, where, redraw, signal)]);
+}
+
+/** Adds the further pages of directories, and then the largest files. */
+async function readRest(sum, where, redraw, signal) {
   while (sum.page.next !== null) {
     sum.add(await ask('space', { ...where, next: sum.page.next }, { signal }));
     await redraw();
@@ -183,12 +159,17 @@ async function directories(area, view, sum, where, signal) {
   }
 }
 
+function isTreemap(view) {
+  return view.by === 'directory' && view.since === null && view.only.length === 0;
+}
+
 function controls(view, snapshots, hasQueries) {
-  const go = (change) => { location.hash = to('space', { ...view.address, ...change }); };
+  const go = (change) => { location.hash = to('space', { ...view.address, top: view.address.path === null ? 1 : null, ...change }); };
   return el('div', { class: 'tools' },
     hasQueries ? segments('by', 'By', Object.entries(GROUPINGS), view.by, (by) => go({ by: by === 'directory' ? null : by })) : null,
     view.by === 'age' ? dropDown('time', 'Since', [['mtime', 'last modified'], ['atime', 'last accessed']], view.time, (time) => go({ time })) : null,
     segments('measure', 'Size', Object.entries(MEASURES).map(([value, { title }]) => [value, title]), view.measure, (measure) => go({ measure })),
+    hasQueries && isTreemap(view) ? segments('colour', 'Colour', [['age', 'Last use'], ['kind', 'Type']], view.colour, (colour) => go({ colour: colour === 'age' ? null : colour })) : null,
     snapshots.length === 0 && view.since === null ? null
       : dropDown('since', 'Compare with', [['', 'No comparison'], ...versionOptions(snapshots, view.since)], view.since ?? '', (since) => go({ since: since || null })));
 }
@@ -196,10 +177,12 @@ function controls(view, snapshots, hasQueries) {
 export async function space(page, query, signal) {
   const known = (name, values) => (Object.hasOwn(values, query.get(name)) ? query.get(name) : null);
   const measure = known('measure', MEASURES);
-  const where = { mount: query.get('mount'), path: query.get('path'), bytes: measure === 'allocated' ? 'allocated' : null };
   const sum = new Sum();
-  sum.add(await ask('space', where, { signal }));
-  const { mount, path } = sum.page;
+  // A link to the page starts below a chain of single directories. Any further parameter keeps the top of the mount.
+  const descend = [...query.keys()].every((key) => key === 'mount') ? 1 : null;
+  sum.add(await ask('space', { mount: query.get('mount'), path: query.get('path'), bytes: measure === null ? 'auto' : measure === 'allocated' ? measure : null, descend }, { signal }));
+  const { mount, path, allocated } = sum.page;
+  const where = { mount, path, bytes: allocated ? 'allocated' : null };
   if (mount === null) {
     page.append(el('h1', {}, 'Space'), el('p', {}, 'You have no access to any mount.'));
     return;
@@ -211,18 +194,19 @@ export async function space(page, query, signal) {
     hasQueries && path !== null && only.length === 0 ? ask('snapshots', { mount, path }, { signal }) : null]);
   const address = {
     mount, path, measure, by: hasQueries ? known('by', GROUPINGS) : null, time: query.get('time') === 'atime' ? 'atime' : null,
-    since: covering === null ? null : query.get('since'), ...Object.fromEntries(only),
+    colour: query.get('colour') === 'kind' ? 'kind' : null, since: covering === null ? null : query.get('since'), ...Object.fromEntries(only),
   };
   const view = {
-    address, only, mount, coverage, path: coverage.path, measure: measure ?? 'apparent', by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
+    address, only, mount, coverage, path: coverage.path, hasQueries, colour: address.colour ?? 'age', measure: measure ?? (allocated ? 'allocated' : 'apparent'),
+    by: address.by ?? 'directory', time: address.time ?? 'mtime', since: address.since,
   };
   const area = el('div', { class: 'page usage' });
   const chart = covering === null ? null : el('section', { class: 'stack growth', 'aria-label': 'Growth' });
   page.append(el('h1', { class: 'unseen' }, 'Space'),
-    el('div', { class: 'tools' }, crumbs(sum.page, (other) => to('space', { ...address, path: other })), relatedPages('space', mount, path), mountChoice('space', sum.page)),
+    el('div', { class: 'tools' }, crumbs(sum.page, (other) => to('space', { ...address, path: other, top: other === null ? 1 : null })), relatedPages('space', mount, path), mountChoice('space', sum.page)),
     controls(view, covering?.snapshots ?? [], hasQueries), scanWarning(sum.page.way) ?? '', coverage.warning() ?? '',
     ...only.map(([kind, value]) => el('p', { class: 'only quiet' }, `Only the files of the ${kind} `, el('bdi', {}, shown(value)), '. ',
       el('a', { href: to('space', { ...address, [kind]: null }) }, 'Show all files'))), area, chart ?? '');
-  await Promise.all([view.by === 'directory' && view.since === null && only.length === 0 ? directories(area, view, sum, where, signal) : breakdown(area, view, signal),
+  await Promise.all([isTreemap(view) ? directories(area, view, sum, where, signal) : breakdown(area, view, signal),
     covering === null ? null : growth(chart, view, covering.snapshots, signal)]);
 }

@@ -112,6 +112,18 @@ function grantItem(user, row) {
     })));
 }
 
+/** Returns a grant that gives no access, because the source has removed or replaced its directory. */
+function suspendedItem({ mount, grantee, name: path }) {
+  const place = `${mount}:${path}`;
+  return el('li', {}, el('span', { class: 'badge removed' }, 'suspended'),
+    el('span', { class: 'grow' }, name(place), el('span', { class: 'quiet' }, ' was removed or replaced in its source')),
+    action('Resume', `the grants on ${place}`, () => ({
+      title: 'Resume grants', confirm: 'Resume',
+      text: ['Give all suspended grants at and below ', strong(place), ' to the directories that have those paths now? ', strong(grantee), ' can then read their files.'],
+      act: running(mount, () => `SELECT resume_grants(${literal(path)})`, `Resumed the grants on ${place}.`),
+    })));
+}
+
 function roleItem(mount, user, role) {
   return el('li', {}, el('span', { class: 'badge created' }, 'member'), el('span', { class: 'grow' }, 'Role ', name(role)),
     !visitor.isSuperuser ? null : action('Remove', `${user} from ${role}`, () => ({
@@ -120,11 +132,12 @@ function roleItem(mount, user, role) {
     })));
 }
 
-/** Returns the card of a user. `scope` has the `mount` of the SQL session, and the `mounts` that can be granted. */
+/** Returns the card of a user. `scope` has the `mount` of the SQL session, the `mounts` that can be granted, and the `suspended` grants. */
 function card(scope, user, rows, memberOf, roles) {
   const [{ login, superuser, uid, gid }] = rows;
   const kind = login !== 'YES' ? KINDS[2] : KINDS[superuser === 'YES' ? 1 : 0];
-  const items = [...memberOf.map((role) => roleItem(scope.mount, user, role)), ...rows.filter((row) => row.mount !== null).map((row) => grantItem(user, row))];
+  const items = [...memberOf.map((role) => roleItem(scope.mount, user, role)), ...rows.filter((row) => row.mount !== null).map((row) => grantItem(user, row)),
+    ...scope.suspended.filter((row) => row.grantee === user).map(suspendedItem)];
   const facts = [login === 'YES' ? kind[1] : superuser === 'YES' ? 'Superuser (cannot log in)' : 'Role', uid === null ? null : `uid ${uid}, gid ${gid}`];
   return el('li', { class: 'card stack user', 'data-user': user },
     el('div', { class: 'tools' }, el('div', { class: 'summary grow' }, el('h2', {}, name(user)), el('span', { class: 'quiet' }, facts.filter((fact) => fact).join(', '))),
@@ -141,16 +154,17 @@ function groupBy(rows, column) {
 export async function users(page, _, signal) {
   // A SQL session needs a mount that the user can see.
   const { mount } = await ask('mounts', {}, { signal });
-  const [rows, members, mounts] = await read(mount, signal,
+  const [rows, members, mounts, suspended = []] = await read(mount, signal,
     'SELECT user_name, superuser, login, role, uid, gid, mount, directory, PATH_OF(mount, directory) AS path, privilege FROM USERS() ORDER BY user_name, mount, path NULLS FIRST',
     'SELECT u.rolname AS user_name, r.rolname AS role FROM pg_catalog.pg_auth_members m JOIN pg_catalog.pg_roles u ON u.oid = m.member'
       + ' JOIN pg_catalog.pg_roles r ON r.oid = m.roleid ORDER BY 2',
-    "SELECT mount FROM nokv.mounts WHERE state = 'ACTIVE' ORDER BY mount");
+    "SELECT mount FROM nokv.mounts WHERE state = 'ACTIVE' ORDER BY mount",
+    ...(visitor.isSuperuser ? ['SELECT mount, grantee, name FROM GRANTS() WHERE suspended ORDER BY mount, name'] : []));
   const all = [...groupBy(rows, 'user_name')];
   const memberships = groupBy(members, 'user_name');
   const roles = all.filter(([, [row]]) => row.login !== 'YES').map(([role]) => role);
   page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Users'), visitor.isSuperuser ? create(mount, all.length === 0) : null),
     el('p', {}, all.length === 0 ? 'The database has no users, so every client has full access.' : 'Superusers manage users and grants. Other users see themselves and their roles, and can set their own password.'),
     el('div', { class: 'stack' }, incomplete(rows), el('ul', { class: 'stack' }, ...all.map(([user, own]) =>
-      card({ mount, mounts: mounts.map((row) => row.mount) }, user, own, (memberships.get(user) ?? []).map((row) => row.role), roles)))));
+      card({ mount, suspended, mounts: mounts.map((row) => row.mount) }, user, own, (memberships.get(user) ?? []).map((row) => row.role), roles)))));
 }
