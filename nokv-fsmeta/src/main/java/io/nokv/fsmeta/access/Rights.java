@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.AccessKey;
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Namespace;
@@ -213,7 +214,16 @@ final class Rights {
      * @return the directories that the user may see with what is below; null for the whole mount
      */
     Set<Long> requireRead(String mount) {
-        return requireRead(user(), mount);
+        User user = user();
+        if (user != null && user.privilege(mount) == null && !user.sees(mount)) {
+            // Only the user's own grants are named, so this reveals no other mount.
+            for (BoundGrant each : users.boundGrants()) {
+                if (each.isSuspended() && each.grantee().equals(name) && each.grant().mount().equals(mount)) {
+                    throw new NamespaceException(Reason.MOUNT_NOT_FOUND, each.explainSuspension());
+                }
+            }
+        }
+        return requireRead(user, mount);
     }
 
     /** Like {@link #requireRead(String)}, for a result of {@link #user}. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
 import java.util.List;
-import jdk.jfr.Name;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a plain {@code ls -R}: paragraphs with a directory as their heading, and one name on each further line. */

@@ -27,6 +27,7 @@ public final class ListLoad {
     private boolean isFormatGuessed;
     private boolean acceptsPartial;
     private String address = "-";
+ private Consumer<String> onReplacedSource = _ -> {};
 
     public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
         this.notices = notices;
@@ -44,6 +45,12 @@ public final class ListLoad {
     /** Sets the name under which the list is recorded as a source. */
     public ListLoad withAddress(String name) {
         address = name;
+        return this;
+    }
+
+    /** Sets the receiver of the warnings of {@link ScanRecord#beginImport}. */
+    public ListLoad onReplacedSource(Consumer<String> warnings) {
+        onReplacedSource = warnings;
         return this;
     }
 
@@ -87,7 +94,7 @@ public final class ListLoad {
         effective = gap == null ? effective : effective.withoutDelete();
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
-            begin(list, target, effective);
+            begin(list, target, effective).forEach(onReplacedSource);
             long before = counters.merged.sum();
             if (effective.sync() && !effective.dryRun()) {
                 list.setSuccessorCheck(
@@ -128,14 +135,15 @@ target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Im
         }
     }
 
-    /** Records a list as a source. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
-    private void begin(PathList list, TargetDirectory target, LoadOptions effective) {
-        if (!list.hasAllXattrs()) {
+    /** Records a list as a source, and returns the warnings about replaced sources. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
+    private List<String> begin(PathList list, TargetDirectory target, LoadOptions effective) {
+ if (!list.hasAllXattrs()) {
             ScanRecord scan = target.scanWith(namespace,
                     new ScanRecord.Settings(address, Import.Kind.LOAD, effective, true, notices));
             scan.kept().setImported(list.managedXattrs());
-            scan.begin(ScanRecord.NO_TOP);
-        }
+            return scan.beginImport(ScanRecord.NO_TOP);
+}
+return List.of();
     }
 
     private TargetDirectory trialTarget(PathList list, String mount, byte[] path) {

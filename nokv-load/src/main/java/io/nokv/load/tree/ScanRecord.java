@@ -108,23 +108,26 @@ public final class ScanRecord {
     }
 
     /**
-     * Starts an import like {@link #begin}.
+     * Starts an import or a load like {@link #begin}.
      *
-     * @return the warning for each source with another address whose entries the import takes over
+     * @return the warning for each source with another address whose entries the scan takes over. Successive lists count as one source
      */
     public List<String> beginImport(Sources.Identity identity) {
-        List<Import> before = top == 0 ? List.of()
+        List<Import> before = top == 0 || (settings.kind == Import.Kind.LOAD && !settings.options.delete())
+ ? List.of()
                 : TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().imports(mount, 0));
-        begin(identity);
+        String verb = settings.kind == Import.Kind.LOAD ? "load" : "import";
+begin(identity);
         lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
                 .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
         return before.stream()
                 .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
-                        && !place(source.address()).equals(place(settings.address)))
+                        && !place(source.address()).equals(place(settings.address))
+ && !(settings.kind == Import.Kind.LOAD && source.kind() == Import.Kind.LOAD))
                 .map(source -> settings.address + " replaces the source " + source.address()
-                        + " of the target directory, so the import deletes the entries that only that source has;"
-                        + " to index both, import each with a --path of its own")
+                        + " of the target directory, so the " + verb + " deletes the entries that only that source has;"
+ + " to index both, " + verb + " each with a --path of its own")
                 .toList();
     }
 

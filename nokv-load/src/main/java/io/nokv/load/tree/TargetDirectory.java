@@ -134,7 +134,11 @@ public final class TargetDirectory {
             }
             return found.inode();
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.MOUNT_NOT_FOUND && (e.reason() != Reason.NOT_FOUND || path.isEmpty())) {
+            if (e.reason() == Reason.NOT_FOUND && path.isEmpty()) {
+                throw new NamespaceException(e.reason(), "you have no grant on the target directory in mount " + mount
+                        + "; pass --path with a directory that you may write, as nokv user list shows them", e);
+            }
+            if (e.reason() != Reason.MOUNT_NOT_FOUND && e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
         }

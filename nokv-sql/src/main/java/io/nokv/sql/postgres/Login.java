@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.netty.buffer.ByteBuf;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -182,6 +183,9 @@ final class Login {
         } catch (SqlFailure e) {
             if (!e.sqlState().equals(SqlState.MOUNT_NOT_FOUND.code())) {
                 throw e;
+            }
+            if (String.valueOf(e.getMessage()).startsWith(BoundGrant.SUSPENDED)) {
+                throw new SqlFailure("3D000", "MOUNT_NOT_FOUND", e.getMessage(), e);
             }
             if (named) {
                 throw new SqlFailure("3D000", "MOUNT_NOT_FOUND", "database \"" + database

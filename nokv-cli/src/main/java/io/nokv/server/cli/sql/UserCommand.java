@@ -13,6 +13,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
+import io.nokv.sql.error.SqlState;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -313,7 +314,24 @@ public final class UserCommand implements Runnable {
                             rows.getString(5), rows.getString(6), rows.getString(7));
                 }
             }
+            addSuspended(statement, table);
             table.print(terminal.out(), json);
+        }
+
+        /** Adds the grants that give no access until they are resumed. Only an administrator can list them. */
+        private static void addSuspended(Statement statement, Table table) throws SQLException {
+            try (ResultSet rows = statement.executeQuery(
+                    "SELECT DISTINCT g.grantee, u.superuser, g.mount, g.name, g.privilege, u.login FROM TABLE(GRANTS()) g"
+                            + " JOIN TABLE(USERS()) u ON u.user_name = g.grantee WHERE g.suspended ORDER BY 1, 3, 4")) {
+                while (rows.next()) {
+                    table.row(rows.getString(1), rows.getString(2), rows.getString(3), rows.getString(4),
+                            rows.getString(5) + " (suspended)", rows.getString(6), null);
+                }
+            } catch (SQLException e) {
+                if (!SqlState.NOT_PERMITTED.code().equals(e.getSQLState())) {
+                    throw e;
+                }
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -155,7 +156,8 @@ public final class LoadCommand implements Callable<Integer> {
         total = list.size();
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
-                    .withAddress(address()).withPartial(partial)
+                    .withAddress(address()).onReplacedSource(warning -> terminal.warn(WarningCode.REPLACED_SOURCE, warning))
+.withPartial(partial)
                     .withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
                             mount,
                             where.config().mount(), directory);

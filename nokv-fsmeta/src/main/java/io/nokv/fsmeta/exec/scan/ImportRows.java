@@ -195,9 +195,9 @@ record ImportRows(NamespaceReads reads, long top) {
                 .orElse(null);
     }
 
-    /** Rejects an import that would delete the entries of another source while its follower runs. The follower would not notice that. */
+    /** Rejects an import or a load that would delete the entries of another source while its follower runs. The follower would not notice that. */
     private void requireNotFollowed(@Nullable ImportRecord continued, ScanStep.Begin begin, long nowMillis) {
-        if (begin.kind() != Import.Kind.IMPORT || !(begin.deletes() || begin.mirrors())) {
+        if (begin.kind() == Import.Kind.FOLLOWER || !(begin.deletes() || begin.mirrors())) {
             return;
         }
         byte[] key = SourceRecord.key(reads.mount, top);
@@ -209,7 +209,7 @@ record ImportRows(NamespaceReads reads, long top) {
         boolean continuesFollowed = continued != null && continued.source().address().equals(follower.address);
         boolean isSameTree = continued != null && continued.top().equals(begin.top()) && begin.top().birthNs() != 0;
         if (continuesFollowed ? !isSameTree : begin.mirrors()) {
-            throw new NamespaceException(Reason.ALREADY_EXISTS, "cannot import " + Origin.of(begin).address
+            throw new NamespaceException(Reason.ALREADY_EXISTS, (begin.kind() == Import.Kind.LOAD ? "cannot load " : "cannot import ") + Origin.of(begin).address
                     + " with deletions, because a running follower keeps another source in the target directory;"
                     + " choose another directory with --path, or stop that follower");
         }
