@@ -14,6 +14,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -25,7 +26,12 @@ public final class CommandLineRun {
     private CommandLineRun() {}
 
     /** Returns the exit code; prints to {@code terminal} only. */
-    public static int run(Terminal terminal, String... arguments) {
+    public static int run(Terminal terminal, String... given) {
+        String[] arguments = List.of(given).equals(List.of("--version")) ? new String[]{"version"} : given;
+        if (List.of(arguments).equals(List.of("help", "commands"))) {
+            terminal.help().print(NokvCommand.allCommands());
+            return ExitCode.OK;
+        }
         CommandLine line = NokvCommand.parser(terminal, arguments);
         line.setOut(new PrintWriter(terminal.help(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
@@ -44,6 +50,13 @@ public final class CommandLineRun {
     private static IParameterExceptionHandler usageErrors(Terminal terminal) {
         return (ParameterException e, String[] _) -> {
             terminal.err().println("nokv: " + sentence(e));
+            String hint = e instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
+                    ? WrongGuesses.hint(e.getCommandLine().getCommandSpec().qualifiedName(" "), unmatched.getUnmatched().getFirst())
+                    : null;
+            if (hint != null) {
+                terminal.err().println(hint);
+                return ExitCode.USAGE;
+            }
             UnmatchedArgumentException.printSuggestions(e, terminal.err());
             terminal.err().println("Try: nokv " + path(e.getCommandLine()) + "--help");
             return ExitCode.USAGE;

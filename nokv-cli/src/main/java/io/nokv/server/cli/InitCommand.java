@@ -22,6 +22,7 @@ import io.nokv.server.project.Environment;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ProjectFiles;
 import io.nokv.server.project.ServerUrl;
+import io.nokv.server.versioning.GitSetup;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +81,9 @@ final class InitCommand implements Callable<Integer> {
                 .find(new Environment(project.directory(), terminal.environment().variables()), true);
         if (choice.source() == DatabaseChoice.Source.ENVIRONMENT) {
             terminal.warn(WarningCode.DATABASE_CHOICE, choice.reason() + " overrides the project; unset it");
+        }
+        if (terminal.outputIsTerminal()) {
+            terminal.out().println("Next: index a directory with nokv import DIR --same-path, or version one with nokv track DIR.");
         }
         return ExitCode.OK;
     }
@@ -177,10 +181,13 @@ final class InitCommand implements Callable<Integer> {
         }
         ProjectFiles.configure(project, storage);
         if (isNew) {
-            terminal.err().println("nokv: " + ConfigArguments.creationNotice(data, true));
+            if (!terminal.outputIsTerminal()) {
+                terminal.err().println("nokv: " + ConfigArguments.creationNotice(data, true));
+            }
             Database.open(data, DatabaseOptions.of(config)).close();
         }
-        if (ProjectFiles.ignoreInGit(project, data) || isNew) {
+        boolean concernsUser = !terminal.outputIsTerminal() || GitSetup.isInRepository(project.directory());
+        if ((ProjectFiles.ignoreInGit(project, data) || isNew) && concernsUser) {
             terminal.warn(WarningCode.GIT_SETUP,
                     "Git ignores the database and its blobs, so git clean -x would delete them; back them up");
         }

@@ -47,6 +47,8 @@ import io.nokv.server.cli.transfer.RecheckCommand;
 import io.nokv.server.cli.transfer.RestoreCommand;
 import io.nokv.server.cli.transfer.TrackCommand;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -57,12 +59,21 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv} without a command: explains itself. */
-@Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "NoKV is a database for file system metadata, with SQL and gRPC interfaces.", footerHeading = "%nExit codes: 0 success; 1 failure; 2 invalid arguments or configuration; 3 the database "
-        + "is in use by another process, or the server is unreachable. With --fail-on-warnings, a command that "
-        + "has printed a warning exits with 1.%n%n", footer = {"Getting started:",
-                "  nokv quickstart --init     creates a project, imports /usr/share and opens the SQL shell",
-                "  nokv COMMAND --help        shows the options of a command, and an example"})
+@Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "NoKV is a database for file system metadata, with SQL and gRPC interfaces.", footer = {"",
+        "New here? Run nokv quickstart --init --same-path. nokv COMMAND --help explains a command.",
+        "nokv help commands lists all commands, such as those for teams, backups and clusters."})
 final class NokvCommand implements Runnable, Terminal.Owner {
+    private static final String EXIT_CODES = """
+
+            Exit codes: 0 success; 1 failure; 2 invalid arguments or configuration; 3 the database is in use by another
+            process, or the server is unreachable. With --fail-on-warnings, a command that has printed a warning exits
+            with 1.
+            """;
+    /** The commands that the top-level help lists, so that it fits a screen of 24 lines. */
+    private static final Set<Class<?>> FIRST_COMMANDS = Set.of(InitCommand.class, StatusCommand.class, SqlCommand.class,
+            ServerCommand.class, ImportCommand.class, LoadCommand.class, TrackCommand.class, PushCommand.class,
+            PullCommand.class, LogCommand.class, FuseCommand.class, S3Command.class);
+
     /** The commands of one job, which the help lists under a heading. */
     private record Group(String heading, List<Class<?>> commands) {}
 
@@ -111,24 +122,40 @@ final class NokvCommand implements Runnable, Terminal.Owner {
         return terminal;
     }
 
-    /** With the one command that {@code arguments} begin with, else with all: reading the options of all takes half a second. */
+    /**
+     * Returns a parser with the command that the arguments start with. Reading the options of all commands takes half a second, so it does that only
+     * if the first argument is {@code help}, an option or absent. For an unknown command it has only the names, from which it makes suggestions.
+     */
     static CommandLine parser(Terminal terminal, String... arguments) {
         List<Class<?>> named = COMMANDS.stream().filter(command -> arguments.length > 0 && command != HelpCommand.class
                 && command.getAnnotation(Command.class).name().equals(arguments[0])).limit(1).toList();
         TerminalFactory factory = new TerminalFactory(terminal);
         CommandLine line = new CommandLine(new NokvCommand(terminal), factory);
-        (named.isEmpty() ? COMMANDS : named)
-                .forEach(command -> line.addSubcommand(FailOnWarnings.addTo(new CommandLine(command, factory))));
+        if (named.isEmpty() && arguments.length > 0 && arguments[0].matches("[^-@].*") && !arguments[0].equals("help")) {
+            COMMANDS.forEach(command -> line.addSubcommand(command.getAnnotation(Command.class).name(), CommandSpec.create()));
+        } else {
+            (named.isEmpty() ? COMMANDS : named)
+                    .forEach(command -> line.addSubcommand(FailOnWarnings.addTo(new CommandLine(command, factory))));
+        }
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groupedCommands());
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groupedCommands(FIRST_COMMANDS::contains, ""));
         return line;
     }
 
-    private static String groupedCommands() {
+    /** Returns the output of {@code nokv help commands}. */
+    static String allCommands() {
+        return groupedCommands(_ -> true, "\n").stripLeading() + EXIT_CODES;
+    }
+
+    private static String groupedCommands(Predicate<Class<?>> isListed, String separator) {
         StringBuilder text = new StringBuilder();
         for (Group group : GROUPS) {
-            text.append("%n%s:%n".formatted(group.heading()));
-            for (Class<?> type : group.commands()) {
+            List<Class<?>> listed = group.commands().stream().filter(isListed).toList();
+            if (!listed.isEmpty()) {
+                text.append("%s%s:%n".formatted(text.isEmpty() ? "\n" : separator, group.heading()));
+            }
+            for (Class<?> type : listed) {
                 Command command = type.getAnnotation(Command.class);
                 String[] summary = command.header().length > 0 ? command.header() : command.description();
                 text.append("  %-14s %s%n".formatted(command.name(), summary[0]));

@@ -8,6 +8,7 @@ import io.nokv.load.posix.PosixException;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
+import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.NativePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
@@ -35,11 +36,22 @@ import picocli.CommandLine.Parameters;
         "The metadata is stored in the database that nokv status shows. If standard "
                 + "input is a terminal, the SQL shell opens afterwards. Running the command again updates "
                 + "the imported tree."}, footer = {"",
-                        "Example: nokv quickstart --init /usr/share"})
+                        "Example: nokv quickstart --init --same-path /usr/share"})
 final class QuickstartCommand implements Callable<Integer> {
     /** What is asked, with what it asks for people. */
     private record Question(String about, String sql) {}
 
+    /** The questions for a terminal. The first parameter is the mount, and the second the target directory. */
+    private static final List<Question> TOUR = List.of(
+            new Question("Which directories take the most space?",
+                    "SELECT path, files, pg_size_pretty(allocated_bytes) AS on_disk FROM DU('%2$s', 1) ORDER BY allocated_bytes DESC NULLS LAST LIMIT 6"),
+            new Question("Which files are the largest, and where are they on your disk?",
+                    "SELECT source_path, pg_size_pretty(size) AS size FROM files f ORDER BY f.size DESC LIMIT 5"),
+            new Question("Which kinds of files are there?",
+                    "SELECT extension, count(*) AS files, pg_size_pretty(sum(size)) AS total FROM files WHERE extension IS NOT NULL "
+                            + "GROUP BY extension ORDER BY sum(size) DESC LIMIT 5"));
+
+    /** The questions for a pipe, whose output scripts may parse. */
     private static final List<Question> QUESTIONS = List.of(
             new Question("How many entries are there?", "SELECT count(*) AS entries FROM entries WHERE mount = '%s'"),
             new Question("Which types of entries are there?",
@@ -61,6 +73,9 @@ final class QuickstartCommand implements Callable<Integer> {
     @Option(names = "--init", description = "First makes the working directory a project, as nokv init does.")
     private boolean init;
 
+    @Option(names = "--same-path", description = "Imports the tree under its own absolute path instead of /.")
+    private boolean samePath;
+
     @Mixin
     private NamespaceArguments where;
 
@@ -81,14 +96,16 @@ final class QuickstartCommand implements Callable<Integer> {
         String mount = where.config().mount();
         String url = where.jdbcUrl(mount);
         boolean isEmbedded = where.address() == null;
+ String target = samePath ? ImportCommand.ownPath(source) : "/";
         terminal.out()
                 .println("Importing the metadata of " + source + " into " + (isEmbedded ? directory : where.address()));
         try (OpenNamespace open = isEmbedded ? share(directory) : where.openExisting()) {
-            ImportOptions options = new ImportOptions(NativePath.bytes(source), mount, new byte[]{'/'}, false,
+            ImportOptions options = new ImportOptions(samePath ? ImportCommand.absolute(source) : NativePath.bytes(source), mount,
+ NamespacePath.bytes(target), false,
                     Files.exists(directory) ? Set.of(itself(directory)) : Set.of(), 1_000, 4);
             ImportReport report = ImportCommand.run(terminal, open.forLoading(), options);
-            ImportSummary.print(terminal, report, isEmbedded ? DataDirectory.bytes(directory) : -1);
-            int code = ask(url, mount);
+            ImportSummary.print(terminal, report, target, isEmbedded ? DataDirectory.bytes(directory) : -1);
+            int code = ask(url, mount, target);
             if (code != ExitCode.OK || !terminal.interactiveInput()) {
                 return code;
             }
@@ -107,10 +124,10 @@ final class QuickstartCommand implements Callable<Integer> {
         return new OpenNamespace(lease.database().namespace(), lease::close);
     }
 
-    private int ask(String url, String mount) {
+    private int ask(String url, String mount, String target) {
         String quoted = mount.replace("'", "''");
-        for (Question question : QUESTIONS) {
-            String sql = question.sql().formatted(quoted);
+        for (Question question : terminal.outputIsTerminal() ? TOUR : QUESTIONS) {
+            String sql = question.sql().formatted(quoted, target.replace("'", "''"));
             terminal.out().println();
             terminal.out().println(question.about());
             terminal.out().println("nokv:" + mount + "> " + sql + ";");

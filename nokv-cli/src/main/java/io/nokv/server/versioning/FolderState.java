@@ -286,7 +286,7 @@ public final class FolderState implements AutoCloseable {
             if (isTracked) {
                 dropDifferent(folder, transfers);
             }
-            dropMissing(folder, "the base was recorded for another directory");
+            dropMissing(folder, "the folder was deleted or replaced since its last push or pull");
             record.base.replaceAll((path, item) -> GitRepository.isInternal(path) ? item : item.withStamp(0, 0, false));
         } else if (others.deleted() > record.order.completed()) {
             dropMissing(folder, "a pull of another dataset has deleted files here");
@@ -313,7 +313,10 @@ public final class FolderState implements AutoCloseable {
                 entry -> folder.items.getOrDefault(entry.getKey(), Item.SPECIAL).type() != entry.getValue().type()
                         && unmounted.stream()
                                 .noneMatch(top -> entry.getKey().startsWith(RelativePaths.child(top, ""))))) {
-            listener.notice("missing files do not count as deleted, because " + reason);
+            // Nobody expects a missing or empty folder to delete the dataset's files.
+            if (folder.items.keySet().stream().anyMatch(path -> !path.isEmpty())) {
+                listener.notice("missing files do not count as deleted, because " + reason);
+            }
             record.hasGaps = true;
             // Both are stored as differences from the base.
             record.listedDirectory = 0;

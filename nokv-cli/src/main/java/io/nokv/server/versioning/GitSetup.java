@@ -153,4 +153,9 @@ public final class GitSetup {
                 ? !repository.hasSetting("(?i)filemode\\s*=\\s*false")
                 : !Files.isExecutable(path.hasPointer() ? path.pointerFile() : path.root().resolve(Project.FILE));
     }
+
+    /** Returns whether a directory is in the work tree of a Git repository. */
+    public static boolean isInRepository(Path directory) throws IOException {
+        return GitRepository.around(directory) != null;
+    }
 }

@@ -28,13 +28,23 @@ public record CapturedRun(int code, String out, String err) {
         return run(environment, false, "", arguments);
     }
 
+    /** Runs a command whose output a person reads on a terminal. The result omits the lines of progress, which the terminal erases. */
+    public static CapturedRun onTerminal(Environment environment, String... arguments) {
+        CapturedRun run = run(environment, false, true, "", arguments);
+        return new CapturedRun(run.code, run.out, run.err.replaceAll("\r\\e\\[K([^\r\n]*(?=\r))?", ""));
+    }
+
     static CapturedRun run(Environment environment, boolean typed, String input, String... arguments) {
+        return run(environment, typed, false, input, arguments);
+    }
+
+    private static CapturedRun run(Environment environment, boolean typed, boolean isTerminal, String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         try (PrintStream outStream = new PrintStream(out, false, StandardCharsets.UTF_8);
                 PrintStream errStream = new PrintStream(err, false, StandardCharsets.UTF_8)) {
             Terminal terminal = new Terminal(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                    outStream, errStream, typed, false).with(environment);
+                    outStream, errStream, typed, isTerminal).with(environment);
             int code = CommandLineRun.run(terminal, arguments);
             outStream.flush();
             errStream.flush();

@@ -39,9 +39,16 @@ public record UserShell(Path directory, Map<String, String> variables) {
 
     /** Runs a command. An argument that starts with "./" is a path in the shell's directory. */
     public CapturedRun run(String... arguments) {
-        return CapturedRun.in(new Environment(directory, variables),
-                Stream.of(arguments).map(word -> word.startsWith("./") ? file(word).toString() : word)
-                        .toArray(String[]::new));
+        return CapturedRun.in(new Environment(directory, variables), resolve(arguments));
+    }
+
+    /** Works like {@link #run} for a command whose output is a terminal. */
+    public CapturedRun onTerminal(String... arguments) {
+        return CapturedRun.onTerminal(new Environment(directory, variables), resolve(arguments));
+    }
+
+    private String[] resolve(String... arguments) {
+        return Stream.of(arguments).map(word -> word.startsWith("./") ? file(word).toString() : word).toArray(String[]::new);
     }
 
     /** Runs a command that must succeed. Its arguments are separated by spaces. */

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -18,7 +19,9 @@ public final class MemoryBucket implements BucketListing {
     public volatile Consumer<Page> onPage = _ -> {};
     /** The metadata of every object. */
     public volatile Map<String, String> userMetadata = Map.of();
-    private final int pageSize;
+    /** The size of the noncurrent versions by key. A key need not have an object. */
+ public final NavigableMap<String, Long> noncurrent = new TreeMap<>(BucketListing.KEY_ORDER);
+private final int pageSize;
 
     public MemoryBucket(int pageSize) {
         this.pageSize = pageSize;
@@ -40,8 +43,8 @@ public final class MemoryBucket implements BucketListing {
         onRequest.accept("list " + after);
         List<Item> items = keys(prefix.key(), after).limit(pageSize + 1L).map(this::item).toList();
         Page page = items.size() <= pageSize
-                ? new Page(items, null)
-                : new Page(items.subList(0, pageSize), items.get(pageSize - 1).key());
+                ? new Page(items, null, noncurrent.tailMap(after, false))
+                : new Page(items.subList(0, pageSize), items.get(pageSize - 1).key(), noncurrent.subMap(after, false, items.get(pageSize - 1).key(), true));
         onPage.accept(page);
         return page;
     }

@@ -42,6 +42,18 @@ class ParallelListingTest {
     }
 
     @Test
+    void eachNoncurrentVersionCountsOnceWhereverTheListingIsCut() {
+        MemoryBucket bucket = bucket(200, 30);
+        for (String key : bucket.sizes.keySet()) {
+            bucket.noncurrent.put(key, 1L);
+            bucket.noncurrent.put(key + "-deleted", 1_000_000L);
+        }
+        ParallelListing listing = listing(bucket, null);
+        assertEquals(6_000, keys(listing).size());
+        assertEquals(6_000 * 1_000_001L, listing.noncurrentBytes());
+    }
+
+    @Test
     void anyKeysArriveOnceAndInOrder() {
         // The last two sort differently in UTF-8 and in UTF-16.
         List<String> names = List.of("a", "a-", "a.b", "a0", "b", "", "/", "+", "\uFF5E", "\uD83D\uDE00");

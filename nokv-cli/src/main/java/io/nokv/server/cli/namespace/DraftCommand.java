@@ -70,7 +70,7 @@ public final class DraftCommand implements Runnable {
     }
 
     /** Returns the path of a directory, or null if it is deleted or hidden from the user. */
-    private static @Nullable String pathOf(Namespace namespace, String mount, long directory) {
+    static @Nullable String pathOf(Namespace namespace, String mount, long directory) {
         long version = namespace.readVersion();
         Deque<String> names = new ArrayDeque<>();
         try {

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SnapshotRetention;
+import io.nokv.fsmeta.merge.VersionHistory;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
@@ -17,6 +18,8 @@ import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
+import io.nokv.server.log.Amounts;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -126,11 +129,17 @@ public final class SnapshotCommand implements Runnable {
                 SnapshotInfo created = namespace.createFixedSnapshot(mount(), root, label,
                         Objects.requireNonNullElse(message, ""), System.getProperty("user.name", ""), keepExisting);
                 ImportedBytes.warn(terminal, namespace, mount(), path, created.readVersion());
-                return table(List.of(created));
+                return result(created);
             }
-            return table(List.of(keepExisting
+            return result(keepExisting
                     ? namespace.ensureSnapshot(mount(), root, label, ttlMillis)
-                    : namespace.snapshotSubtree(mount(), root, label, ttlMillis)));
+                    : namespace.snapshotSubtree(mount(), root, label, ttlMillis));
+        }
+
+        private Table result(SnapshotInfo snapshot) {
+            String name = snapshot.label().isEmpty() ? Long.toString(snapshot.readVersion()) : snapshot.label();
+            explain(path + " has the snapshot " + name + ". Return to it with nokv snapshot restore.");
+            return table(List.of(snapshot));
         }
     }
 
@@ -146,6 +155,9 @@ public final class SnapshotCommand implements Runnable {
         protected Table ask(Namespace namespace) {
             HeldSpace space = new HeldSpace(namespace, mount());
             HeldSpace blobs = HeldSpace.ofBlobs(namespace, mount());
+            if (isForPerson()) {
+                return overview(namespace, blobs);
+            }
             Table table = new Table("mount", "root_inode", "read_version", "label", "created_at", "keeps_history",
                     "held_bytes", "held_blob_bytes", "fixed", "path", "author", "message");
             for (SnapshotInfo one : namespace.snapshots(mount())) {
@@ -157,6 +169,25 @@ public final class SnapshotCommand implements Runnable {
                         fixed == null ? null : fixed.message());
             }
             return table;
+        }
+
+        /** A snapshot without a label has its version in that column, and one of a removed directory has its inode as the path. */
+        private Table overview(Namespace namespace, HeldSpace blobs) {
+            Table table = new Table("path", "label", "created_at", "held_blobs", "author", "message");
+            for (SnapshotInfo one : namespace.snapshots(mount())) {
+                SnapshotInfo.Fixed fixed = one.fixed();
+                Long held = blobs.of(one);
+                table.row(fixed != null ? fixed.path().toString() : pathOf(namespace, one),
+                        one.label().isEmpty() ? Long.toString(one.readVersion()) : one.label(),
+                        Instant.ofEpochSecond(one.createdAtMillis() / 1_000).toString(), held == null ? null : Amounts.bytes(held),
+                        fixed == null ? null : fixed.author(), fixed == null ? null : VersionHistory.message(one));
+            }
+            return table;
+        }
+
+        private String pathOf(Namespace namespace, SnapshotInfo snapshot) {
+            String path = DraftCommand.pathOf(namespace, mount(), snapshot.rootInode());
+            return path != null ? path : Long.toString(snapshot.rootInode());
         }
     }
 

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.server.cli.support.NamespaceCommand;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.log.Amounts;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,6 +53,8 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
         }
         RestoreResult result = namespace.restoreSubtree(mount(), directory, wanted,
                 Missing.valueOf(missing.name().toUpperCase(Locale.ROOT)), _ -> {});
+        explain("Restored " + path + " to " + version + " with " + Amounts.count(result.changes(), "change", "changes") + "."
+                + (result.missing() == 0 ? "" : " The bytes of " + Amounts.count(result.missing(), "file", "files") + " could not be restored."));
         Table table = new Table("mount", "path", "version", "changes", "missing");
         table.row(mount(), path, wanted, result.changes(), result.missing());
         return table;

@@ -137,9 +137,12 @@ public final class TrashCommand implements Runnable {
         @Option(names = "--to", paramLabel = "PATH", description = "The path to restore it to. Default: its original path.")
         private String to;
 
-        Restore(Terminal terminal) {
-            super(terminal);
-        }
+        private final Terminal terminal;
+
+Restore(Terminal terminal) {
+ super(terminal);
+ this.terminal = terminal;
+}
 
         @Override
         protected Table ask(Namespace namespace) {
@@ -153,6 +156,10 @@ public final class TrashCommand implements Runnable {
                 throw new CommandFailure(ExitCode.USAGE, "a path in a mount must start with '/': " + path);
             }
             TrashRestore.restore(namespace, mount(), removed.in, removed.entry.name(), path, to == null);
+            explain("Restored " + path + ".");
+            if (removed.entry.attributes().facts().source() != 0) {
+                terminal.err().println("nokv: only the index entries are restored; no file comes back in their source");
+            }
             Table table = new Table("mount", "path", "inode");
             table.row(mount(), path, removed.entry.inode());
             return table;

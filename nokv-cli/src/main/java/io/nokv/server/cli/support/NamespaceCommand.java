@@ -2,8 +2,10 @@ package io.nokv.server.cli.support;
 
 import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sqlline.ControlCharacters;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -25,6 +27,8 @@ public abstract class NamespaceCommand implements Callable<Integer> {
     @Mixin
     private NamespaceArguments where;
 
+ private @Nullable String outcome;
+
     public NamespaceCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -34,6 +38,16 @@ public abstract class NamespaceCommand implements Callable<Integer> {
     }
 
     protected abstract Table ask(Namespace namespace);
+
+    /** Returns whether a person reads the result, so that it should omit internals. {@code --json} has them all. */
+    protected final boolean isForPerson() {
+        return !json && terminal.outputIsTerminal();
+    }
+
+    /** Sets the sentence that a terminal gets instead of the table. */
+    protected final void explain(String sentence) {
+        outcome = sentence;
+    }
 
     /** Whether a data directory that does not exist is made rather than refused. */
     protected boolean makesDatabase() {
@@ -55,7 +69,12 @@ public abstract class NamespaceCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         try (OpenNamespace open = open()) {
-            ask(open.namespace()).print(terminal.out(), json);
+            Table table = ask(open.namespace());
+            if (outcome != null && isForPerson()) {
+                terminal.out().println(ControlCharacters.escape(outcome));
+            } else {
+                table.print(terminal.out(), json);
+            }
         }
         if (!json) {
             summary().ifPresent(terminal.out()::println);

@@ -131,6 +131,11 @@ public final class Terminal {
         return interactiveOutput;
     }
 
+    /** Returns whether a person reads the output. A command then says what has happened, whereas a pipe keeps the output that scripts parse. */
+    public boolean outputIsTerminal() {
+        return outputIsTerminal;
+    }
+
     /** Returns the output for bulk data. It is exact in a pipe or a file, and escaped on a terminal. */
     public PrintStream data() {
         return outputIsTerminal ? out : rawOut;

@@ -12,6 +12,7 @@ import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.log.Amounts;
 import io.nokv.server.project.DatabaseChoice;
 import io.nokv.server.project.Project;
 import io.nokv.server.project.ServerUrl;
@@ -224,7 +225,7 @@ abstract class FolderCommand implements Callable<Integer> {
                     report.keptChanges());
             if (!json) {
                 terminal.out()
-                        .println(summary(dryRun ? "would " + verb : verb + "ed", one.path, one.label, report, dryRun));
+                        .println(summary(terminal, dryRun ? "would " + verb : verb + "ed", one.path, one.label, report, dryRun));
             }
         }
         if (json) {
@@ -232,10 +233,11 @@ abstract class FolderCommand implements Callable<Integer> {
         }
     }
 
-    static String summary(String action, String path, @Nullable String label, Report report, boolean isDryRun) {
+    static String summary(Terminal terminal, String action, String path, @Nullable String label, Report report, boolean isDryRun) {
         return action + " " + path + (label == null ? "" : "@" + label) + ": " + report.count(Report.Kind.CREATED)
                 + " created, " + report.count(Report.Kind.CHANGED) + " changed, " + report.count(Report.Kind.REMOVED)
-                + " removed; " + report.bytes() + " bytes " + (isDryRun ? "to transfer" : "transferred")
+                + " removed; " + (terminal.outputIsTerminal() ? Amounts.bytes(report.bytes()) + " " : report.bytes() + " bytes ")
+ + (isDryRun ? "to transfer" : "transferred")
                 + (report.keptChanges() == 0 ? "" : "; local changes kept: " + report.keptChanges());
     }
 

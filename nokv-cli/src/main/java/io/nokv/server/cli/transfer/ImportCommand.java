@@ -120,9 +120,11 @@ public final class ImportCommand implements Callable<Integer> {
                     "--scan-threads must be between 1 and " + MAX_SCAN_THREADS + ", not " + scanThreads);
         }
         follow.events(S3Address.matches(source));
-        if (follow.follow && (where.address() == null || write.dryRun || write.json || write.rejects != null)) {
+        if (follow.follow && (write.dryRun || write.json || write.rejects != null)) {
+            throw new CommandFailure(ExitCode.USAGE, "--follow cannot be combined with --dry-run, --json or --rejects");
+        } else if (follow.follow && where.address() == null) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "--follow requires a running server, and cannot be combined with --dry-run, --json or --rejects");
+                    "--follow requires a running server; run nokv server in another terminal, and repeat this command");
         }
         if (S3Address.matches(source)) {
             return importBucket();
@@ -163,7 +165,11 @@ public final class ImportCommand implements Callable<Integer> {
                             .println(ControlCharacters.escape("would delete " + target + deleted)));
                     terminal.out().println("Nothing was changed (--dry-run). What would be done:");
                 }
-                ImportSummary.print(terminal, report, databaseBytes);
+                ImportSummary.print(terminal, report, path, databaseBytes);
+                if (terminal.outputIsTerminal() && !dryRun && report.created() > 0 && report.unchanged() == 0) {
+                    terminal.out().println("Next: query the table files with nokv sql, or "
+                            + (embedded ? "run nokv server and open its" : "open the server's") + " console.");
+                }
             }
             return report.complete() ? ExitCode.OK : ExitCode.FAILED;
         } catch (PosixException e) {
@@ -172,7 +178,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /** Returns the source without "..", which no location may have. Later symlinks stay, because they can be redirected. */
-    private static byte[] absolute(String source) {
+    public static byte[] absolute(String source) {
         String absolute = NativePath.absolute(source);
         int last = (absolute + "/").lastIndexOf("/../");
         int end = last + "/..".length();

@@ -89,6 +89,10 @@ public final class PushCommand extends FolderCommand {
         if (!tracked.isEmpty()) {
             return forEachTracked(tracked, path, transfers,
                     (at, pointer, dataset, copy) -> pushTracked(at, pointer, dataset, copy, transfers));
+        } else if (source != null && !S3Address.matches(source) && Files.notExists(folder(source))) {
+            List<String> known = selectTracked(null).stream().map(TrackedPath::relative).toList();
+            throw new IOException(folder(source) + ": no such file or directory"
+                    + (known.isEmpty() ? "" : "; the tracked paths are " + Report.sample(known)));
         } else if (revive) {
             throw new CommandFailure(ExitCode.USAGE, "--revive needs a tracked path");
         } else if (label == null && !dryRun) {

@@ -101,7 +101,9 @@ public final class TrackCommand implements Callable<Integer> {
             GitSetup.track(path, terminal.environment(), progress);
             terminal.out()
                     .println(path.relative() + Pointer.SUFFIX + " names " + pointer.dataset() + "@" + pointer.label()
-                            + "; commit it with .gitignore and .gitattributes");
+                            + (terminal.outputIsTerminal() && !GitSetup.isInRepository(path.directory())
+                                    ? "; publish later changes with nokv push " + local
+                                    : "; commit it with .gitignore and .gitattributes"));
             return ExitCode.OK;
         } catch (IOException | InvalidPathException e) {
             throw FolderCommand.failure("track", e);
@@ -225,7 +227,7 @@ public final class TrackCommand implements Callable<Integer> {
             if (!report.conflicts().isEmpty()) {
                 throw new IOException("another user has just created " + directory + "; run the command again");
             }
-            terminal.out().println(FolderCommand.summary("pushed", directory.toString(), first.name(), report, false));
+            terminal.out().println(FolderCommand.summary(terminal, "pushed", directory.toString(), first.name(), report, false));
         } catch (NamespaceException e) {
             // A directory for which the user has no grant appears to be missing.
             if (!Set.of(Reason.NOT_FOUND, Reason.NOT_PERMITTED, Reason.PERMISSION_DENIED).contains(e.reason())) {

@@ -101,9 +101,11 @@ class GettingStartedTest {
             boolean isLocalFile = word.matches("[\\w.-]+") && Files.exists(directory.resolve(word));
             arguments.add(isLocalFile ? directory.resolve(word).toString() : word);
         }
-        CapturedRun run = UserShell.at(directory).run(arguments.toArray(String[]::new)).expect(0);
-        // A slow import also prints its progress.
-        return run.out() + run.err().replaceAll("(?m)^importing: .*\n", "");
+        String[] words = arguments.toArray(String[]::new);
+        // The page shows what a terminal gets. The SQL shell would take the size of the real one.
+        UserShell shell = UserShell.at(directory);
+        CapturedRun run = (words[0].equals("sql") ? shell.run(words) : shell.onTerminal(words)).expect(0);
+        return run.out() + run.err();
     }
 
     private Path dataDirectory() {

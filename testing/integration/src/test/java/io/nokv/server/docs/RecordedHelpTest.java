@@ -41,6 +41,12 @@ class RecordedHelpTest {
             }
             assertEquals(said, Files.readString(directory.resolve(file)), file + CURE);
         }
+        String all = CapturedRun.of("help", "commands").expect(0).out();
+        if (REWRITE) {
+            Files.writeString(directory.resolve("nokv-commands.txt"), all);
+        }
+        assertEquals(all, Files.readString(directory.resolve("nokv-commands.txt")), CURE);
+        commands.add("nokv-commands.txt");
         try (Stream<Path> files = Files.list(directory)) {
             assertEquals(commands,
                     files.map(f -> f.getFileName().toString()).collect(Collectors.toCollection(TreeSet::new)));

@@ -1,0 +1,292 @@
+package io.nokv.server.load;
+
+import static io.nokv.server.cli.UserShell.assertContains;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.ScanStep;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.load.tree.ScanRecord;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.testing.LocalServer;
+import io.nokv.testing.Await;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Indexed entries have the paths that their sources have shown, and no others. Sources can be refreshed in parts, and dropped. */
+@Tag(Tier.SYSTEM)
+class RealPathsTest {
+    private static final String FILES = "SELECT path FROM files WHERE type = 'FILE' ORDER BY path";
+    private static final String UNKNOWN = "SELECT path FROM files WHERE source_path IS NULL ORDER BY path";
+
+    @TempDir
+    private Path directory;
+    private LocalServer server;
+    private Namespace namespace;
+
+    @BeforeEach
+    void start() {
+        server = LocalServer.start(directory.resolve("data"));
+        namespace = server.database().namespace();
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private void shell(String script) throws IOException, InterruptedException {
+        ChildProcess.run(new ProcessBuilder("bash", "-ec", script).directory(directory.toFile()));
+    }
+
+    private CapturedRun nokv(String... words) {
+        return CapturedRun.of(Stream.concat(Stream.of(words).map(word -> word.replaceFirst("^\\./", directory + "/")),
+                Stream.of("--addr", server.grpcAddress())).toArray(String[]::new));
+    }
+
+    private CapturedRun ok(String line) {
+        return nokv(line.split(" ", -1)).expect(0);
+    }
+
+    private String[] login(String user, String... words) throws IOException {
+        return Stream.concat(Stream.of(words), Stream.of("--user", user, "--password-file",
+                Files.writeString(directory.resolve("password"), "password").toString())).toArray(String[]::new);
+    }
+
+    private String sql(String query) throws SQLException {
+        return sql("root", query);
+    }
+
+    /** Returns the rows of a statement, separated by spaces. A tilde stands for the test's directory. */
+    private String sql(String user, String query) throws SQLException {
+        List<String> rows = new ArrayList<>();
+        try (Connection connection = DriverManager
+                .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default", user, "password");
+                Statement statement = connection.createStatement()) {
+            boolean hasRows = statement.execute(query.replace("~", directory.toString()));
+            for (ResultSet result = statement.getResultSet(); hasRows && result.next();) {
+                List<String> values = new ArrayList<>();
+                for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                    values.add(result.getString(i));
+                }
+                rows.add(String.join("|", values));
+            }
+        }
+        return String.join(" ", rows).replace(directory.toString(), "~");
+    }
+
+    private void assertFails(String message, String user, String query) {
+        assertContains(message, assertThrows(SQLException.class, () -> sql(user, query)).getMessage());
+    }
+
+    private void createUsers() throws SQLException {
+        sql("CREATE USER root SUPERUSER PASSWORD 'password'");
+        sql("CREATE USER ada PASSWORD 'password'");
+    }
+
+    private void storeBytes(String path) {
+        namespace.transact(List.of(new Mutation.WriteContent("default",
+                namespace.lookupPath("default", path.getBytes(UTF_8), false, 0).inode(),
+                new ContentChange.Replace(Content.inline(new byte[]{'1'})), null)), null);
+    }
+
+    @Test
+    void eachNameHasItsRealPathAndHost() throws Exception {
+        shell("mkdir -p a/d b; touch a/d/f 'a/x y' b/g; ln a/d/f a/link; printf 'path\\nlisted\\n' > list.csv");
+        ok("import ./a");
+        ok("import ./b --path /nested/b");
+        ok("load ./list.csv --path /list");
+        assertEquals("/d|~/a/d /d/f|~/a/d/f /link|~/a/link /list|null /list/listed|null /nested|null /nested/b|~/b"
+                + " /nested/b/g|~/b/g /x y|~/a/x y", sql("SELECT path, source_path FROM files ORDER BY path"));
+        assertEquals(ScanRecord.hostName(), sql("SELECT DISTINCT source_host FROM files WHERE source_path IS NOT NULL"));
+        assertEquals(ScanRecord.hostName(), sql("SELECT host FROM nokv.imports WHERE path = '/'"));
+        assertEquals("~/b/g", sql("SELECT t.source_path FROM (SELECT * FROM files WHERE name = 'g') t"));
+        assertEquals("own", sql("SELECT source_path FROM files, (VALUES ('own')) v (source_path) WHERE name = 'g'"));
+        sql("DELETE FROM files WHERE source_path = '~/b/g'");
+        assertEquals("", sql("SELECT path FROM files WHERE name = 'g'"));
+    }
+
+    @Test
+    void anEntryThatWasMovedCopiedOrRestoredHasNoRealPathUntilAScanFindsIt() throws Exception {
+        shell("mkdir -p a/{d/e,t,c}; touch a/{f,h,d/e/g,t/u,c/v}");
+        ok("import ./a");
+        String before = sql("SELECT read_version FROM SNAPSHOT_SUBTREE('/')");
+        sql("UPDATE files SET xattrs = '{\"user.label\": \"x\"}' WHERE path = '/c/v'");
+        sql("UPDATE files SET path = '/f2' WHERE path = '/f'");
+        sql("UPDATE files SET path = '/d2' WHERE path = '/d'");
+        sql("INSERT INTO dentries (parent, name, inode) VALUES (INODE_OF('/'), 'h2', INODE_OF('/h'))");
+        ok("snapshot clone /c " + before + " /copy");
+        ok("rm -r /t");
+        assertContains("no file comes back",
+                ok("trash restore " + ok("trash list").out().lines().toList().get(1).split(" ", -1)[0]).err());
+        assertEquals("/copy /copy/v /d2 /d2/e /d2/e/g /f2 /h /h2 /t /t/u", sql(UNKNOWN));
+        assertEquals("~/a/d/e/g", sql("SELECT source_path FROM files FOR VERSION AS OF " + before + " WHERE name = 'g'"));
+
+        shell("printf 'path,label\\nf2,x\\n' > labels.csv");
+        ok("load ./labels.csv --sync");
+        assertEquals("null", sql("SELECT source_path FROM files WHERE path = '/f2'"));
+        shell("mv a/d a/d2");
+        ok("import ./a --delete");
+        assertEquals("", sql(UNKNOWN));
+        assertEquals("/c/v /d2/e/g /f /h /t/u", sql(FILES));
+    }
+
+    @Test
+    void theRenamesOfAFollowerKeepRealPathsAndNoLoadDeletesItsTree() throws Exception {
+        shell("mkdir -p a/d; touch a/d/f; printf 'path\\nlisted\\n' > list.csv");
+        CompletableFuture<CapturedRun> follower = CompletableFuture.supplyAsync(() -> nokv("import", "./a", "--follow"),
+                work -> Thread.ofPlatform().daemon().start(work));
+        Await.until("the follower", () -> follower.isDone() || !sql("SELECT 1 FROM nokv.sources").isEmpty());
+        sql("SELECT wait_for_source('/')");
+        shell("mv a/d a/e; ln a/e/f a/link");
+        sql("SELECT wait_for_source('/', false)");
+        assertEquals("~/a/e ~/a/e/f ~/a/link", sql("SELECT source_path FROM files ORDER BY 1"));
+        String[] load = {"load", "./list.csv", "--sync", "--delete", "--format", "csv"};
+        assertContains("a running follower keeps another source", nokv(load).expect(1).err());
+
+        assertEquals("file://~/a/", sql("SELECT drop_source('/')"));
+        follower.join();
+        assertEquals("IMPORT", sql("SELECT kind FROM nokv.imports"));
+        assertContains("replaces the source file://" + directory + "/a/", nokv(load).expect(0).err());
+        assertEquals("/listed", sql(FILES));
+    }
+
+    @Test
+    void aHiddenAddressGivesNoRealPath() throws Exception {
+        shell("mkdir -p a/team b; touch a/team/f b/g");
+        ok("import ./a --path /a");
+        ok("import ./b --path /b");
+        createUsers();
+        sql("GRANT ALL ON DIRECTORY '/a/team' TO ada; GRANT SELECT ON DIRECTORY '/b' TO ada");
+        assertEquals("/a/team/f|null|f /b/g|~/b/g|t", sql("ada",
+                "SELECT path, source_path, source_host IS NOT NULL FROM files WHERE type = 'FILE' ORDER BY 1"));
+        assertEquals("null", sql("ada", "SELECT host FROM nokv.imports WHERE path = '/a/team'"));
+        assertFails("has no source", "ada", "SELECT drop_source('/a/team', true)");
+        assertThrows(SQLException.class, () -> sql("ada", "SELECT drop_source('/b', true)"));
+        assertEquals("/a/team/f /b/g", sql(FILES));
+        assertContains("pass --path", nokv(login("ada", "import", "./b")).expect(1).err());
+    }
+
+    @Test
+    void aScanOfASubdirectoryUpdatesItsEnclosingSource() throws Exception {
+        shell("mkdir -p a/{sub,other} b; touch a/{sub/old,other/gone} b/g");
+        ok("import ./a --same-path");
+        String source = "SELECT path, address, scanned_at FROM nokv.imports";
+        String before = sql(source);
+        shell("rm a/sub/old a/other/gone; touch a/sub/new a/other/unseen");
+        ok("import ./a/sub/../sub --same-path --delete");
+        assertEquals(before, sql(source));
+        assertEquals("~/a/other/gone ~/a/sub/new", sql("SELECT path FROM files WHERE type = 'FILE' AND path = source_path ORDER BY 1"));
+
+        ok("import ./b --path " + directory + "/a/other");
+        assertEquals("~/a ~/a/other", sql("SELECT path FROM nokv.imports ORDER BY 1"));
+        assertContains("cannot be combined", nokv("import", "./a", "--same-path", "--path", "/x").expect(2).err());
+    }
+
+    @Test
+    void aScanOfASubdirectoryReplacesOnlyItsUnreadDirectories() throws Exception {
+        shell("mkdir -p a/{sub,subway}");
+        ok("import ./a");
+        namespace.sources().scan("default", Namespace.ROOT_INODE,
+                new ScanStep.Finish(1, Import.Coverage.NONE.withUnread(3, List.of("sub/x", "subway/y"))));
+        ok("import ./a/sub --path /sub");
+        assertEquals("/subway/y", sql("SELECT path FROM nokv.unread_directories"));
+        assertEquals("2", sql("SELECT unread_directories FROM nokv.imports"));
+    }
+
+    @Test
+    void droppingASourceSparesStoredBytesAndOtherSources() throws Exception {
+        shell("mkdir -p a/{both,deep/er,mixed} b/both c; touch a/{both/a,deep/er/f,mixed/{stored,plain}} b/both/b c/c; ln a/both/a a/link");
+        ok("import ./a");
+        ok("import ./b");
+        ok("import ./c --path /c");
+        storeBytes("/mixed/stored");
+        sql("INSERT INTO files (path) VALUES ('/by-hand')");
+        sql("UPDATE files SET xattrs = '{\"user.label\": \"x\"}' WHERE path = '/deep/er/f'");
+        assertFails("has 2 sources; name one", "root", "SELECT drop_source('/')");
+        assertFails("has no source", "root", "SELECT drop_source('/both')");
+
+        assertEquals("file://~/c/", sql("SELECT drop_source('/c')"));
+        assertEquals("file://~/a/", sql("SELECT drop_source('/', true, 'file://~/a/')"));
+        assertEquals("/both /both/b /by-hand /c /c/c /mixed /mixed/stored", sql("SELECT path FROM files ORDER BY 1"));
+        assertEquals("/deep/er/f|x", sql("SELECT path, text FROM nokv.kept_attributes"));
+        assertEquals("file://~/b/", sql("SELECT address FROM nokv.imports"));
+        assertEquals("~/b/both ~/b/both/b", sql("SELECT source_path FROM files WHERE source_path IS NOT NULL ORDER BY 1"));
+    }
+
+    @Test
+    void anInterruptedImportCanBeDroppedOverGrpc() throws Exception {
+        try (NamespaceClient client = NamespaceClient.connect("127.0.0.1", Integer.parseInt(server.grpcAddress().replaceAll(".*:", "")))) {
+            long number = client.sources().scan("default", Namespace.ROOT_INODE,
+                    new ScanStep.Begin("file://far/home/", Import.Kind.IMPORT, ScanRecord.NO_TOP, false, false, false)).owners().own();
+            assertEquals("far", client.sources().imports("default", 0).getFirst().host());
+            client.sources().scan("default", Namespace.ROOT_INODE, new ScanStep.Drop(number));
+        }
+        assertEquals("", sql("SELECT address FROM nokv.imports"));
+    }
+
+    @Test
+    void aPurgeListHasRealPaths() throws Exception {
+        shell("mkdir -p a/no-such-top; touch -d 2001-01-01 a/no-such-top/f");
+        ok("import ./a");
+        for (String column : List.of("source_path", "path")) {
+            Path list = Files.writeString(directory.resolve("purge.tsv"), column + "\tsource_inode\tsize\tmtime_ns\tsource_ctime_ns\n"
+                    + sql("SELECT " + column + ", source_inode, size, mtime_ns, source_ctime_ns FROM files WHERE name = 'f'")
+                            .replace("|", "\t").replace("~", directory.toString()) + "\n");
+            CapturedRun run = CapturedRun.of("recheck", list.toString(), "--cutoff", "2002-01-01T00:00Z", "--allow-noatime");
+            if (column.equals("path")) {
+                assertContains("select source_path instead of path", run.expect(1).err());
+            } else {
+                assertEquals(directory + "/a/no-such-top/f\0", run.expect(0).out());
+            }
+        }
+    }
+
+    @Test
+    void aPlainRecursiveListingIsLoaded() throws Exception {
+        shell("mkdir -p a/{d/e,empty}; touch a/{f,'d/x y',d/e/g,'colon:'}; (cd a; ls -aR) > dot.txt; ls -R a > named.txt");
+        String tree = "/colon:|FILE /d|DIRECTORY /d/e|DIRECTORY /d/e/g|FILE /d/x y|FILE /empty|DIRECTORY /f|FILE";
+        ok("load ./dot.txt --path /dot");
+        ok("load ./named.txt --path /named");
+        for (String top : List.of("/dot", "/named/a")) {
+            assertEquals(tree, sql("SELECT path, type FROM files WHERE starts_with(path, '" + top + "/') ORDER BY 1").replace(top, ""));
+        }
+    }
+
+    @Test
+    void aSuspendedGrantIsListedAndExplained() throws Exception {
+        shell("mkdir -p a/out; touch a/out/old");
+        ok("import ./a");
+        createUsers();
+        sql("GRANT SELECT ON DIRECTORY '/out' TO ada");
+        shell("mv a/out gone; mkdir a/out");
+        nokv(login("root", "import", "./a", "--delete")).expect(0);
+        String list = CapturedRun.of(login("root", "user", "list", "--url", "nokv://" + server.grpcAddress())).expect(0).out();
+        assertTrue(list.matches("(?s).*\nada +NO +default +/out +SELECT \\(suspended\\).*"), list);
+        assertFails("your grant is suspended: the source has removed or replaced the directory /out", "ada", FILES);
+    }
+}
