@@ -51,7 +51,8 @@ public final class CommandLineRun {
         return (ParameterException e, String[] _) -> {
             terminal.err().println("nokv: " + sentence(e));
             String hint = e instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
-                    ? WrongGuesses.hint(e.getCommandLine().getCommandSpec().qualifiedName(" "), unmatched.getUnmatched().getFirst())
+                    ? WrongGuesses.hint(e.getCommandLine().getCommandSpec().qualifiedName(" "),
+                            unmatched.getUnmatched().getFirst())
                     : null;
             if (hint != null) {
                 terminal.err().println(hint);

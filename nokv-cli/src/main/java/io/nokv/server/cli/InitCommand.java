@@ -83,7 +83,8 @@ final class InitCommand implements Callable<Integer> {
             terminal.warn(WarningCode.DATABASE_CHOICE, choice.reason() + " overrides the project; unset it");
         }
         if (terminal.outputIsTerminal()) {
-            terminal.out().println("Next: index a directory with nokv import DIR --same-path, or version one with nokv track DIR.");
+            terminal.out().println(
+                    "Next: index a directory with nokv import DIR --same-path, or version one with nokv track DIR.");
         }
         return ExitCode.OK;
     }

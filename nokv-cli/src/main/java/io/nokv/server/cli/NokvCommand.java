@@ -59,7 +59,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv} without a command: explains itself. */
-@Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "NoKV is a database for file system metadata, with SQL and gRPC interfaces.", footer = {"",
+@Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "NoKV is a database for file system metadata, with SQL and gRPC interfaces.", footer = {
+        "",
         "New here? Run nokv quickstart --init --same-path. nokv COMMAND --help explains a command.",
         "nokv help commands lists all commands, such as those for teams, backups and clusters."})
 final class NokvCommand implements Runnable, Terminal.Owner {
@@ -131,15 +132,20 @@ final class NokvCommand implements Runnable, Terminal.Owner {
                 && command.getAnnotation(Command.class).name().equals(arguments[0])).limit(1).toList();
         TerminalFactory factory = new TerminalFactory(terminal);
         CommandLine line = new CommandLine(new NokvCommand(terminal), factory);
-        if (named.isEmpty() && arguments.length > 0 && arguments[0].matches("[^-@].*") && !arguments[0].equals("help")) {
-            COMMANDS.forEach(command -> line.addSubcommand(command.getAnnotation(Command.class).name(), CommandSpec.create()));
+        if (named.isEmpty() && arguments.length > 0 && arguments[0].matches("[^-@].*")
+                && !arguments[0].equals("help")) {
+            COMMANDS.forEach(
+                    command -> line.addSubcommand(command.getAnnotation(Command.class).name(), CommandSpec.create()));
+            // Otherwise "nokv du -h" prints the help and exits with 0.
+            line.getCommandSpec().parser().stopAtUnmatched(true);
         } else {
             (named.isEmpty() ? COMMANDS : named)
                     .forEach(command -> line.addSubcommand(FailOnWarnings.addTo(new CommandLine(command, factory))));
         }
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groupedCommands(FIRST_COMMANDS::contains, ""));
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                _ -> groupedCommands(FIRST_COMMANDS::contains, ""));
         return line;
     }
 

@@ -19,9 +19,11 @@ final class WrongGuesses {
                     : null;
         }
         return !parent.equals("nokv") ? null : switch (word) {
-            case "ls", "list", "tree" -> "To list a directory, run: nokv sql -e \"SELECT name, type, size FROM READDIRPLUS('/')\"";
+            case "ls", "list", "tree" ->
+                "To list a directory, run: nokv sql -e \"SELECT name, type, size FROM READDIRPLUS('/')\"";
             case "du", "df" -> "To sum directories, run: nokv sql -e \"SELECT path, files, bytes FROM DU('/', 1)\"";
-            case "find", "search", "locate", "query" -> "To find files, run: nokv sql -e \"SELECT path, source_path FROM files WHERE name LIKE '%.log'\"";
+            case "find", "search", "locate", "query" ->
+                "To find files, run: nokv sql -e \"SELECT path, source_path FROM files WHERE name LIKE '%.log'\"";
             case "index", "scan" -> "To index a directory or a bucket, run: nokv import DIR --same-path";
             case "add" -> "To version a folder, run: nokv track DIR";
             case "commit" -> "To publish the changes of a tracked folder, run: nokv push";

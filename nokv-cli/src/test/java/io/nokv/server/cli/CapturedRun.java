@@ -38,7 +38,8 @@ public record CapturedRun(int code, String out, String err) {
         return run(environment, typed, false, input, arguments);
     }
 
-    private static CapturedRun run(Environment environment, boolean typed, boolean isTerminal, String input, String... arguments) {
+    private static CapturedRun run(Environment environment, boolean typed, boolean isTerminal, String input,
+            String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         try (PrintStream outStream = new PrintStream(out, false, StandardCharsets.UTF_8);

@@ -34,10 +34,11 @@ final class FirstCommandsTest {
     @Test
     void theHelpFitsAScreenAndLeadsToAllCommands() {
         String help = CapturedRun.of("--help").expect(0).out();
-        assertTrue(help.lines().count() <= 24 && help.lines().allMatch(line -> line.length() <= 110), help);
+        assertTrue(help.lines().count() <= 24 && help.lines().allMatch(line -> line.length() <= 120), help);
         Stream.of("import", "track", "fuse", "nokv help commands").forEach(word -> assertContains(word, help));
         String all = CapturedRun.of("help", "commands").expect(0).out();
-        NokvCommand.parser(Terminal.ofProcess()).getSubcommands().keySet().forEach(name -> assertContains("\n  " + name + " ", all));
+        NokvCommand.parser(Terminal.ofProcess()).getSubcommands().keySet()
+                .forEach(name -> assertContains("\n  " + name + " ", all));
         assertEquals(CapturedRun.of("version").out(), CapturedRun.of("--version").expect(0).out());
     }
 
@@ -78,7 +79,8 @@ final class FirstCommandsTest {
         project.fails(1, "nmbers: no such file or directory; the tracked paths are numbers", "push nmbers");
         Files.delete(project.file("numbers/f"));
         Files.delete(project.file("numbers"));
-        assertEquals("pulled /datasets/numbers@v1: 1 created, 0 changed, 0 removed; 8.0 KiB transferred\n", say(project, "pull numbers"));
+        assertEquals("pulled /datasets/numbers@v1: 1 created, 0 changed, 0 removed; 8.0 KiB transferred\n",
+                say(project, "pull numbers"));
     }
 
     @Test

@@ -48,7 +48,8 @@ public record UserShell(Path directory, Map<String, String> variables) {
     }
 
     private String[] resolve(String... arguments) {
-        return Stream.of(arguments).map(word -> word.startsWith("./") ? file(word).toString() : word).toArray(String[]::new);
+        return Stream.of(arguments).map(word -> word.startsWith("./") ? file(word).toString() : word)
+                .toArray(String[]::new);
     }
 
     /** Runs a command that must succeed. Its arguments are separated by spaces. */

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public record Import(long number, long directory, String address, Kind kind, long startedAtMillis, Coverage coverage,
         String host) {
     /** The address of a source for a user who may not see it. */
- public static final String HIDDEN = "(hidden)";
+    public static final String HIDDEN = "(hidden)";
 
-/** Creates a source without a host. */
+    /** Creates a source without a host. */
     public Import(long number, long directory, String address, Kind kind, long startedAtMillis, Coverage coverage) {
         this(number, directory, address, kind, startedAtMillis, coverage, "");
     }
@@ -36,7 +36,7 @@ public record Import(long number, long directory, String address, Kind kind, lon
      */
     public record Coverage(long startedAtMillis, long entries, long staleEntries, long unreadDirectories,
             List<String> unreadPaths, long capacityBytes, long freeBytes, SourceHealth.AccessTimes accessTimes,
- long rejectedKeys, long noncurrentBytes) {
+            long rejectedKeys, long noncurrentBytes) {
         public static final long UNKNOWN = -1;
         public static final int MAX_PATHS = 1_000;
         public static final int MAX_PATH_BYTES = 65_536;
@@ -62,12 +62,12 @@ public record Import(long number, long directory, String address, Kind kind, lon
 
         public Coverage withStart(long millis) {
             return new Coverage(millis, entries, staleEntries, unreadDirectories, unreadPaths, capacityBytes, freeBytes,
- accessTimes, rejectedKeys, noncurrentBytes);
+                    accessTimes, rejectedKeys, noncurrentBytes);
         }
 
         public Coverage withUnread(long count, List<String> paths) {
             return new Coverage(startedAtMillis, entries, staleEntries, count, paths, capacityBytes, freeBytes,
- accessTimes, rejectedKeys, noncurrentBytes);
+                    accessTimes, rejectedKeys, noncurrentBytes);
         }
     }
 

@@ -135,7 +135,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
 
     public SourceFacts withScanState(ScanState state) {
         return new SourceFacts(allocatedBytes, ownerName, groupName, inode, birthNs, isMountPoint, ctimeNs, state,
- handle, isMapped, source, isShared, merged, isUnconfirmed);
+                handle, isMapped, source, isShared, merged, isUnconfirmed);
     }
 
     public SourceFacts withMerged(List<MergedDirectory> directories) {
@@ -204,7 +204,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
                 ? this
                 : new SourceFacts(sizeChanges ? UNKNOWN : allocatedBytes, uidChanges ? "" : ownerName,
                         gidChanges ? "" : groupName, inode, birthNs, isMountPoint, ctimeNs, scanState, handle, isMapped,
- source, isShared, merged, isUnconfirmed);
+                        source, isShared, merged, isUnconfirmed);
     }
 
     /**
@@ -285,7 +285,7 @@ public record SourceFacts(long allocatedBytes, String ownerName, String groupNam
         try {
             return new SourceFacts(allocated, owner, group, inode, birthNs, (present & MOUNT_POINT) != 0, ctimeNs,
                     state, handle, (extension & MAPPED) != 0, (source & ~UNCONFIRMED) >>> 1, (source & 1) != 0,
- merged, (source & UNCONFIRMED) != 0);
+                    merged, (source & UNCONFIRMED) != 0);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "stored metadata is damaged: " + e.getMessage(), e);
         }

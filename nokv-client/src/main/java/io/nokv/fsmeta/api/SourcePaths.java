@@ -78,7 +78,8 @@ public final class SourcePaths {
         if (confirmed.size() > MAX_CACHED_DIRECTORIES) {
             confirmed.clear();
         }
-        for (String at = directory; !at.isEmpty() && at.length() >= targetLength; at = at.substring(0, at.lastIndexOf('/'))) {
+        for (String at = directory; !at.isEmpty()
+                && at.length() >= targetLength; at = at.substring(0, at.lastIndexOf('/'))) {
             if (!confirmed.computeIfAbsent(at, path -> !view.lookupPath(mount, NameEscapes.unescape(path), false)
                     .attributes().facts().isUnconfirmed())) {
                 return false;

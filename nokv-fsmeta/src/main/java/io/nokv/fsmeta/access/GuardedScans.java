@@ -101,8 +101,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
                 new Import.Coverage(coverage.startedAtMillis(), unknown, unknown,
                         unread.size() + (hasUnlisted ? 1L : 0L), List.copyOf(unread),
                         isWhole ? coverage.capacityBytes() : unknown, isWhole ? coverage.freeBytes() : unknown,
- accessTimes),
- isWhole ? oldest.host() : "");
+                        accessTimes),
+                isWhole ? oldest.host() : "");
     }
 
     private static boolean isVisible(SubtreeView part, byte[] target, String path) {
@@ -153,7 +153,7 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             }
             case ScanStep.SuspendGrants suspend -> steps.requireLock(view, mount, suspend.directory());
             case ScanStep.Drop _ -> rights.requireWholeTrees("dropping a source");
-case ScanStep.Release _ -> rights.requireWholeTrees("releasing kept attributes");
+            case ScanStep.Release _ -> rights.requireWholeTrees("releasing kept attributes");
             case ScanStep.Begin _,ScanStep.Finish _ -> steps.requireLock(view, mount, directory);
             case ScanStep.SettleGrants _ -> {}
         }

@@ -42,7 +42,7 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
         boolean hasOmitted = coverage.rejectedKeys() != Import.Coverage.UNKNOWN
                 || coverage.noncurrentBytes() != Import.Coverage.UNKNOWN;
         ByteWriter out = ValueHeader.write(RowKind.SOURCE, hasOmitted ? WITH_OMITTED : ValueHeader.VERSION)
-.varint(source.number()).varint(source.directory())
+                .varint(source.number()).varint(source.directory())
                 .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind()))
                 .varint(source.startedAtMillis())
                 .varint(coverage.startedAtMillis()).signedVarint(coverage.entries())

@@ -106,7 +106,7 @@ public final class BucketImport {
         }
         target.publish(null);
         scan.coverage().setOmitted(rejected, isResumed ? Import.Coverage.UNKNOWN : listing.noncurrentBytes());
-scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(),
+        scan.finish(isResumed ? Import.Coverage.UNKNOWN : counters.read.sum(),
                 options.delete() ? 0 : Import.Coverage.UNKNOWN,
                 FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
         return rejected;

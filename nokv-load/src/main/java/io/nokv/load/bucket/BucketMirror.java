@@ -222,10 +222,10 @@ public final class BucketMirror implements Mirror, TreeSource {
         List<PathEntry> sorted = new ArrayList<>();
         try (PathList list = new PathList(scratch, SORT_BYTES,
                 rejection -> {
-            // Only the pages of a comparison are written densely.
-            rejectedKeys += isSparse ? 0 : 1;
-            context.problems().skipped(rejection.path().replaceFirst("^/", ""), rejection.cause());
-        })) {
+                    // Only the pages of a comparison are written densely.
+                    rejectedKeys += isSparse ? 0 : 1;
+                    context.problems().skipped(rejection.path().replaceFirst("^/", ""), rejection.cause());
+                })) {
             items.forEach(item -> ObjectKeys.add(list, edits.mount(), objects.relativeKey(item), entries.next()));
             list.check();
             list.read(edits.mount(), entry -> {
@@ -249,8 +249,8 @@ public final class BucketMirror implements Mirror, TreeSource {
         listedUpTo = "";
         repaired = 0;
         listedObjects = 0;
- rejectedKeys = 0;
- noncurrentBytes = 0;
+        rejectedKeys = 0;
+        noncurrentBytes = 0;
         return scan.start();
     }
 
@@ -291,8 +291,8 @@ public final class BucketMirror implements Mirror, TreeSource {
     private Range listNextPage() {
         try {
             if (listing == null) {
- earlierNoncurrentBytes = noncurrentBytes;
- listing = objects.list(listedUpTo.isEmpty() ? null : address(listedUpTo).key());
+                earlierNoncurrentBytes = noncurrentBytes;
+                listing = objects.list(listedUpTo.isEmpty() ? null : address(listedUpTo).key());
             }
             List<BucketListing.Item> page = listing.next();
             // The folder marker of the prefix itself has no key to continue from.
@@ -331,7 +331,7 @@ public final class BucketMirror implements Mirror, TreeSource {
             isSparse = true;
         }
         listedObjects += page.size();
- noncurrentBytes = ParallelListing.sum(earlierNoncurrentBytes, requireNonNull(listing).noncurrentBytes());
+        noncurrentBytes = ParallelListing.sum(earlierNoncurrentBytes, requireNonNull(listing).noncurrentBytes());
         String from = listedUpTo;
         listedUpTo = page.isEmpty() ? "" : listed.last();
         refreshed.headSet(listedUpTo, true).clear();
@@ -382,7 +382,7 @@ public final class BucketMirror implements Mirror, TreeSource {
     @Override
     public void recordCoverage(ScanRecord scan) {
         scan.coverage().setOmitted(rejectedKeys, noncurrentBytes);
-scan.finish(listedObjects, 0, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
+        scan.finish(listedObjects, 0, FileSystems.Space.UNKNOWN, SourceHealth.AccessTimes.NOT_MAINTAINED);
     }
 
     @Override

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the objects between two keys on a thread of its own, a few pages ahead of its consumer. */
 final class KeyRange implements AutoCloseable {
-    
 
     private static final long MAX_BUFFERED_BYTES = 2 << 20;
     private static final int ITEM_BYTES = 250;
@@ -106,7 +105,9 @@ final class KeyRange implements AutoCloseable {
             throws InterruptedException {
         hasUnknownVersions |= noncurrent == null;
         long later = 0;
-        for (Map.Entry<String, Long> key : noncurrent == null ? Set.<Map.Entry<String, Long>>of() : noncurrent.entrySet()) {
+        for (Map.Entry<String, Long> key : noncurrent == null
+                ? Set.<Map.Entry<String, Long>>of()
+                : noncurrent.entrySet()) {
             if (!items.isEmpty() && BucketListing.KEY_ORDER.compare(key.getKey(), items.getLast().key()) <= 0) {
                 trailingBytes += key.getValue();
             } else if (upTo == null || BucketListing.KEY_ORDER.compare(key.getKey(), upTo) <= 0) {
@@ -157,9 +158,9 @@ final class KeyRange implements AutoCloseable {
             throw new NamespaceException(Reason.CANCELLED, "the listing of " + prefix + " was interrupted", e);
         }
         if (pages.isEmpty()) {
- takenBytes += trailingBytes;
- trailingBytes = 0;
- return switch (failure) {
+            takenBytes += trailingBytes;
+            trailingBytes = 0;
+            return switch (failure) {
                 case null -> null;
                 case RuntimeException unchecked -> throw unchecked;
                 default -> throw new IllegalStateException("the listing of " + prefix + " has failed", failure);

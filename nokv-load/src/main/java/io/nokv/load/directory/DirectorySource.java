@@ -46,12 +46,12 @@ final class DirectorySource implements TreeSource {
     private volatile @Nullable MovedLabels labels;
 
     DirectorySource(Namespace namespace, ImportOptions options, Tally tally, Posix posix,
- LocalEntries.@Nullable Postponement postponement) {
+            LocalEntries.@Nullable Postponement postponement) {
         this.options = options;
         this.tally = tally;
         this.posix = posix;
         this.entries = new LocalEntries(options, (_, cause) -> tally.failed(cause), postponement);
- this.mounts = new MissingMounts(namespace, entries, entry -> MissingMounts.isEmpty(posix, entries, entry));
+        this.mounts = new MissingMounts(namespace, entries, entry -> MissingMounts.isEmpty(posix, entries, entry));
     }
 
     /**

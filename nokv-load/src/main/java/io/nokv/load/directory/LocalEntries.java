@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, @Nullable Postponement postponement) {
     private static final String UNESCAPED = "/-._~";
- private static final String UNREADABLE_ACL = "only the owner gets access, because the ACL cannot be read: ";
+    private static final String UNREADABLE_ACL = "only the owner gets access, because the ACL cannot be read: ";
     private static final XattrName CEPH_RECURSIVE_BYTES = XattrName.of("ceph.dir.rbytes");
 
     /** The rule that files with an earlier ctime are probably stored already, so that {@code threads} read their ACLs and handles only on demand. */
@@ -98,7 +98,8 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
         return entry;
     }
 
-    private PathEntry withoutAcl(byte[] path, FileStatus status, Posix.Directory directory, byte[] name, long parentDevice) {
+    private PathEntry withoutAcl(byte[] path, FileStatus status, Posix.Directory directory, byte[] name,
+            long parentDevice) {
         PathEntry entry = new PathEntry();
         entry.path = path;
         entry.type = status.type();
@@ -127,7 +128,7 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
         if (options.xattrs()) {
             readXattrs(entry, directory, name);
         }
-        
+
         if (options.locations() && status.type() == FileType.FILE) {
             setLocation(entry);
         }
@@ -168,11 +169,11 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
 
     /** Reads the access ACL, because the mode alone would give the mask's rights to the whole group, and would drop the entries that deny access. */
     private void readAcl(PathEntry entry, FileStatus status, Posix.Directory directory, byte[] name) {
- if (entry.hasAllXattrs || status.type() == FileType.SYMLINK) {
- return;
-}
- try {
- Xattr acl = directory.findXattr(name, PosixAcl.ACCESS);
+        if (entry.hasAllXattrs || status.type() == FileType.SYMLINK) {
+            return;
+        }
+        try {
+            Xattr acl = directory.findXattr(name, PosixAcl.ACCESS);
             entry.xattrs = acl == null ? List.of() : List.of(acl);
             entry.hasOnlyAcl = true;
         } catch (PosixException e) {

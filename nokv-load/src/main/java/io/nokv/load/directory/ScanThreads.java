@@ -37,10 +37,10 @@ final class ScanThreads implements AutoCloseable {
     }
 
     Future<?> submit(Consumer<Posix> task) {
- return pool.submit(() -> task.accept(POSIX.get()));
-}
+        return pool.submit(() -> task.accept(POSIX.get()));
+    }
 
-/** Changes the number of threads, to make up for those that hang. */
+    /** Changes the number of threads, to make up for those that hang. */
     synchronized void resize(int count) {
         pool.setMaximumPoolSize(Math.max(count, pool.getMaximumPoolSize()));
         pool.setCorePoolSize(count);

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
 public final class TreeImport {
     /** A second change of a file within this time may leave its ctime as it is. */
- private static final long CTIME_TICK_MILLIS = 2_000;
+    private static final long CTIME_TICK_MILLIS = 2_000;
 
-private final Namespace namespace;
+    private final Namespace namespace;
     private final ImportOptions options;
     private final TemporarySpace scratch;
     private final Supplier<Posix> opener;
@@ -132,11 +132,13 @@ private final Namespace namespace;
 
     /** Returns false if the entries that were kept for their labels may have used up a quota. */
     private boolean copy(TargetDirectory target, LoadOptions writing, LoadCounters counters, boolean keepsLabels) {
- long lastScanMillis = target.scan().lastScanMillis();
- try (Posix posix = opener.get();
+        long lastScanMillis = target.scan().lastScanMillis();
+        try (Posix posix = opener.get();
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(namespace, options, tally, posix, lastScanMillis == 0 ? null
- : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS), threads));
+            DirectorySource source = new DirectorySource(namespace, options, tally, posix, lastScanMillis == 0
+                    ? null
+                    : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS),
+                            threads));
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, options, tally, opener);
                     MovedLabels labels = keepsLabels

@@ -128,7 +128,8 @@ public final class InputFile implements AutoCloseable {
                 ? lines.firstLines(ListingRows.SAMPLE_LINES)
                 : List.of();
         List<String> unpadded = first.stream().map(ListingRows::withoutPadding).toList();
-        if ((format == InputFormat.AUTO || format == InputFormat.LS) && RecursiveNameRows.matches(unpadded, format == InputFormat.LS)
+        if ((format == InputFormat.AUTO || format == InputFormat.LS)
+                && RecursiveNameRows.matches(unpadded, format == InputFormat.LS)
                 && !ListingFormat.hasLongLines(unpadded)) {
             return new RecursiveNameRows(lines, options);
         }

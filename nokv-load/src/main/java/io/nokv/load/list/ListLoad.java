@@ -27,7 +27,7 @@ public final class ListLoad {
     private boolean isFormatGuessed;
     private boolean acceptsPartial;
     private String address = "-";
- private Consumer<String> onReplacedSource = _ -> {};
+    private Consumer<String> onReplacedSource = _ -> {};
 
     public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
         this.notices = notices;
@@ -120,7 +120,7 @@ public final class ListLoad {
                         new TreeEdits(namespace, target, effective, list, counters));
             }
             target.scan().coverage().setOmitted(list.rejectedRows(), Import.Coverage.UNKNOWN);
-target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN,
+            target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Import.Coverage.UNKNOWN,
                     FileSystems.Space.UNKNOWN,
                     target.scan().coverage().accessTimesOfList());
         }
@@ -137,13 +137,13 @@ target.scan().finish(counters.merged.sum() - before, effective.delete() ? 0 : Im
 
     /** Records a list as a source, and returns the warnings about replaced sources. An export is none: it is a copy of a tree with its bytes and attributes, and mirrors it in full. */
     private List<String> begin(PathList list, TargetDirectory target, LoadOptions effective) {
- if (!list.hasAllXattrs()) {
+        if (!list.hasAllXattrs()) {
             ScanRecord scan = target.scanWith(namespace,
                     new ScanRecord.Settings(address, Import.Kind.LOAD, effective, true, notices));
             scan.kept().setImported(list.managedXattrs());
             return scan.beginImport(ScanRecord.NO_TOP);
-}
-return List.of();
+        }
+        return List.of();
     }
 
     private TargetDirectory trialTarget(PathList list, String mount, byte[] path) {

@@ -257,10 +257,10 @@ public final class PathList implements TreeSource, AutoCloseable {
     }
 
     long rejectedRows() {
- return rejectedRows.sum();
-}
+        return rejectedRows.sum();
+    }
 
-/** Returns whether a rejected row may name an entry that exists. The list then does not show what the source has lost. */
+    /** Returns whether a rejected row may name an entry that exists. The list then does not show what the source has lost. */
     public boolean hasUnreadRows() {
         // If no row was accepted, a wrong prefix is more likely than an empty source.
         return hasUnreadRows || (rejectedRows() > 0 && size == 0);

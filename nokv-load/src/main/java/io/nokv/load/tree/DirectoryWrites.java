@@ -138,8 +138,8 @@ final class DirectoryWrites {
 
     private void match(Directory parent, List<Directory> children, List<@Nullable Entry> found,
             Map<Directory, Entry> replaced) {
- PathEntry.readPostponed(children.stream().<@Nullable PathEntry>map(child -> child.entry).toList(), found);
- for (int i = 0; i < children.size(); i++) {
+        PathEntry.readPostponed(children.stream().<@Nullable PathEntry>map(child -> child.entry).toList(), found);
+        for (int i = 0; i < children.size(); i++) {
             Directory child = children.get(i);
             Entry stored = found.get(i);
             child.blockedBy = parent.blockedBy;

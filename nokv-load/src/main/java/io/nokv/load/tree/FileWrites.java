@@ -88,9 +88,9 @@ final class FileWrites implements Runnable {
             context.counters().created.increment();
         }
         List<Child> children = segment.children();
- PathEntry.readPostponed(children.stream().<@Nullable PathEntry>map(Child::entry).toList(), stored);
- for (int i = 0; i < children.size(); i++) {
- PathEntry entry = children.get(i).entry();
+        PathEntry.readPostponed(children.stream().<@Nullable PathEntry>map(Child::entry).toList(), stored);
+        for (int i = 0; i < children.size(); i++) {
+            PathEntry entry = children.get(i).entry();
             if (entry != null) {
                 if (stored.get(i) != null) {
                     context.counters().matched.increment();
@@ -268,7 +268,7 @@ final class FileWrites implements Runnable {
         PathEntry entry = match.entry;
         Attributes stored = match.stored.attributes();
         entry.readPostponed();
-// With any source, a path keeps its labels as long as it keeps its type.
+        // With any source, a path keeps its labels as long as it keeps its type.
         boolean copiesLabels = (entry.type == null || entry.type == stored.type())
                 && (context.source().keepsLabels() || !entry.hasAllXattrs);
         if (copiesLabels) {

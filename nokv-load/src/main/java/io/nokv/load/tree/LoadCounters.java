@@ -62,7 +62,7 @@ public final class LoadCounters {
                 ? ""
                 : "kept " + retained + " entries that the source lacks, such as " + BytePaths.shown(firstRetained)
                         + ", because they have bytes that NoKV stores or belong to other sources; to remove only another source, call the SQL"
- + " function drop_source(path, true), and to delete stored files too, pass --mirror";
+                        + " function drop_source(path, true), and to delete stored files too, pass --mirror";
     }
 
     synchronized void addDeletion(String path) {

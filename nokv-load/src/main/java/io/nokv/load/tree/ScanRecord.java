@@ -114,20 +114,20 @@ public final class ScanRecord {
      */
     public List<String> beginImport(Sources.Identity identity) {
         List<Import> before = top == 0 || (settings.kind == Import.Kind.LOAD && !settings.options.delete())
- ? List.of()
+                ? List.of()
                 : TreeWriter.RETRIES.call(requireNonNull(namespace), target -> target.sources().imports(mount, 0));
         String verb = settings.kind == Import.Kind.LOAD ? "load" : "import";
-begin(identity);
+        begin(identity);
         lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
                 .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
         return before.stream()
                 .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
                         && !place(source.address()).equals(place(settings.address))
- && !(settings.kind == Import.Kind.LOAD && source.kind() == Import.Kind.LOAD))
+                        && !(settings.kind == Import.Kind.LOAD && source.kind() == Import.Kind.LOAD))
                 .map(source -> settings.address + " replaces the source " + source.address()
                         + " of the target directory, so the " + verb + " deletes the entries that only that source has;"
- + " to index both, " + verb + " each with a --path of its own")
+                        + " to index both, " + verb + " each with a --path of its own")
                 .toList();
     }
 

@@ -20,15 +20,17 @@ public final class MemoryBucket implements BucketListing {
     /** The metadata of every object. */
     public volatile Map<String, String> userMetadata = Map.of();
     /** The size of the noncurrent versions by key. A key need not have an object. */
- public final NavigableMap<String, Long> noncurrent = new TreeMap<>(BucketListing.KEY_ORDER);
-private final int pageSize;
+    public final NavigableMap<String, Long> noncurrent = new TreeMap<>(BucketListing.KEY_ORDER);
+    private final int pageSize;
 
     public MemoryBucket(int pageSize) {
         this.pageSize = pageSize;
     }
 
     private Stream<String> keys(String prefix, String after) {
-        return (BucketListing.KEY_ORDER.compare(after, prefix) < 0 ? sizes.tailMap(prefix, true) : sizes.tailMap(after, false))
+        return (BucketListing.KEY_ORDER.compare(after, prefix) < 0
+                ? sizes.tailMap(prefix, true)
+                : sizes.tailMap(after, false))
                 .keySet().stream().takeWhile(key -> key.startsWith(prefix));
     }
 
@@ -44,7 +46,8 @@ private final int pageSize;
         List<Item> items = keys(prefix.key(), after).limit(pageSize + 1L).map(this::item).toList();
         Page page = items.size() <= pageSize
                 ? new Page(items, null, noncurrent.tailMap(after, false))
-                : new Page(items.subList(0, pageSize), items.get(pageSize - 1).key(), noncurrent.subMap(after, false, items.get(pageSize - 1).key(), true));
+                : new Page(items.subList(0, pageSize), items.get(pageSize - 1).key(),
+                        noncurrent.subMap(after, false, items.get(pageSize - 1).key(), true));
         onPage.accept(page);
         return page;
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A repeated import reads an ACL only if the stored entry does not prove it unchanged. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SYSTEM)
 class PostponedReadsTest {
     private static final String MOUNT = NamespaceUnderTest.MOUNT;
     /** Gives a file and a directory an ACL in which the uid 7 has all rights. */
@@ -49,7 +49,8 @@ class PostponedReadsTest {
     /** Imports the source, and returns how often it has read the status of the file f. A postponed read checks the status again. */
     private long run() {
         statuses.clear();
-        ImportReport report = new TreeImport(namespace, ImportOptions.of(source.toString().getBytes(UTF_8), MOUNT).withDelete(true),
+        ImportReport report = new TreeImport(namespace,
+                ImportOptions.of(source.toString().getBytes(UTF_8), MOUNT).withDelete(true),
                 LocalFile.temporarySpace(), () -> Posix.open(name -> statuses.add(new String(name, UTF_8)))).run();
         assertTrue(report.complete(), report::toString);
         return statuses.stream().filter(name -> name.matches("(.*/)?f")).count();
@@ -60,13 +61,15 @@ class PostponedReadsTest {
     }
 
     private boolean hasAcl(String path) {
-        return namespace.listXattrs(MOUNT, stat(path).inode(), 0).stream().anyMatch(xattr -> xattr.name().equals(PosixAcl.ACCESS));
+        return namespace.listXattrs(MOUNT, stat(path).inode(), 0).stream()
+                .anyMatch(xattr -> xattr.name().equals(PosixAcl.ACCESS));
     }
 
     @Test
     void onlyAnEntryWithTheStoredCtimeKeepsItsAclUnread() throws Exception {
         Files.createFile(Files.createDirectory(source.resolve("d")).resolve("f"));
-        assumeTrue(new ProcessBuilder("python3", "-c", SET_ACLS).directory(source.toFile()).start().waitFor() == 0, "needs ACLs");
+        assumeTrue(new ProcessBuilder("python3", "-c", SET_ACLS).directory(source.toFile()).start().waitFor() == 0,
+                "needs ACLs");
         // Every scan then seems to have started long after the last change.
         database.clock.stepWallMillis(System.currentTimeMillis() + 3_600_000 - database.clock.wallMillis());
         assertEquals(1, run());

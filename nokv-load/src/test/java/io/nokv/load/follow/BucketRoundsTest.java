@@ -10,6 +10,7 @@ import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -28,6 +29,7 @@ import io.nokv.load.bucket.S3Events;
 import io.nokv.load.input.InputException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -61,6 +63,7 @@ class BucketRoundsTest {
         namespace = database.namespace();
         TargetDirectory target = TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false);
         LoadOptions options = new LoadOptions(true, false, false, 50, 2);
+        target.scanWith(namespace, new ScanRecord.Settings("s3://b/", Import.Kind.FOLLOWER, options, true, _ -> {}));
         Source claimed = namespace.sources().change(MOUNT, ROOT,
                 new SourceChange.Claim("s3://b/", "stdin", "f", 60_000));
         hints.setOpen(true);
@@ -100,6 +103,13 @@ class BucketRoundsTest {
         long request = namespace.sources().change(MOUNT, ROOT, new SourceChange.Request(isComplete)).requests().last();
         Await.until("the follower's answer", () -> rounds.next() && state().isAnswered(request, isComplete));
         return state().obstacle(request, isComplete, "");
+    }
+
+    @Test
+    void aComparisonCountsTheRejectedKeys() {
+        objects.put("a//b", 1L);
+        obstacle(true);
+        assertEquals(1, namespace.sources().imports(MOUNT, 0).getFirst().coverage().rejectedKeys());
     }
 
     private void assertEqualAtTheEnd() {

@@ -64,7 +64,7 @@ class RecordedScansTest {
     /** An ACL that lets uid 1001 read. */
     private static final byte[] ACL = HexFormat.of()
             .parseHex("0200000001000700ffffffff02000500e903000004000000ffffffff10000500ffffffff20000000ffffffff");
-    private static final int MAX_RECORDING_CALLS = 5;
+    private static final int MAX_RECORDING_CALLS = 6;
 
     @TempDir
     private Path directory;

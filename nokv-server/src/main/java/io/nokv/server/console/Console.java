@@ -69,7 +69,7 @@ public final class Console implements Pages, AutoCloseable {
             "search.js", "changes.js", "quotas.js", "users.js", "backups.js", "pipelines.js", "catalog.js",
             "completion.js", "recent.js", "signin.js", "versions.js", "review.js", "usage.js", "breakdown.js",
             "growth.js", "bytes.js", "preview.js", "gallery.js", "compare.js", "lines.js", "coverage.js", "sources.js",
- "menu.js", "tiles.js", "trees.js");
+            "menu.js", "tiles.js", "trees.js");
 
     /** Sums of large trees at a time: people who look must not slow clients down. */
     private static final int SUMS = 2;
@@ -302,7 +302,8 @@ public final class Console implements Pages, AutoCloseable {
             case "sources" -> json(sources(request, visitor));
             case "pages" -> json(pages(request, visitor));
             case "treemap" -> json(surveying(request, visitor, TreemapPage::of));
-            case "trees" -> json(surveying(request, visitor, (namespace, mount, path, options) -> NotableTrees.of(namespace, mount, path == null ? "/" : path, options)));
+            case "trees" -> json(surveying(request, visitor, (namespace, mount, path, options) -> NotableTrees
+                    .of(namespace, mount, path == null ? "/" : path, options)));
             case "coverage" -> json(coverage(request, visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
@@ -441,12 +442,14 @@ public final class Console implements Pages, AutoCloseable {
         ConsoleClients.DataAccess data = DataPages.requireEnabled(request, host.config(), visitor.known());
         Map<String, String> query = request.query();
         TreeSurvey.Options options = new TreeSurvey.Options(
-                "files".equals(query.get("bytes")) ? TreeSurvey.Measure.FILES
+                "files".equals(query.get("bytes"))
+                        ? TreeSurvey.Measure.FILES
                         : isAllocated(query) ? TreeSurvey.Measure.ALLOCATED : TreeSurvey.Measure.APPARENT,
                 "kind".equals(query.get("by")), "atime".equals(query.get("time")));
         LocalNamespace namespace = visitor.namespace();
         String mount = MountChoice.of(namespace, query.get("mount"), host.config().mount()).mount();
-        return summing(() -> DataPages.onLongThread(data.scheduler(), () -> response.of(namespace, mount, query.get("path"), options)));
+        return summing(() -> DataPages.onLongThread(data.scheduler(),
+                () -> response.of(namespace, mount, query.get("path"), options)));
     }
 
     /** Reports disabled data pages without an error, because every browser requests this to choose its first page. */

@@ -58,7 +58,7 @@ record EntryDetails(String path, Stat stat, @Nullable ContentReference content, 
             }
             return new EntryDetails(path, Stat.of(attributes),
                     ContentReference.of(view, mount, attributes, servesBlobs), xattrs,
- row != null, source);
+                    row != null, source);
         }
     }
 }

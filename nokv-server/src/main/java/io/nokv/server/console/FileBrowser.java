@@ -82,8 +82,10 @@ final class FileBrowser {
         // The path may lead through symlinks.
         Entry entry = EscapedPaths.lookup(view, mount, path);
         String directory = EscapedPaths.of(view, mount, attributes.isDirectory() ? entry.inode() : entry.parent());
-        return directory == null ? null : new SourcePaths(namespace.sources(), view, mount).of(entry.inode(),
-                attributes.isDirectory() ? directory : EscapedPaths.join(directory, entry.name().escaped()));
+        return directory == null
+                ? null
+                : new SourcePaths(namespace.sources(), view, mount).of(entry.inode(),
+                        attributes.isDirectory() ? directory : EscapedPaths.join(directory, entry.name().escaped()));
     }
 
     /**

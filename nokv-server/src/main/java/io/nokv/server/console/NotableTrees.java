@@ -43,7 +43,8 @@ record NotableTrees(boolean tooLarge, List<Tree> largest, List<Tree> coldest, Li
             }
             TreeSurvey.Node top = all.children.getFirst();
             String path = wanted;
-            for (TreeSurvey.Node only = top.onlySubdirectory(); only != null && only.children.stream().anyMatch(child -> child.isDirectory); only = only.onlySubdirectory()) {
+            for (TreeSurvey.Node only = top.onlySubdirectory(); only != null
+                    && only.children.stream().anyMatch(child -> child.isDirectory); only = only.onlySubdirectory()) {
                 path = EscapedPaths.join(path, only.name);
                 top = only;
             }
@@ -54,7 +55,9 @@ record NotableTrees(boolean tooLarge, List<Tree> largest, List<Tree> coldest, Li
                     .orElse(snapshots.isEmpty() ? null : snapshots.getLast());
             return new NotableTrees(false, first(trees, node -> node.value),
                     first(cold(trees, survey.nowNs - COLD_DAYS * TreeSurvey.DAY_NANOS), node -> node.value),
-                    baseline == null ? first(trees, node -> node.recent) : grown(namespace, view, mount, trees, baseline, options),
+                    baseline == null
+                            ? first(trees, node -> node.recent)
+                            : grown(namespace, view, mount, trees, baseline, options),
                     baseline, COLD_DAYS, TreeSurvey.RECENT_DAYS);
         }
     }
@@ -96,12 +99,16 @@ record NotableTrees(boolean tooLarge, List<Tree> largest, List<Tree> coldest, Li
 
     private static long bytes(NamespaceView view, String mount, TreeSurvey.Node tree, TreeSurvey.Options options) {
         DiskUsage usage = TreeSizes.sum(view, mount, tree.inode, () -> {});
-        return usage == null ? 0 : options.measure() == TreeSurvey.Measure.ALLOCATED ? usage.allocatedBytes() : usage.bytes();
+        return usage == null
+                ? 0
+                : options.measure() == TreeSurvey.Measure.ALLOCATED ? usage.allocatedBytes() : usage.bytes();
     }
 
     private static List<Tree> first(Map<String, TreeSurvey.Node> trees, ToLongFunction<TreeSurvey.Node> bytes) {
-        return trees.entrySet().stream().map(tree -> new Tree(tree.getKey(), bytes.applyAsLong(tree.getValue()), tree.getValue()))
+        return trees.entrySet().stream()
+                .map(tree -> new Tree(tree.getKey(), bytes.applyAsLong(tree.getValue()), tree.getValue()))
                 .filter(tree -> tree.bytes > 0)
-                .sorted(Comparator.comparingLong((Tree tree) -> -tree.bytes).thenComparing(Tree::path)).limit(LISTED).toList();
+                .sorted(Comparator.comparingLong((Tree tree) -> -tree.bytes).thenComparing(Tree::path)).limit(LISTED)
+                .toList();
     }
 }

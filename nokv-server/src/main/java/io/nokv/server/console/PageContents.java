@@ -10,19 +10,26 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Which of the pages that can be empty have content for one user. The menu omits the others. */
-record PageContents(boolean sources, boolean quotas, boolean trash, boolean snapshots, boolean versions, boolean pipelines,
+record PageContents(boolean sources, boolean quotas, boolean trash, boolean snapshots, boolean versions,
+        boolean pipelines,
         boolean statements) {
     static final PageContents NONE = new PageContents(false, false, false, false, false, false, false);
 
     /** @param hasDataPages whether the browser may use the data pages. If not, the result says nothing about them */
-    static PageContents of(LocalNamespace namespace, PermittedActions may, boolean hasDataPages, boolean hasStatements) {
+    static PageContents of(LocalNamespace namespace, PermittedActions may, boolean hasDataPages,
+            boolean hasStatements) {
         try (NamespaceView view = namespace.view(0)) {
-            List<String> all = view.mounts().stream().filter(mount -> mount.state() == Mount.State.ACTIVE).map(Mount::name).toList();
+            List<String> all = view.mounts().stream().filter(mount -> mount.state() == Mount.State.ACTIVE)
+                    .map(Mount::name).toList();
             List<String> mounts = hasDataPages ? all : List.of();
             boolean hasSnapshots = any(all, mount -> !view.snapshots(mount).isEmpty());
             return new PageContents(any(mounts, mount -> !namespace.sources().imports(mount, view.version()).isEmpty()),
-                    any(mounts, mount -> view.quotas(mount).stream().anyMatch(quota -> quota.limitBytes() != 0 || quota.limitInodes() != 0)),
-                    any(mounts, mount -> !namespace.readDir(mount, Namespace.TRASH_INODE, null, 1, view.version()).items().isEmpty()),
+                    any(mounts,
+                            mount -> view.quotas(mount).stream()
+                                    .anyMatch(quota -> quota.limitBytes() != 0 || quota.limitInodes() != 0)),
+                    any(mounts,
+                            mount -> !namespace.readDir(mount, Namespace.TRASH_INODE, null, 1, view.version()).items()
+                                    .isEmpty()),
                     hasSnapshots, hasSnapshots || any(mounts, mount -> !may.writableDirectories(mount).isEmpty()),
                     any(mounts, mount -> !namespace.sources().list(mount, view.version()).isEmpty()
                             || !namespace.journals().consumers(mount).isEmpty()),

@@ -65,7 +65,7 @@ record SourcesPage(@Nullable String disabled, long nowMillis, int mounts, List<C
                         ? null
                         : new Follower(source.follower().isActive(), time(source.follower().caughtUpAtMillis()),
                                 source.follower().problems().size()),
- scans.host(), known(coverage.rejectedKeys()), known(coverage.noncurrentBytes()));
+                scans.host(), known(coverage.rejectedKeys()), known(coverage.noncurrentBytes()));
     }
 
     private static @Nullable Long time(long millis) {

@@ -93,8 +93,8 @@ final class Space {
      * @param isAllocated whether all bytes are allocated bytes instead of apparent sizes; null uses them if they are known
      */
     Space(LocalNamespace namespace, String user, Boolean isAllocated) {
- this.choosesMeasure = isAllocated == null;
- this.isAllocated = Boolean.TRUE.equals(isAllocated);
+        this.choosesMeasure = isAllocated == null;
+        this.isAllocated = Boolean.TRUE.equals(isAllocated);
         this.namespace = namespace;
         this.user = user;
     }
@@ -113,7 +113,9 @@ final class Space {
             }
             String mount = wanted != null ? wanted : mounts.contains(usual) ? usual : mounts.getFirst();
             Set<Long> granted = path == null ? grantedParts(mount) : Set.of();
-            String top = descends && granted.size() == 1 ? EscapedPaths.of(view, mount, granted.iterator().next()) : null;
+            String top = descends && granted.size() == 1
+                    ? EscapedPaths.of(view, mount, granted.iterator().next())
+                    : null;
             if (!granted.isEmpty() && top == null) {
                 isAllocated |= choosesMeasure && view.batchGetAttr(mount, List.copyOf(granted)).stream()
                         .allMatch(directory -> directory != null && isMeasured(directory));
@@ -176,7 +178,8 @@ final class Space {
         }
         long inode = directory.inode();
         isAllocated |= choosesMeasure && isMeasured(directory.attributes())
-                && firstEntries(view, mount, inode, SAMPLED_ENTRIES).stream().allMatch(entry -> isMeasured(entry.attributes()));
+                && firstEntries(view, mount, inode, SAMPLED_ENTRIES).stream()
+                        .allMatch(entry -> isMeasured(entry.attributes()));
         long left = directory.attributes().linkCount() - OWN_LINKS;
         Own own = next == null ? own(view, mount, inode, left) : null;
         List<Part> parts = new ArrayList<>();
@@ -203,7 +206,8 @@ final class Space {
             }
         }
         List<Part> shown = largest(parts);
-        return new Page(mount, mounts, path, way(view, mount, path), own, shown, rest(parts, shown), goesOn, isAllocated);
+        return new Page(mount, mounts, path, way(view, mount, path), own, shown, rest(parts, shown), goesOn,
+                isAllocated);
     }
 
     /** What was removed counts for the mount until it is gone for good, and no listing has it. */

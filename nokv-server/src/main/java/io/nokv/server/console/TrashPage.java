@@ -56,7 +56,7 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
                             parent == null ? null : EscapedPaths.join(parent, entry.name().escaped()),
                             entry.attributes().type(), holder.attributes().createdNs(),
                             usage(view, mount, entry, start), may.write(mount, holder.inode()),
- entry.attributes().facts().source() != 0));
+                            entry.attributes().facts().source() != 0));
                 }
             }
             return new TrashPage(mount, choice.mounts(), keptMillis, items,

@@ -132,7 +132,8 @@ final class TreeSurvey {
         largeFiles.forEach(file -> directory(file.parent).children.add(file));
         for (Node each : topDown.reversed()) {
             each.children.stream().filter(child -> child.isDirectory).forEach(each::addTree);
-            each.children.sort(Comparator.comparingLong((Node child) -> -child.value).thenComparing(child -> child.name));
+            each.children
+                    .sort(Comparator.comparingLong((Node child) -> -child.value).thenComparing(child -> child.name));
         }
         return all;
     }
@@ -165,7 +166,8 @@ final class TreeSurvey {
                         ? mtimes[i]
                         : Math.max(mtimes[i], atimes[i]);
                 int group = options.byKind
-                        ? FileKind.of(block.names(), block.nameFrom(i), block.nameTo(i), (int) block.number(Field.MODE, i)).ordinal()
+                        ? FileKind.of(block.names(), block.nameFrom(i), block.nameTo(i),
+                                (int) block.number(Field.MODE, i)).ordinal()
                         : ageGroup(useNs);
                 boolean isRecent = mtimes[i] > nowNs - RECENT_DAYS * DAY_NANOS;
                 parent.addFile(amount, group, useNs, isRecent);

@@ -37,12 +37,15 @@ record TreemapPage(@Nullable Tile top, List<Long> groups) {
     /** Reads the tiles of a directory, or those of the user's granted directories if {@code path} is null. */
     static TreemapPage of(LocalNamespace namespace, String mount, @Nullable String path, TreeSurvey.Options options) {
         try (NamespaceView view = namespace.view(0)) {
-            Map<Long, String> tops = path == null ? granted(view, mount) : Map.of(EscapedPaths.directory(view, mount, path), "");
+            Map<Long, String> tops = path == null
+                    ? granted(view, mount)
+                    : Map.of(EscapedPaths.directory(view, mount, path), "");
             TreeSurvey.Node all = new TreeSurvey(options).read(view, mount, tops);
             if (all == null) {
                 return new TreemapPage(null, List.of());
             }
-            return new TreemapPage(tile(path == null ? all : all.children.getFirst(), 0, Math.max(1, all.value / MAX_TILES_PER_LEVEL)),
+            return new TreemapPage(
+                    tile(path == null ? all : all.children.getFirst(), 0, Math.max(1, all.value / MAX_TILES_PER_LEVEL)),
                     LongStream.of(all.groups).boxed().toList());
         }
     }
@@ -53,7 +56,8 @@ record TreemapPage(@Nullable Tile top, List<Long> groups) {
         view.pathsOf(mount, Objects.requireNonNullElse(view.grantedDirectories(mount), Set.of(Namespace.ROOT_INODE)))
                 .forEach((inode, path) -> paths.put(inode, NameEscapes.escape(path)));
         List<String> all = List.copyOf(paths.values());
-        paths.values().removeIf(path -> all.stream().anyMatch(other -> !other.equals(path) && EscapedPaths.isWithin(path, other)));
+        paths.values().removeIf(
+                path -> all.stream().anyMatch(other -> !other.equals(path) && EscapedPaths.isWithin(path, other)));
         return paths;
     }
 
@@ -61,7 +65,8 @@ record TreemapPage(@Nullable Tile top, List<Long> groups) {
         StringBuilder name = new StringBuilder(node.name);
         TreeSurvey.Node last = node;
         // The tiles of the first level are matched with the rows of the Space page by their names.
-        for (TreeSurvey.Node only = depth > 1 ? node.onlySubdirectory() : null; only != null; only = only.onlySubdirectory()) {
+        for (TreeSurvey.Node only = depth > 1 ? node.onlySubdirectory() : null; only != null; only = only
+                .onlySubdirectory()) {
             name.append('/').append(only.name);
             last = only;
         }

@@ -80,9 +80,9 @@ final class S3Listing implements BucketListing {
                 if (isEnabled) {
                     client.listObjectVersions(list -> list.bucket(prefix.bucket()).prefix(prefix.key()).maxKeys(1));
                 }
- denied.remove(prefix.bucket());
- return isEnabled;
- } catch (S3Exception e) {
+                denied.remove(prefix.bucket());
+                return isEnabled;
+            } catch (S3Exception e) {
                 if (e.statusCode() != FORBIDDEN && !UNSUPPORTED.contains(e.statusCode())) {
                     throw e;
                 }
@@ -116,7 +116,7 @@ final class S3Listing implements BucketListing {
                 page.contents().stream().map(object -> new Item(object.key(), object.size(), object.lastModified(),
                         object.eTag(), object.storageClassAsString(), null)).toList(),
                 page.isTruncated() ? requireToken(prefix, page.nextContinuationToken()) : null,
- denied.contains(prefix.bucket()) ? null : Map.of());
+                denied.contains(prefix.bucket()) ? null : Map.of());
     }
 
     /** Returns a page with all versions of its keys, so that a token is a key. A response can end inside a key, which is then left to the next page. */
@@ -183,8 +183,10 @@ final class S3Listing implements BucketListing {
     /** HEAD would round the time to seconds, and could not tell a missing object from a missing bucket. */
     @Override
     public @Nullable Item find(S3Address object) {
-        List<Item> first = isVersioned(object) ? currentItems(requestVersions(object, null, null, 1)) : firstObject(object).items();
- return first.stream().filter(item -> item.key().equals(object.key())).findFirst().orElse(null);
+        List<Item> first = isVersioned(object)
+                ? currentItems(requestVersions(object, null, null, 1))
+                : firstObject(object).items();
+        return first.stream().filter(item -> item.key().equals(object.key())).findFirst().orElse(null);
     }
 
     @Override

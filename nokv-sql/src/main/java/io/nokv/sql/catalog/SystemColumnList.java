@@ -15,7 +15,7 @@ public final class SystemColumnList {
         List<TableColumn> columns = new ArrayList<>();
         if (relation.equals(NamespaceTable.FILES.tableName())) {
             columns.addAll(ContentColumn.TARGETS);
- columns.addAll(SourceColumn.ALL);
+            columns.addAll(SourceColumn.ALL);
         }
         Stream.concat(
                 Arrays.stream(NamespaceTable.values()).filter(table -> table.tableName().equals(relation))

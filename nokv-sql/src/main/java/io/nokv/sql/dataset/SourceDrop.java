@@ -82,10 +82,12 @@ record SourceDrop(Execution x, String mount, long directory, String path) {
     private Import find(@Nullable String address) {
         List<Import> all = x.namespace().sources().imports(mount, 0).stream()
                 .filter(source -> source.directory() == directory && !source.address().equals(Import.HIDDEN)).toList();
-        List<Import> named = all.stream().filter(source -> address == null || source.address().equals(address)).toList();
+        List<Import> named = all.stream().filter(source -> address == null || source.address().equals(address))
+                .toList();
         if (named.isEmpty()) {
             throw new NamespaceException(Reason.NOT_FOUND, "the directory " + path + " has no source"
-                    + (address == null ? "" : " " + address) + "; the table imports lists the sources and their directories");
+                    + (address == null ? "" : " " + address)
+                    + "; the table imports lists the sources and their directories");
         } else if (named.size() > 1) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the directory " + path + " has " + named.size()
                     + " sources; name one, as in drop_source('" + path.replace("'", "''") + "', false, '"
@@ -157,7 +159,7 @@ record SourceDrop(Execution x, String mount, long directory, String path) {
 
     /** Keeps the custom attributes as a scan does. The removal fails if an entry has got further attributes or bytes since it was read. */
     private void remove(Level parent, List<Entry> entries, Import source) {
- if (entries.isEmpty()) {
+        if (entries.isEmpty()) {
             return;
         }
         x.namespace().sources().scan(mount, directory, new ScanStep.Keep(entries.stream()

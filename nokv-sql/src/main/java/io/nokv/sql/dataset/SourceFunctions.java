@@ -39,9 +39,12 @@ final class SourceFunctions {
         table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR),
                 Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]).stopOrForget())));
         table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR, Column.Type.BOOLEAN),
-                Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]).drop(null, (Boolean) v[1]))));
-        table.add(DROP, Signature.of(Column.Type.VARCHAR, List.of(Column.Type.VARCHAR, Column.Type.BOOLEAN, Column.Type.VARCHAR),
-                Computed.ofSession(DROP, (v, frame) -> drop((Execution) frame, (String) v[0]).drop((String) v[2], (Boolean) v[1]))));
+                Computed.ofSession(DROP,
+                        (v, frame) -> drop((Execution) frame, (String) v[0]).drop(null, (Boolean) v[1]))));
+        table.add(DROP, Signature.of(Column.Type.VARCHAR,
+                List.of(Column.Type.VARCHAR, Column.Type.BOOLEAN, Column.Type.VARCHAR),
+                Computed.ofSession(DROP,
+                        (v, frame) -> drop((Execution) frame, (String) v[0]).drop((String) v[2], (Boolean) v[1]))));
         table.add(RESUME, Signature.of(Column.Type.BIGINT, List.of(Column.Type.VARCHAR),
                 Computed.ofSession(RESUME, (v, frame) -> resumeGrants((Execution) frame, (String) v[0]))));
     }

@@ -44,7 +44,9 @@ record StatementPaths(Execution x) implements PathFunctions {
         SourceColumn ofSource = slash < 0 ? null : SourceColumn.named(column.substring(0, slash));
         if (ofSource != null) {
             SourcePaths.Place place = sourcePaths(x.views().at(version), mount).of(inode, column.substring(slash));
-            return place == null ? null : ofSource == SourceColumn.SOURCE_PATH ? place.path() : Strings.emptyToNull(place.host());
+            return place == null
+                    ? null
+                    : ofSource == SourceColumn.SOURCE_PATH ? place.path() : Strings.emptyToNull(place.host());
         }
         ContentColumn named = ContentColumn.named(column);
         return named == null ? null : ContentColumnReader.read(x.views().at(version), mount, inode, named);

@@ -47,9 +47,7 @@ final class ChangeRules {
             case INODES -> "an inode is deleted with its last entry, so use DELETE FROM dentries or entries";
             case SNAPSHOTS -> "use the function RETIRE_SNAPSHOT";
             case INDEXES -> "use DROP INDEX";
-            case SOURCES -> "use the function DROP_SOURCE";
-            case IMPORTS, UNREAD_DIRECTORIES ->
-                "remove the target directory, or replace its sources with nokv import --mirror";
+            case SOURCES, IMPORTS, UNREAD_DIRECTORIES -> "use the function DROP_SOURCE";
             case KEPT_ATTRIBUTES -> "its rows expire with the trash";
             case CHANGES -> "lower the limits in the table journals";
             case SUBTREES -> "use nokv authority or the gRPC call ChangeAuthority";

@@ -49,10 +49,11 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ColumnResolver {
-    private static final Set<String> SYSTEM_NAMES = Stream.concat(Stream.concat(ContentColumn.TARGETS.stream(), SourceColumn.ALL.stream()),
-            Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::columns),
-                    Arrays.stream(TableFunction.values()).map(TableFunction::columns)).flatMap(List::stream)
-                    .filter(TableColumn::isSystem))
+    private static final Set<String> SYSTEM_NAMES = Stream
+            .concat(Stream.concat(ContentColumn.TARGETS.stream(), SourceColumn.ALL.stream()),
+                    Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::columns),
+                            Arrays.stream(TableFunction.values()).map(TableFunction::columns)).flatMap(List::stream)
+                            .filter(TableColumn::isSystem))
             .map(TableColumn::name).collect(Collectors.toUnmodifiableSet());
 
     /** A name that means a column of the table {@code outer}, although the table {@code inner} is nearer and has a system column of that name. */
@@ -208,7 +209,7 @@ public final class ColumnResolver {
     /** The content columns belong to {@code files}, and to each query that has its columns {@code mount} and {@code inode}. The source columns also need {@code path}. */
     private static boolean hasSystem(SqlValidatorNamespace table, String column) {
         if (!SourceColumn.isLookedUp(column)) {
- return has(table, TableColumn.systemField(column));
+            return has(table, TableColumn.systemField(column));
         }
         SqlValidatorTable stored = table.getTable();
         if (stored != null) {
@@ -217,7 +218,7 @@ public final class ColumnResolver {
         SqlNode source = table.resolve().getNode();
         return (source instanceof SqlWithItem item ? item.query : source) instanceof SqlSelect query
                 && isOfFiles(query, table, "mount") && isOfFiles(query, table, "inode")
- && (SourceColumn.named(column) == null || isOfFiles(query, table, "path"));
+                && (SourceColumn.named(column) == null || isOfFiles(query, table, "path"));
     }
 
     private static boolean isOfFiles(SqlSelect query, SqlValidatorNamespace table, String column) {

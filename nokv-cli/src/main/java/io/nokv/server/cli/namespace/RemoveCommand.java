@@ -42,7 +42,8 @@ public final class RemoveCommand extends NamespaceCommand.InMount {
                         ? new Mutation.RemoveDir(mount(), entry.parent(), entry.name())
                         : new Mutation.Unlink(mount(), entry.parent(), entry.name()),
                 null);
-        explain("Removed " + path + (entry.attributes().facts().source() == 0 ? "." : " from the index; its source is unchanged.")
+        explain("Removed " + path
+                + (entry.attributes().facts().source() == 0 ? "." : " from the index; its source is unchanged.")
                 + (recursive ? " nokv trash list shows what can be restored." : ""));
         Table table = new Table("mount", "removed", "type", "inode");
         table.row(mount(), path, entry.attributes().type().toString(), entry.inode());

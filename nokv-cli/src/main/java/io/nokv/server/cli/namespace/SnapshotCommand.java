@@ -179,7 +179,8 @@ public final class SnapshotCommand implements Runnable {
                 Long held = blobs.of(one);
                 table.row(fixed != null ? fixed.path().toString() : pathOf(namespace, one),
                         one.label().isEmpty() ? Long.toString(one.readVersion()) : one.label(),
-                        Instant.ofEpochSecond(one.createdAtMillis() / 1_000).toString(), held == null ? null : Amounts.bytes(held),
+                        Instant.ofEpochSecond(one.createdAtMillis() / 1_000).toString(),
+                        held == null ? null : Amounts.bytes(held),
                         fixed == null ? null : fixed.author(), fixed == null ? null : VersionHistory.message(one));
             }
             return table;

@@ -53,8 +53,12 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
         }
         RestoreResult result = namespace.restoreSubtree(mount(), directory, wanted,
                 Missing.valueOf(missing.name().toUpperCase(Locale.ROOT)), _ -> {});
-        explain("Restored " + path + " to " + version + " with " + Amounts.count(result.changes(), "change", "changes") + "."
-                + (result.missing() == 0 ? "" : " The bytes of " + Amounts.count(result.missing(), "file", "files") + " could not be restored."));
+        explain("Restored " + path + " to " + version + " with " + Amounts.count(result.changes(), "change", "changes")
+                + "."
+                + (result.missing() == 0
+                        ? ""
+                        : " The bytes of " + Amounts.count(result.missing(), "file", "files")
+                                + " could not be restored."));
         Table table = new Table("mount", "path", "version", "changes", "missing");
         table.row(mount(), path, wanted, result.changes(), result.missing());
         return table;

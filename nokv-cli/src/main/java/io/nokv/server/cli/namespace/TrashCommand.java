@@ -139,10 +139,10 @@ public final class TrashCommand implements Runnable {
 
         private final Terminal terminal;
 
-Restore(Terminal terminal) {
- super(terminal);
- this.terminal = terminal;
-}
+        Restore(Terminal terminal) {
+            super(terminal);
+            this.terminal = terminal;
+        }
 
         @Override
         protected Table ask(Namespace namespace) {

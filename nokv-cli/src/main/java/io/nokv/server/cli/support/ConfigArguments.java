@@ -233,9 +233,9 @@ public class ConfigArguments {
             return openToRead(options);
         }
         announceCreation();
- Database database = open(Database::open, options);
- database.executor().postponeColumnFills();
- return database;
+        Database database = open(Database::open, options);
+        database.executor().postponeColumnFills();
+        return database;
     }
 
     /** Verifies the checksums of the data directory. The report is empty if the rows are in PostgreSQL. */

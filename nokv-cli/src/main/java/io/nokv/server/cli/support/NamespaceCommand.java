@@ -27,7 +27,7 @@ public abstract class NamespaceCommand implements Callable<Integer> {
     @Mixin
     private NamespaceArguments where;
 
- private @Nullable String outcome;
+    private @Nullable String outcome;
 
     public NamespaceCommand(Terminal terminal) {
         this.terminal = terminal;

@@ -225,7 +225,8 @@ abstract class FolderCommand implements Callable<Integer> {
                     report.keptChanges());
             if (!json) {
                 terminal.out()
-                        .println(summary(terminal, dryRun ? "would " + verb : verb + "ed", one.path, one.label, report, dryRun));
+                        .println(summary(terminal, dryRun ? "would " + verb : verb + "ed", one.path, one.label, report,
+                                dryRun));
             }
         }
         if (json) {
@@ -233,11 +234,13 @@ abstract class FolderCommand implements Callable<Integer> {
         }
     }
 
-    static String summary(Terminal terminal, String action, String path, @Nullable String label, Report report, boolean isDryRun) {
+    static String summary(Terminal terminal, String action, String path, @Nullable String label, Report report,
+            boolean isDryRun) {
         return action + " " + path + (label == null ? "" : "@" + label) + ": " + report.count(Report.Kind.CREATED)
                 + " created, " + report.count(Report.Kind.CHANGED) + " changed, " + report.count(Report.Kind.REMOVED)
-                + " removed; " + (terminal.outputIsTerminal() ? Amounts.bytes(report.bytes()) + " " : report.bytes() + " bytes ")
- + (isDryRun ? "to transfer" : "transferred")
+                + " removed; "
+                + (terminal.outputIsTerminal() ? Amounts.bytes(report.bytes()) + " " : report.bytes() + " bytes ")
+                + (isDryRun ? "to transfer" : "transferred")
                 + (report.keptChanges() == 0 ? "" : "; local changes kept: " + report.keptChanges());
     }
 

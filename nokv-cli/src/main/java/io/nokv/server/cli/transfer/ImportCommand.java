@@ -191,7 +191,8 @@ public final class ImportCommand implements Callable<Integer> {
     public static String ownPath(String source) {
         if (S3Address.matches(source)) {
             S3Address bucket = S3Address.parse(source);
-            return NameEscapes.escape(("/" + bucket.bucket() + "/" + bucket.key()).replaceFirst("/$", "").getBytes(UTF_8));
+            return NameEscapes
+                    .escape(("/" + bucket.bucket() + "/" + bucket.key()).replaceFirst("/$", "").getBytes(UTF_8));
         }
         String address = ScanRecord.addressOf(absolute(source));
         return address.substring("file://".length()).replaceFirst("(?<=.)/$", "");

@@ -73,11 +73,14 @@ public final class ImportSummary {
         counts.put("removed from the source meanwhile", report.vanished());
         counts.put("failed", report.failed());
         counts.values().removeIf(count -> count == 0);
-        line(terminal, "%s", counts.isEmpty() ? "No entry has changed." : counts.entrySet().stream()
-                .map(each -> String.format(Locale.ROOT, "%,d %s", each.getValue(), each.getKey()))
-                .collect(Collectors.joining(", ", "Entries: ", ".")));
+        line(terminal, "%s", counts.isEmpty()
+                ? "No entry has changed."
+                : counts.entrySet().stream()
+                        .map(each -> String.format(Locale.ROOT, "%,d %s", each.getValue(), each.getKey()))
+                        .collect(Collectors.joining(", ", "Entries: ", ".")));
         if (report.stale() > 0) {
-            line(terminal, "The totals still count %s (%s) that the source no longer has; pass --delete to remove them.",
+            line(terminal,
+                    "The totals still count %s (%s) that the source no longer has; pass --delete to remove them.",
                     Amounts.count(report.stale(), "entry", "entries"), Amounts.bytes(report.staleBytes()));
         }
         if (!report.retained().isEmpty()) {

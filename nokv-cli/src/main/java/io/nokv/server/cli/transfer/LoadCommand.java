@@ -156,8 +156,9 @@ public final class LoadCommand implements Callable<Integer> {
         total = list.size();
         try {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
-                    .withAddress(address()).onReplacedSource(warning -> terminal.warn(WarningCode.REPLACED_SOURCE, warning))
-.withPartial(partial)
+                    .withAddress(address())
+                    .onReplacedSource(warning -> terminal.warn(WarningCode.REPLACED_SOURCE, warning))
+                    .withPartial(partial)
                     .withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list,
                             mount,
                             where.config().mount(), directory);

@@ -64,7 +64,7 @@ public final class RecheckCommand implements Callable<Integer> {
     private long printed;
     private long kept;
     private long failed;
- private long missing;
+    private long missing;
 
     RecheckCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -148,7 +148,7 @@ public final class RecheckCommand implements Callable<Integer> {
             throw new InputException(path + ": " + objection.reason());
         } else {
             kept++;
- missing += objection.isMissingTree() ? 1 : 0;
+            missing += objection.isMissingTree() ? 1 : 0;
             terminal.err().println("keeping " + path + ": " + objection.reason());
         }
     }

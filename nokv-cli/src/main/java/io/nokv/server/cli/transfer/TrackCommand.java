@@ -227,7 +227,8 @@ public final class TrackCommand implements Callable<Integer> {
             if (!report.conflicts().isEmpty()) {
                 throw new IOException("another user has just created " + directory + "; run the command again");
             }
-            terminal.out().println(FolderCommand.summary(terminal, "pushed", directory.toString(), first.name(), report, false));
+            terminal.out().println(
+                    FolderCommand.summary(terminal, "pushed", directory.toString(), first.name(), report, false));
         } catch (NamespaceException e) {
             // A directory for which the user has no grant appears to be missing.
             if (!Set.of(Reason.NOT_FOUND, Reason.NOT_PERMITTED, Reason.PERMISSION_DENIED).contains(e.reason())) {

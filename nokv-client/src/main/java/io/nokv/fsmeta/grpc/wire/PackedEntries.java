@@ -65,7 +65,7 @@ public final class PackedEntries {
             out.varint(target.length + 1L).raw(target);
         }
         SourceFacts known = hasUnconfirmed ? a.facts() : a.facts().withUnconfirmed(false);
-(!hasAllFacts ? known.inFormat5() : hasSources ? known : known.inFormat7()).write(facts,
+        (!hasAllFacts ? known.inFormat5() : hasSources ? known : known.inFormat7()).write(facts,
                 a.mtimeNs());
         int neededFacts = a.facts().isEmpty() ? factsLength : facts.size();
         if (length > 0 && out.size() + neededFacts > maxBytes) {

@@ -121,9 +121,9 @@ public final class WireScans {
             out.setSuspendGrants(suspend.directory());
         }
         if (step instanceof ScanStep.Drop drop) {
- out.setDrop(drop.number());
-}
-if (step instanceof ScanStep.SettleGrants) {
+            out.setDrop(drop.number());
+        }
+        if (step instanceof ScanStep.SettleGrants) {
             out.setSettleGrants(RecordScanRequest.SettleGrants.getDefaultInstance());
         }
         return out.build();
@@ -146,7 +146,7 @@ if (step instanceof ScanStep.SettleGrants) {
                     ids(request.getRelease().getDecidedList()));
             case SUSPEND_GRANTS -> new ScanStep.SuspendGrants(request.getSuspendGrants());
             case SETTLE_GRANTS -> new ScanStep.SettleGrants();
- case DROP -> new ScanStep.Drop(request.getDrop());
+            case DROP -> new ScanStep.Drop(request.getDrop());
             case STEP_NOT_SET ->
                 throw new NamespaceException(Reason.INVALID_ARGUMENT, "set one of the fields of `step`");
         };

@@ -154,7 +154,8 @@ final class RenamePrimitive {
         DentryRecord dentry = switch (moved.record()) {
             case DentryRecord.Embedded e -> {
                 InodeBody body = touches
- ? m.withNewName(e.body().isDirectory() ? e.body().rewritten() : m.touched(e.body())) : e.body().rewritten();
+                        ? m.withNewName(e.body().isDirectory() ? e.body().rewritten() : m.touched(e.body()))
+                        : e.body().rewritten();
                 effects.discharge(moved.parent(), body).charge(toParent, body);
                 if (body.isDirectory()) {
                     moveDirectory(m, effects, moved, toParent, touches);

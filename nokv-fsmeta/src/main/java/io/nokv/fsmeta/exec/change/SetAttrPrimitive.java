@@ -192,6 +192,8 @@ final class SetAttrPrimitive {
 
     /** Returns the facts to store. The entry keeps its source unless they name one, which the commands of earlier releases never do. */
     private static SourceFacts replacing(SourceFacts stored, SourceFacts given) {
-        return given.source() == 0 ? given.withSource(stored.source(), stored.isShared()).withUnconfirmed(stored.isUnconfirmed()) : given;
+        return given.source() == 0
+                ? given.withSource(stored.source(), stored.isShared()).withUnconfirmed(stored.isUnconfirmed())
+                : given;
     }
 }

@@ -122,11 +122,11 @@ public final class ColumnCache implements AutoCloseable {
     }
 
     /** Leaves the filling after a load to the next process. */
- public void postponeFills() {
- Objects.requireNonNull(warmer).postpone();
-}
+    public void postponeFills() {
+        Objects.requireNonNull(warmer).postpone();
+    }
 
-/** Waits for the filling that is due. */
+    /** Waits for the filling that is due. */
     public void awaitFilled() {
         Objects.requireNonNull(warmer).await();
         if (regionWarmer != null) {

@@ -64,7 +64,7 @@ final class ColumnWarmer {
     private final ColumnCache cache;
     private final BackgroundRounds rounds;
     private final Map<Long, Growth> mounts = new ConcurrentSkipListMap<>();
- private volatile boolean isPostponed;
+    private volatile boolean isPostponed;
 
     ColumnWarmer(ColumnCache cache) {
         this.cache = cache;
@@ -101,11 +101,11 @@ final class ColumnWarmer {
     }
 
     /** Leaves all fills to the next process. */
- void postpone() {
- isPostponed = true;
-}
+    void postpone() {
+        isPostponed = true;
+    }
 
-/** Writes the markers for {@link #resume}, after {@link #close}. */
+    /** Writes the markers for {@link #resume}, after {@link #close}. */
     void saveUnfinished(ColumnFiles files) {
         Vfs vfs = cache.ports.vfs();
         try {
@@ -141,9 +141,9 @@ final class ColumnWarmer {
 
     private long round() {
         long dueNanos = BackgroundRounds.NEVER;
- if (isPostponed) {
- return dueNanos;
-}
+        if (isPostponed) {
+            return dueNanos;
+        }
         for (Map.Entry<Long, Growth> mount : mounts.entrySet()) {
             Growth growth = mount.getValue();
             long entries = growth.entries.get();

@@ -101,7 +101,7 @@ record ImportRows(NamespaceReads reads, long top) {
                     ? FILE + row.host() + each.address().substring(FILE.length())
                     : each.address();
             all.add(new Import(each.number(), each.directory(), address, kind, each.startedAtMillis(),
- each.coverage(), row.host()));
+                    each.coverage(), row.host()));
         }
         followers.forEach((directory, follower) -> {
             long unknown = Import.Coverage.UNKNOWN;
@@ -209,7 +209,9 @@ record ImportRows(NamespaceReads reads, long top) {
         boolean continuesFollowed = continued != null && continued.source().address().equals(follower.address);
         boolean isSameTree = continued != null && continued.top().equals(begin.top()) && begin.top().birthNs() != 0;
         if (continuesFollowed ? !isSameTree : begin.mirrors()) {
-            throw new NamespaceException(Reason.ALREADY_EXISTS, (begin.kind() == Import.Kind.LOAD ? "cannot load " : "cannot import ") + Origin.of(begin).address
+            throw new NamespaceException(Reason.ALREADY_EXISTS, (begin.kind() == Import.Kind.LOAD
+                    ? "cannot load "
+                    : "cannot import ") + Origin.of(begin).address
                     + " with deletions, because a running follower keeps another source in the target directory;"
                     + " choose another directory with --path, or stop that follower");
         }
@@ -314,7 +316,7 @@ record ImportRows(NamespaceReads reads, long top) {
                     + " bytes, and no more than it has counted");
         }
         if (LongStream.of(coverage.entries(), coverage.staleEntries(), coverage.capacityBytes(), coverage.freeBytes(),
- coverage.rejectedKeys(), coverage.noncurrentBytes())
+                coverage.rejectedKeys(), coverage.noncurrentBytes())
                 .anyMatch(value -> value < Import.Coverage.UNKNOWN)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the coverage of a scan has a count or a size below -1");

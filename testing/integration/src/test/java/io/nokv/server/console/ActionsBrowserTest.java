@@ -352,8 +352,7 @@ class ActionsBrowserTest {
             browser.load("http://" + off.httpAddress() + "/console/#history");
             browser.await("td", "kept");
             assertTrue(browser.value("document.querySelector('main button') === null").asBoolean());
-            assertEquals(List.of("Space", "Overview", "History", "Statements", "Hot directories", "Nodes"),
-                    browser.texts("#pages li:not([hidden])"));
+            assertEquals(List.of("Space", "Versions", "SQL", "Operation"), browser.texts("#pages li"));
             browser.click("#pages a", "Why are pages missing?");
             browser.await(".problem", "http.dataPages");
             browser.click("#pages a", "Space");

@@ -339,8 +339,12 @@ final class Browser implements AutoCloseable {
 
     /** Writes the whole page as PNG. */
     void shoot(Path file) throws Exception {
+        shoot(file, Integer.MAX_VALUE);
+    }
+
+    void shoot(Path file, int maxHeight) throws Exception {
         awaitRedraw();
-        int height = value("document.documentElement.scrollHeight").asInt();
+        int height = Math.min(maxHeight, value("document.documentElement.scrollHeight").asInt());
         int width = value("innerWidth").asInt();
         byte[] png = Base64.getDecoder()
                 .decode(call("Page.captureScreenshot", Map.of("captureBeyondViewport", true, "clip",

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Prints the time in which Chromium draws each page with all its figures, for an administrator and for a user with a grant on the whole tree. The server is
+ * Prints the time in which Chromium draws each page with all its figures, for an administrator and for two users with a grant on the whole tree, one of whom has a uid. The server is
  * a process of its own. {@code -Dnokv.entries=N} sets the number of files, which is a million by default.
  */
 @Tag(Tier.SLOW)
@@ -33,7 +33,7 @@ class ConsoleBenchmarkTest {
     private static final int REPEATS = 3;
     /** Longer than the pause before the server fills its column cache. */
     private static final Duration IDLE = Duration.ofSeconds(3);
-    private static final List<String> USERS = List.of("admin", "ada");
+    private static final List<String> USERS = List.of("admin", "ada", "uma");
     private static final List<String> EXTENSIONS = List.of("jpg", "json", "parquet", "log", "wav", "txt", "tar");
     private static final String ALL = String.format(Locale.ROOT, "%,d files", FILES);
     private static final String LARGEST = "&sort=size&order=desc";
@@ -137,17 +137,24 @@ class ConsoleBenchmarkTest {
             String snapshot = new ConsoleRequests(server.address("http"), "admin:p").write("""
                     SELECT read_version FROM SNAPSHOT_SUBTREE('/data', label => 'auto-2026-06-01-0000');
                     UPDATE files SET mode = 384 WHERE path LIKE '/data/project-39/run-%d/%%';
-                    CREATE USER ada PASSWORD 'p'; GRANT SELECT ON DIRECTORY '/data' TO ada"""
+                    CREATE USER ada PASSWORD 'p'; GRANT SELECT ON DIRECTORY '/data' TO ada;
+                    CREATE USER uma PASSWORD 'p' UID 1007 GID 1000; GRANT SELECT ON DIRECTORY '/data' TO uma"""
                     .formatted(FILES / 4000 * 40 - 1)).at("/results/0/rows/0/0").asText();
             Browser browser = BROWSER.get();
             browser.look(1280, 800, "light");
             browser.logIn("admin:p");
             browser.load("http://" + server.address("http") + "/console/#nodes");
             StringBuilder table = new StringBuilder("\nMilliseconds on " + ALL + ": the first visit; the median of "
-                    + REPEATS + " more\n\n| Page | Administrator | A grant on the directory |\n|---|---|---|\n");
+                    + REPEATS
+                    + " more\n\n| Page | Administrator | A grant on the directory | A grant and a uid |\n|---|---|---|---|\n");
             for (Page page : pages(snapshot)) {
                 table.append("| ").append(page.title);
                 for (String user : USERS) {
+                    // POSIX permissions rule out a comparison of trees.
+                    if (user.equals("uma") && page.title.startsWith("Differences")) {
+                        table.append(" | –");
+                        continue;
+                    }
                     browser.logIn(user + ":p");
                     double first = draw(browser, page);
                     List<Double> later = new ArrayList<>();

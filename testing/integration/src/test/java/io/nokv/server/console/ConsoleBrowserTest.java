@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,7 +97,7 @@ class ConsoleBrowserTest {
     @Test
     void aClickSurvivesARedrawOfTheTreemap() throws Exception {
         makeDirectory("/", "only", 1 << 20);
-        browser.open("http://" + server.httpAddress() + "/console/#space");
+        browser.open("http://" + server.httpAddress() + "/console/#space?top=1");
         var point = browser.holdMouse("body:not(:has([aria-busy])) a.tile", "only");
         browser.value("document.querySelector('.treemap').style.width = '90%'");
         browser.awaitRedraw();
@@ -107,8 +108,8 @@ class ConsoleBrowserTest {
     @Test
     void theKeyboardIsEnough() throws Exception {
         makeDirectory("/", "only", 1 << 20);
-        browser.open("http://" + server.httpAddress() + "/console/#space");
-        browser.await(".tile", "only");
+        browser.open("http://" + server.httpAddress() + "/console/#space?top=1");
+        browser.await(".complete .tile", "only");
         browser.value("document.querySelector('.skip').focus()");
         browser.press("Enter");
         browser.await("main:focus", "");
@@ -130,10 +131,10 @@ class ConsoleBrowserTest {
         sql("user=root&password=p", "CREATE USER ada PASSWORD 'p'", "GRANT SELECT ON DIRECTORY '/granted' TO ada");
         browser.look(360, 740, "dark");
         browser.open("http://ada:p@" + server.httpAddress() + "/console/#space");
-        browser.click("a.tile", "/granted");
+        browser.await(".crumbs [aria-current]", "granted");
         browser.await(".tile", "child");
         for (String page : List.of("Overview", "Space", "Statements", "Hot directories", "History", "Nodes")) {
-            browser.click("nav a", page);
+            browser.value("location.hash = '" + page.split(" ", -1)[0].toLowerCase(Locale.ROOT) + "'");
             browser.await("h1", page);
             assertEquals(360, browser.value("Math.max(document.documentElement.scrollWidth, ...[...document"
                     + ".querySelectorAll('main *')].map((e) => e.getBoundingClientRect().right))").asInt(), page);

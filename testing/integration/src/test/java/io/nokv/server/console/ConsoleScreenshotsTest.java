@@ -27,6 +27,9 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Gatherers;
@@ -38,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Takes screenshots of every page with example data, at the widths of a laptop and a phone, into {@code target/screenshots}. With
  * {@code -Dnokv.rewrite=true}, as in {@code ./nokv docs-images}, it also replaces those of the manual. {@code -Dnokv.tree=DIR} adds screenshots of an
- * imported directory.
+ * imported directory, such as the README's treemap of /usr.
  */
 @Tag(Tier.SLOW)
 class ConsoleScreenshotsTest {
@@ -48,7 +51,7 @@ class ConsoleScreenshotsTest {
     private static final String RUN = "/checkpoints/llm-7b";
     private static final String EVALS = "/datasets/evals";
     private static final Set<String> IN_MANUAL = Set.of("files", "space", "space-comparison", "versions", "review",
-            "pipelines", "sql", "users", "sources", "search", "images", "compare");
+            "pipelines", "sql", "users", "sources", "search", "images", "compare", "treemap");
 
     @RegisterExtension
     static final SharedBrowser BROWSER = new SharedBrowser();
@@ -178,12 +181,13 @@ class ConsoleScreenshotsTest {
     private void addImports(LocalServer server) throws IOException {
         List<String> owners = List.of("ada", "grace", "linus", "barbara");
         List<String> projects = List.of("speech", "vision", "translation", "robotics", "ranking");
-        StringBuilder list = new StringBuilder("path,size,allocated_bytes,uid,owner_name,group_name,mtime\n");
+        StringBuilder list = new StringBuilder("path,size,allocated_bytes,uid,owner_name,group_name,mtime,atime\n");
         for (int n = 0; n < 400; n++) {
             long size = (n * 7919L % 1009 + 9) * (n % 5 + 1) * 4096 * 2000;
-            list.append("projects/%s/run-%d/step-%d.%s,%d,%d,%d,%s,ml,2026-%02d-%02dT08:00:00Z\n".formatted(
+            list.append("projects/%s/run-%d/step-%d.%s,%d,%d,%d,%s,ml,2026-%02d-%02dT08:00:00Z,%s\n".formatted(
                     projects.get(n % 5), n % 7, n * 100, n % 3 == 0 ? "ckpt" : "tar", size, size, 1000 + n % 4,
-                    owners.get(n % 4), n % 11 + 1, n % 27 + 1));
+                    owners.get(n % 4), n % 7 + 1, n % 27 + 1,
+                    Instant.now().minus(Duration.ofDays(n % 7 * (n % 5 + 1) * 9)).truncatedTo(ChronoUnit.SECONDS)));
         }
         CapturedRun.of("load", Files.writeString(directory.resolve("nfs.csv"), list).toString(), "--path", "/nfs",
                 "--addr", server.grpcAddress()).expect(0);
@@ -252,7 +256,8 @@ class ConsoleScreenshotsTest {
             pushSamples(server);
             String tree = System.getProperty("nokv.tree");
             if (tree != null) {
-                CapturedRun.of("import", tree, "--addr", server.grpcAddress(), "--mount", "archive").expect(0);
+                CapturedRun.of("import", tree, "--same-path", "--addr", server.grpcAddress(), "--mount", "archive")
+                        .expect(0);
             }
             anonymous.write("CREATE USER admin SUPERUSER PASSWORD 'p'");
             ConsoleRequests admin = new ConsoleRequests(server.httpAddress(), "admin:p");
@@ -275,8 +280,11 @@ class ConsoleScreenshotsTest {
             }
             if (tree != null) {
                 show("real-files", "files?mount=archive", ".listing");
+                show("real-sources", "sources", ".complete .trees");
+                show("real-kinds", "space?mount=archive&colour=kind&path=" + tree, ".complete .cell");
+                show("treemap", "space?mount=archive", ".complete .cell");
                 for (String by : List.of("directory", "owner", "extension", "age")) {
-                    show("real-" + by, "space?mount=archive&measure=allocated&by=" + by, ".parts tbody tr");
+                    show("real-" + by, "space?mount=archive&measure=allocated&by=" + by, ".complete .parts tbody tr");
                 }
             }
             assertEquals(List.of(), browser.scriptFailures());
@@ -305,7 +313,7 @@ class ConsoleScreenshotsTest {
         show("files", "files?path=" + RUN + "&select=model-00002.safetensors", ".xattrs");
         browser.choose("#since", "step-40000");
         shoot("differences", ".differences h2");
-        show("space", "space?path=/datasets", "main:has(.tile) .growth .plot");
+        show("space", "space?path=/datasets&measure=apparent&colour=kind", "main:has(.cell) .growth .plot");
         browser.choose("#since", "auto-2026-06-07");
         shoot("space-comparison", "main:has(.change) .growth .plot");
         browser.show(console, "space?path=/datasets&by=owner&measure=allocated");
@@ -355,7 +363,7 @@ class ConsoleScreenshotsTest {
         browser.look(1280, Set.of("files", "images").contains(name) ? 880 : 660, "light");
         browser.value("scrollTo(0, 0)");
         Path file = ALL.resolve("console-" + name + ".png");
-        browser.shoot(file);
+        browser.shoot(file, name.equals("treemap") ? 601 : Integer.MAX_VALUE);
         if (IN_MANUAL.contains(name)) {
             assertTrue(Files.size(file) < MAX_BYTES, file + " is too large for the repository");
             if (Boolean.getBoolean("nokv.rewrite")) {

@@ -81,10 +81,7 @@ class SignInBrowserTest {
         browser.await(".sign-in .problem", "authentication failed");
         signIn("ada", PASSWORD);
         browser.await(".listing", "report");
-        List<String> data = List.of("Sources", "Files", "Space", "Versions", "SQL", "Pipelines", "Trash", "Quotas");
-        assertEquals(data, browser.texts("[aria-labelledby=group-Data] li:not([hidden])"));
-        assertEquals(List.of("Overview", "Users", "History", "Sessions", "Statements", "Hot directories", "Nodes"),
-                browser.texts("[aria-labelledby=group-Operation] li:not([hidden])"));
+        assertEquals(List.of("Files", "Space", "SQL", "Users"), browser.texts("#pages li"));
         browser.click("#pages a", "SQL");
         browser.fill("#editor", "SELECT path FROM files");
         browser.press("Control+Enter");
@@ -93,7 +90,8 @@ class SignInBrowserTest {
 
         // An address with a password signs in once.
         browser.load("http://root:p@" + server.httpAddress() + "/console/#files?path=/team");
-        browser.await("#pages li:not([hidden])", "Backups");
+        browser.click("#pages a", "Operation");
+        browser.await("#tabs li", "Backups");
         browser.await("#who", "root");
         signOut();
         assertEquals(List.of(), browser.scriptFailures());

@@ -150,7 +150,7 @@ class StorageBrowserTest {
         browser.await(".parts tr", "lockedunreadableunknownunknown");
         browser.await(".usage .big", "in 3 filesincomplete");
         browser.await(".warning", "could not read 1 directory: /nfs/team/locked");
-        open(user, user.equals("root") ? "space?path=/nfs" : "space");
+        open(user, user.equals("root") ? "space?path=/nfs" : "space?top=1");
         browser.await(".tile", "incomplete");
         assertEquals(List.of(user.equals("root") ? "teamincomplete" : "/nfs/teamincomplete"),
                 browser.texts(".parts th:has(.incomplete)"));

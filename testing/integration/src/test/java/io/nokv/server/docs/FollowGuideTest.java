@@ -79,7 +79,8 @@ final class FollowGuideTest {
                                 "the temporary directory does not record reads");
                     }
                     case "text result" -> assertEquals(
-                            block.text().strip().replace("ada |", Files.getOwner(directory).getName() + " |"),
+                            block.text().strip().replace("/tmp", directory.toString()).replace("ada |",
+                                    Files.getOwner(directory).getName() + " |"),
                             output.replace("null | 0 | 0\n", "").strip(), "line " + block.line());
                     default -> assertTrue(code.contains("s3://"), code);
                 }

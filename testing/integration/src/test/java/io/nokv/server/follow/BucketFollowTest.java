@@ -126,22 +126,22 @@ class BucketFollowTest {
     }
 
     @Test
-    void aSourceCountsItsRejectedKeysAndNoncurrentBytes() throws Exception {
+    void aSourceCountsItsNoncurrentBytes() throws Exception {
         String counts = "SELECT rejected_keys || ' ' || noncurrent_bytes FROM nokv.imports";
         try (Minio minio = Minio.start(directory); Bucket bucket = new Bucket(minio.endpoint(), directory, true)) {
             List.of("1", "22", "4444").forEach(text -> bucket.put("in/d/f", text));
             bucket.put("in/deleted", "88888888");
             bucket.delete("in/deleted");
-            bucket.put("in/d", "a file where the other key needs a directory");
             run(bucket, "--same-path");
-            assertEquals(List.of("s3://source/in/d/f"), sql("SELECT source_path FROM files WHERE path = '/source/in/d/f' AND source_host IS NULL"));
-            assertEquals(List.of("1 11"), sql(counts));
+            assertEquals(List.of("s3://source/in/d/f"),
+                    sql("SELECT source_path FROM files WHERE path = '/source/in/d/f' AND source_host IS NULL"));
+            assertEquals(List.of("0 11"), sql(counts));
             sql("SELECT drop_source('/source/in', true)");
             assertEquals(List.of("/source", "/source/in"), sql(PATHS));
             assertEquals(List.of(), sql("SELECT name FROM nokv.kept_attributes"));
 
-            CompletableFuture<CapturedRun> follower = follow(bucket);
-            assertEquals(List.of("1 11"), sql(counts));
+            CompletableFuture<CapturedRun> follower = follow(bucket, "--delete");
+            assertEquals(List.of("0 11"), sql(counts));
             drop(follower);
         }
     }

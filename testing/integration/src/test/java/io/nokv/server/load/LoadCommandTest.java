@@ -321,11 +321,13 @@ class LoadCommandTest {
         String errors = fromS3("import", "s3://bucket/p").expect(1).err();
         assertContains(errors, "cannot load the key \"x//y\"");
         assertContains(errors, "cannot load the file \"/a\"");
+        assertEquals(2, server.database().namespace().sources().imports(mount, 0).getFirst().coverage().rejectedKeys());
         assertEquals(List.of("/a", "/a/é +\1 1 [user.etag=e1]", "/a-b 1 [user.etag=e1]", "/empty"), tree());
 
         s3.objects.keySet().removeAll(List.of("p/a/é +\1", "p/x//y"));
         s3.objects.put("p/a-b", new byte[2]);
         fromS3("import", "s3://bucket/p/", "--delete").expect(0);
+        assertEquals(0, server.database().namespace().sources().imports(mount, 0).getFirst().coverage().rejectedKeys());
         assertEquals(List.of("/a 1 [user.etag=e1]", "/a-b 2 [user.etag=e2]", "/empty"), tree());
         assertEquals(Content.ofLocation(2, "s3://bucket/p/a-b").withChecksum("e2").withPin("", "e2"),
                 content(mount, "/a-b"));

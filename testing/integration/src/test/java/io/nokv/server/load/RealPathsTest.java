@@ -122,7 +122,8 @@ class RealPathsTest {
         ok("load ./list.csv --path /list");
         assertEquals("/d|~/a/d /d/f|~/a/d/f /link|~/a/link /list|null /list/listed|null /nested|null /nested/b|~/b"
                 + " /nested/b/g|~/b/g /x y|~/a/x y", sql("SELECT path, source_path FROM files ORDER BY path"));
-        assertEquals(ScanRecord.hostName(), sql("SELECT DISTINCT source_host FROM files WHERE source_path IS NOT NULL"));
+        assertEquals(ScanRecord.hostName(),
+                sql("SELECT DISTINCT source_host FROM files WHERE source_path IS NOT NULL"));
         assertEquals(ScanRecord.hostName(), sql("SELECT host FROM nokv.imports WHERE path = '/'"));
         assertEquals("~/b/g", sql("SELECT t.source_path FROM (SELECT * FROM files WHERE name = 'g') t"));
         assertEquals("own", sql("SELECT source_path FROM files, (VALUES ('own')) v (source_path) WHERE name = 'g'"));
@@ -144,7 +145,8 @@ class RealPathsTest {
         assertContains("no file comes back",
                 ok("trash restore " + ok("trash list").out().lines().toList().get(1).split(" ", -1)[0]).err());
         assertEquals("/copy /copy/v /d2 /d2/e /d2/e/g /f2 /h /h2 /t /t/u", sql(UNKNOWN));
-        assertEquals("~/a/d/e/g", sql("SELECT source_path FROM files FOR VERSION AS OF " + before + " WHERE name = 'g'"));
+        assertEquals("~/a/d/e/g",
+                sql("SELECT source_path FROM files FOR VERSION AS OF " + before + " WHERE name = 'g'"));
 
         shell("printf 'path,label\\nf2,x\\n' > labels.csv");
         ok("load ./labels.csv --sync");
@@ -181,7 +183,8 @@ class RealPathsTest {
         ok("import ./a --path /a");
         ok("import ./b --path /b");
         createUsers();
-        sql("GRANT ALL ON DIRECTORY '/a/team' TO ada; GRANT SELECT ON DIRECTORY '/b' TO ada");
+        sql("GRANT ALL ON DIRECTORY '/a/team' TO ada");
+        sql("GRANT SELECT ON DIRECTORY '/b' TO ada");
         assertEquals("/a/team/f|null|f /b/g|~/b/g|t", sql("ada",
                 "SELECT path, source_path, source_host IS NOT NULL FROM files WHERE type = 'FILE' ORDER BY 1"));
         assertEquals("null", sql("ada", "SELECT host FROM nokv.imports WHERE path = '/a/team'"));
@@ -200,7 +203,8 @@ class RealPathsTest {
         shell("rm a/sub/old a/other/gone; touch a/sub/new a/other/unseen");
         ok("import ./a/sub/../sub --same-path --delete");
         assertEquals(before, sql(source));
-        assertEquals("~/a/other/gone ~/a/sub/new", sql("SELECT path FROM files WHERE type = 'FILE' AND path = source_path ORDER BY 1"));
+        assertEquals("~/a/other/gone ~/a/sub/new",
+                sql("SELECT path FROM files WHERE type = 'FILE' AND path = source_path ORDER BY 1"));
 
         ok("import ./b --path " + directory + "/a/other");
         assertEquals("~/a ~/a/other", sql("SELECT path FROM nokv.imports ORDER BY 1"));
@@ -235,14 +239,17 @@ class RealPathsTest {
         assertEquals("/both /both/b /by-hand /c /c/c /mixed /mixed/stored", sql("SELECT path FROM files ORDER BY 1"));
         assertEquals("/deep/er/f|x", sql("SELECT path, text FROM nokv.kept_attributes"));
         assertEquals("file://~/b/", sql("SELECT address FROM nokv.imports"));
-        assertEquals("~/b/both ~/b/both/b", sql("SELECT source_path FROM files WHERE source_path IS NOT NULL ORDER BY 1"));
+        assertEquals("~/b/both ~/b/both/b",
+                sql("SELECT source_path FROM files WHERE source_path IS NOT NULL ORDER BY 1"));
     }
 
     @Test
     void anInterruptedImportCanBeDroppedOverGrpc() throws Exception {
-        try (NamespaceClient client = NamespaceClient.connect("127.0.0.1", Integer.parseInt(server.grpcAddress().replaceAll(".*:", "")))) {
+        try (NamespaceClient client = NamespaceClient.connect("127.0.0.1",
+                Integer.parseInt(server.grpcAddress().replaceAll(".*:", "")))) {
             long number = client.sources().scan("default", Namespace.ROOT_INODE,
-                    new ScanStep.Begin("file://far/home/", Import.Kind.IMPORT, ScanRecord.NO_TOP, false, false, false)).owners().own();
+                    new ScanStep.Begin("file://far/home/", Import.Kind.IMPORT, ScanRecord.NO_TOP, false, false, false))
+                    .owners().own();
             assertEquals("far", client.sources().imports("default", 0).getFirst().host());
             client.sources().scan("default", Namespace.ROOT_INODE, new ScanStep.Drop(number));
         }
@@ -254,10 +261,14 @@ class RealPathsTest {
         shell("mkdir -p a/no-such-top; touch -d 2001-01-01 a/no-such-top/f");
         ok("import ./a");
         for (String column : List.of("source_path", "path")) {
-            Path list = Files.writeString(directory.resolve("purge.tsv"), column + "\tsource_inode\tsize\tmtime_ns\tsource_ctime_ns\n"
-                    + sql("SELECT " + column + ", source_inode, size, mtime_ns, source_ctime_ns FROM files WHERE name = 'f'")
-                            .replace("|", "\t").replace("~", directory.toString()) + "\n");
-            CapturedRun run = CapturedRun.of("recheck", list.toString(), "--cutoff", "2002-01-01T00:00Z", "--allow-noatime");
+            Path list = Files.writeString(directory.resolve("purge.tsv"),
+                    column + "\tsource_inode\tsize\tmtime_ns\tsource_ctime_ns\n"
+                            + sql("SELECT " + column
+                                    + ", source_inode, size, mtime_ns, source_ctime_ns FROM files WHERE name = 'f'")
+                                    .replace("|", "\t").replace("~", directory.toString())
+                            + "\n");
+            CapturedRun run = CapturedRun.of("recheck", list.toString(), "--cutoff", "2002-01-01T00:00Z",
+                    "--allow-noatime");
             if (column.equals("path")) {
                 assertContains("select source_path instead of path", run.expect(1).err());
             } else {
@@ -273,7 +284,8 @@ class RealPathsTest {
         ok("load ./dot.txt --path /dot");
         ok("load ./named.txt --path /named");
         for (String top : List.of("/dot", "/named/a")) {
-            assertEquals(tree, sql("SELECT path, type FROM files WHERE starts_with(path, '" + top + "/') ORDER BY 1").replace(top, ""));
+            assertEquals(tree, sql("SELECT path, type FROM files WHERE starts_with(path, '" + top + "/') ORDER BY 1")
+                    .replace(top, ""));
         }
     }
 
@@ -285,7 +297,8 @@ class RealPathsTest {
         sql("GRANT SELECT ON DIRECTORY '/out' TO ada");
         shell("mv a/out gone; mkdir a/out");
         nokv(login("root", "import", "./a", "--delete")).expect(0);
-        String list = CapturedRun.of(login("root", "user", "list", "--url", "nokv://" + server.grpcAddress())).expect(0).out();
+        String list = CapturedRun.of(login("root", "user", "list", "--url", "nokv://" + server.grpcAddress())).expect(0)
+                .out();
         assertTrue(list.matches("(?s).*\nada +NO +default +/out +SELECT \\(suspended\\).*"), list);
         assertFails("your grant is suspended: the source has removed or replaced the directory /out", "ada", FILES);
     }

@@ -192,7 +192,7 @@ class ScanInvariantsTest {
         shell("rm moved/t moved/sub/{new,t}");
         importTree("moved", "--delete");
         assertEquals("/sub/u", sql(FILES));
-        assertEquals("/ /sub", sql("SELECT path FROM nokv.imports ORDER BY 1"));
+        assertEquals("/", sql("SELECT path FROM nokv.imports"));
     }
 
     @Test
