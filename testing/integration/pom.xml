@@ -29,6 +29,7 @@
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-test-postgres</artifactId><version>${project.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
       </dependencies>

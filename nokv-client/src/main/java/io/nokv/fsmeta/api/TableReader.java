@@ -2,6 +2,7 @@ package io.nokv.fsmeta.api;
 
 import io.nokv.base.codec.Slice;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,19 @@ public interface TableReader {
      * @param to null for its end
      */
     Cursor scan(StoredTable table, long space, byte @Nullable [] from, byte @Nullable [] to, boolean reverse);
+
+    /**
+     * Returns the access to some columns of a table through the column cache, or null if this server has no such cache.
+     *
+     * @param builders returns a builder of the columns that have the given ids, which are among {@code columnIds}
+     */
+    default @Nullable CachedRows cachedRows(StoredTable table, int[] columnIds,
+            Function<int[], CachedRows.Builder> builders) {
+        return null;
+    }
+
+    /** Announces scans of some ascending and disjoint ranges, so that a store on other machines sends their first entries together. */
+    default void prefetch(StoredTable table, long space, List<RegionScans.RowKeys> ranges) {}
 
     /**
      * Returns up to about {@code count} ascending keys of existing rows, spread evenly over the table, without reading all of it. A key may be repeated. A

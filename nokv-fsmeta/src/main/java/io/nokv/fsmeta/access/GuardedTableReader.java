@@ -1,12 +1,15 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.CachedRows;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of a mount as one user reads them. A table exists for a user who has a privilege on it now. Safe for one thread at a time. */
@@ -103,6 +106,19 @@ class GuardedTableReader<T extends TableReader> implements TableReader {
             boolean reverse) {
         requireAny(table, StoredTable.ALL);
         return all.scan(table, space, from, to, reverse);
+    }
+
+    @Override
+    public final @Nullable CachedRows cachedRows(StoredTable table, int[] columnIds,
+            Function<int[], CachedRows.Builder> builders) {
+        requireAny(table, StoredTable.ALL);
+        return all.cachedRows(table, columnIds, builders);
+    }
+
+    @Override
+    public final void prefetch(StoredTable table, long space, List<RegionScans.RowKeys> ranges) {
+        requireAny(table, StoredTable.ALL);
+        all.prefetch(table, space, ranges);
     }
 
     @Override

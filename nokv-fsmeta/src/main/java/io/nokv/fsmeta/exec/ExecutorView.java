@@ -144,7 +144,7 @@ class ExecutorView implements NamespaceView {
     @Override
     public TableReader tables(String mount) {
         return call(() -> new StoredTableReader(sources.runner(), view, sources.mounts().number(view, mount),
-                this::requireOpen, statement));
+                this::requireOpen, statement, columns.cache()));
     }
 
     NamespaceReads reads(String mount) {

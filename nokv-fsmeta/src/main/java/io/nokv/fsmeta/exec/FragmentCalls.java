@@ -108,7 +108,7 @@ final class FragmentCalls {
             int source = in.varint(ROWS);
             return switch (source) {
                 case TREE -> TreeFragments.serve(reads, spans, in, program, columns.get());
-                case ROWS -> RowFragments.serve(reads, spans, in, program);
+                case ROWS -> RowFragments.serve(reads, spans, in, program, columns.get());
                 default -> TableFragments.serve(reads, source, spans, in, program, columns.get());
             };
         };

@@ -1,10 +1,10 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.codec.ByteReader;
-import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SpanView;
 import io.nokv.fsmeta.exec.table.StoredTableReader;
@@ -21,20 +21,19 @@ final class RowFragments {
     /** Implements {@link NamespaceView#rowsInRegions}. */
     static @Nullable RegionScans of(NamespaceReads reads, StoredTable table, List<RegionScans.RowKeys> ranges) {
         byte[] prefix = TableKeys.data(reads.mount, table.rowSpace());
-        List<Span> spans = ranges.stream().map(range -> new Span(Bytes.concat(prefix, range.from()),
-                range.to() == null ? Bytes.prefixEnd(prefix) : Bytes.concat(prefix, range.to()))).toList();
+        List<Span> spans = ranges.stream().map(range -> StoredTableReader.span(prefix, range)).toList();
         FragmentCalls calls = FragmentCalls.of(reads, FragmentCalls.ROWS, spans);
         return calls == null
                 ? null
                 : (request, eager, tick) -> calls.run(spans, (_, out) -> out.raw(request.get()), eager, tick,
-                        result -> result, declined -> new Slice(new SpanView(reads.view, declined), reads.mount));
+                        result -> result, declined -> new Slice(new SpanView(reads.view, declined), reads.mount, null));
     }
 
     /** Runs a program on a region's share of a table. Returns null to decline. */
     static FragmentHandler.@Nullable Output serve(NamespaceReads reads, List<Span> spans, ByteReader in,
-            RegionScans.Program program) {
+            RegionScans.Program program, @Nullable ColumnCache columns) {
         SpanView rows = new SpanView(reads.view, spans);
-        try (Slice slice = new Slice(rows, reads.mount)) {
+        try (Slice slice = new Slice(rows, reads.mount, columns)) {
             byte[] result = program.run(slice, in.rest(), rows::stopWhen);
             return result == null ? null : new FragmentHandler.Output(result, rows.resume());
         }
@@ -45,15 +44,15 @@ final class RowFragments {
         private final SpanView rows;
         private final long mountNumber;
 
-        Slice(SpanView rows, long mountNumber) {
-            super(rows, null);
+        Slice(SpanView rows, long mountNumber, @Nullable ColumnCache cache) {
+            super(rows, cache);
             this.rows = rows;
             this.mountNumber = mountNumber;
         }
 
         @Override
         public TableReader tables(String mount) {
-            return StoredTableReader.ofScans(rows, mountNumber, this::requireOpen);
+            return StoredTableReader.ofScans(rows, mountNumber, this::requireOpen, columns.cache());
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.record;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,8 @@ public final class TableKeys {
     public static final int RESTORE_START = 8;
     /** The part of a {@link RowKey.Table} for the rows of kind z. */
     public static final int DATA = -1;
+    /** The magic number and the layout version, with which all keys start. */
+    private static final byte[] KEY_START = new ByteWriter().raw(Keys.MAGIC).u8(Keys.VERSION).toBytes();
 
     private TableKeys() {}
 
@@ -77,6 +80,16 @@ public final class TableKeys {
     /** Returns the prefix of a key space, or the key of a sequence. */
     public static byte[] data(long mount, long id) {
         return Keys.start(mount, Keys.MOUNT_GROUP, RowKind.TABLE_DATA).orderedUnsigned(id).toBytes();
+    }
+
+    /** Returns whether a key of any kind is that of a row, an index entry or a sequence. */
+    public static boolean isData(byte[] key) {
+        if (!Bytes.startsWith(key, KEY_START)) {
+            return false;
+        }
+        ByteReader in = new ByteReader(key, KEY_START.length, key.length - KEY_START.length);
+        return in.orderedUnsigned() != Keys.SYSTEM_MOUNT && in.orderedUnsigned() == Keys.MOUNT_GROUP
+                && in.u8() == RowKind.TABLE_DATA.letter();
     }
 
     /** Reads the rest of a key behind its kind letter. */

@@ -2,8 +2,8 @@ package io.nokv.sql.exec;
 
 import io.nokv.base.port.ReadMeter;
 import io.nokv.fsmeta.api.EntryBlock;
-import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -165,8 +165,8 @@ public final class MeasuredOperator implements StreamingOperator {
     }
 
     @Override
-    public List<EntryColumn> entryColumns() {
-        return measured.entryColumns();
+    public List<BatchColumn> batchColumns() {
+        return measured.batchColumns();
     }
 
     @Override
@@ -255,10 +255,22 @@ public final class MeasuredOperator implements StreamingOperator {
 
         /** Skips no block, so that the count does not depend on how the entries are stored. */
         @Override
-        public EntryRows nextBatch(Predicate<EntryBlock> unwanted) {
-            EntryRows entries = meter.step(() -> batches.nextBatch(null));
+        public BatchRows nextBatch(Predicate<EntryBlock> unwanted) {
+            BatchRows entries = meter.step(() -> batches.nextBatch(null));
             meter.counts.rows += entries == null ? 0 : entries.count();
             return entries;
+        }
+
+        @Override
+        public Object[] nextUnbatched() {
+            Object[] row = meter.step(batches::nextUnbatched);
+            meter.counts.rows += row == null ? 0 : 1;
+            return row;
+        }
+
+        @Override
+        public BatchColumn column(int field) {
+            return batches.column(field);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.nokv.sql.exec;
 
-import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.BatchColumn;
 import java.util.List;
 
 /** A physical operator with its inputs. Immutable, shared by all executions of a plan. */
@@ -18,7 +18,7 @@ public interface Operator {
      * Returns how each field is read from the batches of a {@link BatchCursor}, with null for a field that needs the row. Returns null if this operator
      * never opens such a cursor.
      */
-    default List<EntryColumn> entryColumns() {
+    default List<BatchColumn> batchColumns() {
         return null;
     }
 

@@ -18,7 +18,8 @@ public final class ReadCost {
     public static final int MAX_HASHED_ROWS = 250_000;
     /** One row of either side of a join that spills. */
     public static final int SPILL = 16;
-    private static final int LOCAL_REQUEST = 16;
+    /** The start of a scan or a batch that takes no round trip of its own. */
+    public static final int LOCAL_REQUEST = 16;
     private static final int REMOTE_REQUEST = 200;
 
     private ReadCost() {}

@@ -2,8 +2,8 @@ package io.nokv.sql.exec;
 
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.InputField;
 import io.nokv.sql.expr.Values;
@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** Operators that look at one row at a time. */
 public final class RowOperators {
@@ -44,13 +45,13 @@ public final class RowOperators {
     }
 
     /** An operator that returns one row for each row of its input. With entry columns, it forwards the batches of its input. */
-    private record Projection(Operator input, List<EntryColumn> entryColumns,
+    private record Projection(Operator input, List<BatchColumn> batchColumns,
             Function<Execution, RowFunction> function) implements StreamingOperator {
         @Override
         public Cursor open(Execution x, ReadRequest request) {
-            Cursor rows = input.open(x, request.through(part -> new Projection(part, entryColumns, function)));
-            return entryColumns != null && rows instanceof BatchCursor batches
-                    ? new ProjectedBatches(batches, function.apply(x))
+            Cursor rows = input.open(x, request.through(part -> new Projection(part, batchColumns, function)));
+            return batchColumns != null && rows instanceof BatchCursor batches
+                    ? new ProjectedBatches(batches, function.apply(x), batchColumns)
                     : new ProjectedRows(rows, function.apply(x));
         }
     }
@@ -78,15 +79,28 @@ public final class RowOperators {
 
     private static final class ProjectedBatches extends ProjectedRows implements BatchCursor {
         private final BatchCursor batches;
+        private final List<BatchColumn> columns;
 
-        ProjectedBatches(BatchCursor batches, RowFunction function) {
+        ProjectedBatches(BatchCursor batches, RowFunction function, List<BatchColumn> columns) {
             super(batches, function);
+            this.columns = columns;
             this.batches = batches;
         }
 
         @Override
-        public EntryRows nextBatch(Predicate<EntryBlock> unwanted) {
+        public BatchRows nextBatch(Predicate<EntryBlock> unwanted) {
             return batches.nextBatch(unwanted);
+        }
+
+        @Override
+        public Object[] nextUnbatched() {
+            Object[] row = batches.nextUnbatched();
+            return row == null ? null : function.apply(row);
+        }
+
+        @Override
+        public BatchColumn column(int field) {
+            return columns.get(field);
         }
 
         @Override
@@ -97,29 +111,45 @@ public final class RowOperators {
     }
 
     public static Operator filter(Operator input, Expr condition) {
-        return (StreamingOperator) (x,
-                request) -> new Over(input.open(x, request.through(part -> filter(part, condition)))) {
-                    @Override
-                    public Object[] next() {
-                        if (condition instanceof StagedFilter staged && input instanceof StagedFilter.Source source) {
-                            return source.next(staged);
-                        }
-                        Object[] row = input.next();
-                        while (row != null && !condition.holds(row, x)) {
-                            x.tick();
-                            row = input.next();
-                        }
-                        return row;
-                    }
-                };
+        return new Filter(input, condition);
+    }
+
+    private record Filter(Operator input, Expr condition) implements StreamingOperator {
+        @Override
+        public List<BatchColumn> batchColumns() {
+            return condition instanceof StagedFilter ? input.batchColumns() : null;
+        }
+
+        @Override
+        public Cursor open(Execution x, ReadRequest request) {
+            return filtered(input.open(x, request.through(part -> new Filter(part, condition))), condition, x);
+        }
+    }
+
+    /** Returns the remaining rows of a cursor that meet a condition. */
+    public static Cursor filtered(Cursor rows, Expr condition, Execution x) {
+        if (condition instanceof StagedFilter staged && rows instanceof StagedFilter.Source source) {
+            return source.filtered(staged);
+        }
+        return new Over(rows) {
+            @Override
+            public Object[] next() {
+                Object[] row = input.next();
+                while (row != null && !condition.holds(row, x)) {
+                    x.tick();
+                    row = input.next();
+                }
+                return row;
+            }
+        };
     }
 
     public static Operator project(Operator input, List<Expr> expressions) {
         return project(input, expressions, null);
     }
 
-    /** @param columns what {@link Operator#entryColumns} says of the expressions */
-    public static Operator project(Operator input, List<Expr> expressions, List<EntryColumn> columns) {
+    /** @param columns what {@link Operator#batchColumns} says of the expressions */
+    public static Operator project(Operator input, List<Expr> expressions, List<BatchColumn> columns) {
         Expr[] each = expressions.toArray(Expr[]::new);
         return new Projection(input, columns, x -> new RowFunction() {
             private final RowMemory.Slot slot = x.rowMemory().newSlot();
@@ -159,9 +189,19 @@ public final class RowOperators {
         return new Projection(input, null, _ -> function::apply);
     }
 
+    /** Works like {@link #map} for a function that moves all fields to {@code offset} in a row of {@code width} fields. */
+    public static Operator shift(Operator input, int offset, int width, UnaryOperator<Object[]> function) {
+        List<BatchColumn> columns = input.batchColumns();
+        return new Projection(input, columns == null
+                ? null
+                : IntStream.range(-offset, width - offset)
+                        .mapToObj(field -> field >= 0 && field < columns.size() ? columns.get(field) : null).toList(),
+                _ -> function::apply);
+    }
+
     /** As {@link #project}, for plain fields. The field -1 is NULL. */
     public static Operator fields(Operator input, int[] fields) {
-        List<EntryColumn> columns = input.entryColumns();
+        List<BatchColumn> columns = input.batchColumns();
         RowFunction pick = row -> {
             Object[] out = new Object[fields.length];
             for (int i = 0; i < out.length; i++) {
@@ -169,7 +209,10 @@ public final class RowOperators {
             }
             return out;
         };
-        return new Projection(input, columns == null ? null : Arrays.stream(fields).mapToObj(columns::get).toList(),
+        return new Projection(input,
+                columns == null
+                        ? null
+                        : Arrays.stream(fields).mapToObj(field -> field < 0 ? null : columns.get(field)).toList(),
                 _ -> pick);
     }
 

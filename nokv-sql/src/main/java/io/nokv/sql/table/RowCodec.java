@@ -86,6 +86,31 @@ public final class RowCodec {
         return row;
     }
 
+    /** Returns the positions of the columns that are decoded, ascending. The caller must not change the array. */
+    public int[] wantedPositions() {
+        return wantedPositions;
+    }
+
+    public int idOf(int position) {
+        return ids[position];
+    }
+
+    /** Returns the position of a column that is decoded. */
+    public int positionOf(int id) {
+        return positions[id];
+    }
+
+    /** Returns the value of a column from the result of {@link ValueCodec#read}. */
+    public @Nullable Object fromStored(int position, @Nullable Object value) {
+        EnumType labels = enums[position];
+        return labels == null || value == null ? value : labels.withRank((Long) value);
+    }
+
+    /** Returns the value of a column in the rows that were stored before it was added. */
+    public @Nullable Object missing(int position) {
+        return missing[position];
+    }
+
     /** Returns an array for a decoded row. */
     public Object[] newRow() {
         return new Object[missing.length];
@@ -124,13 +149,22 @@ public final class RowCodec {
             }
             int start = starts[position];
             if (start >= 0) {
-                Object value = ValueCodec.read(bytes, start, ends[position]);
-                EnumType labels = enums[position];
-                row[position] = labels == null || value == null ? value : labels.withRank((Long) value);
+                row[position] = fromStored(position, ValueCodec.read(bytes, start, ends[position]));
             } else if (start == UNSEEN) {
                 row[position] = missing[position];
             }
             starts[position] = DECODED;
+        }
+
+        /** Appends the encoded value of a wanted column that has not been decoded. Returns false if the row lacks the column. */
+        public boolean copy(int position, ByteWriter out) {
+            if (starts[position] == UNSEEN) {
+                parseThrough(position);
+            }
+            if (starts[position] != UNSEEN) {
+                out.raw(bytes, starts[position], ends[position] - starts[position]);
+            }
+            return starts[position] != UNSEEN;
         }
 
         /** Stores the remaining wanted columns in {@code row}. */

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of all mounts, within limits of memory and disk space. When the memory is full, the cache evicts only chunks and columns that have
+ * The chunks of all mounts and the pages of their permanent tables, within limits of memory and disk space. When the memory is full, the cache evicts only chunks and columns that have
  * been idle for a minute, and otherwise admits nothing. Repeated scans of a larger mount therefore keep hitting the same part, whereas LRU would
  * never hit. They read the other part from its files. Thread-safe.
  */
@@ -51,6 +51,7 @@ public final class ColumnCache implements AutoCloseable {
     final @Nullable WriteFeed feed;
     /** Set whenever the list of chunks changes. */
     final AtomicBoolean isChanged = new AtomicBoolean();
+    final RowSegments tables;
     private final @Nullable ColumnFiles files;
     private final long limitBytes;
     private final ConcurrentHashMap<Long, MountChunks> mounts = new ConcurrentHashMap<>();
@@ -73,6 +74,7 @@ public final class ColumnCache implements AutoCloseable {
         this.limitBytes = options.columnCacheBytes();
         this.loan = new MemoryLoan(limitBytes);
         this.pageRows = options.columnPageRows();
+        this.tables = new RowSegments(this, limitBytes / 2);
         this.files = hasFiles
                 ? new ColumnFiles(ports.vfs(), options.columnFileBytes(),
                         Math.max(MIN_FILES, limitBytes / BYTES_PER_FILE))
@@ -182,8 +184,36 @@ public final class ColumnCache implements AutoCloseable {
         return (long) pageRows * MAX_BYTES_PER_ROW;
     }
 
-    /** Returns whether this many more bytes and one page fit into memory, if necessary after an eviction. */
+    /** Subscribes the tables to the writes of a single server. */
+    void subscribeTables(RowSegments segments) {
+        guard.lock();
+        try {
+            segments.subscribe(Objects.requireNonNull(feed));
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    void accountTables(long bytes) {
+        guard.lock();
+        try {
+            account(bytes);
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    /** Returns whether this many more bytes of entries and one page fit into memory, if necessary after an eviction. Tables yield even if they are in use. */
     boolean hasRoomFor(long bytes) {
+        if (hasFreeRoomFor(bytes)) {
+            return true;
+        }
+        tables.removeIf(_ -> usedBytes + bytes + pageBytes() > limitBytes);
+        return usedBytes + bytes + pageBytes() <= limitBytes;
+    }
+
+    /** Works like {@link #hasRoomFor}, but evicts only what is idle. */
+    boolean hasFreeRoomFor(long bytes) {
         long needed = bytes + pageBytes();
         if (usedBytes + needed > limitBytes) {
             evictIdle();
@@ -295,12 +325,13 @@ public final class ColumnCache implements AutoCloseable {
         removed.forEach(gone -> deleteFiles(gone.pages));
     }
 
-    private void evictIdle() {
+    void evictIdle() {
         long now = nowNanos();
         if (now - sweptNanos < SWEEP_INTERVAL_NANOS) {
             return;
         }
         sweptNanos = now;
+        tables.removeIf(segment -> now - segment.usedNanos >= IDLE_NANOS);
         for (MountChunks mount : mounts.values()) {
             removeIf(mount, chunk -> (files == null || !chunk.isStored) && now - chunk.usedNanos >= IDLE_NANOS);
             evictColumns(mount, now);

@@ -49,6 +49,11 @@ public final class ColumnReader {
         this.cache = cache;
     }
 
+    /** Returns the cache, or null if the server has none. */
+    public @Nullable ColumnCache cache() {
+        return cache;
+    }
+
     /** Returns the cache if it can serve these reads, and otherwise null. */
     private @Nullable ColumnCache cacheFor(NamespaceReads reads) {
         if (cache == null || (reads.view instanceof Txn txn && !txn.isReadOnly())) {

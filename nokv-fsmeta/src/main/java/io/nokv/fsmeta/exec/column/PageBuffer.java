@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.column;
 
+import io.nokv.base.codec.PackedColumn;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;

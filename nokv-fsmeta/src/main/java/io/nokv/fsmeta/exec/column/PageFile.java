@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.column;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.PackedColumn;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;

@@ -6,8 +6,10 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitLog;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.WriteFeed;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * The source of the writes in {@link GroupVersions}. A single server's store reports each write from the subscription on. All other writes are
@@ -69,40 +71,52 @@ final class WriteTracker {
 
     private boolean poll(MountChunks mount, long from, long to, long last) {
         for (TrackedRanges.Range range : tracked(mount).behind(from, to, last)) {
-            boolean isComplete;
-            try (CommitLog.ChangedKeys keys = log.changedKeys(Keys.groupPrefix(mount.number, range.from()),
-                    Keys.groupPrefix(mount.number, range.to()), range.upTo(), last)) {
-                if (keys == null) {
-                    return false;
-                }
-                isComplete = record(keys, last);
-            } catch (NokvException e) {
-                if (e.code().retryable()) {
-                    return false;
-                }
-                if (e.code() != FailureCode.VERSION_TOO_OLD) {
-                    throw e;
-                }
-                isComplete = false;
+            Polled polled = poll(log, scheduler,
+                    new Span(Keys.groupPrefix(mount.number, range.from()), Keys.groupPrefix(mount.number, range.to())),
+                    range.upTo(), last, key -> versions.record(key, last));
+            if (polled == Polled.NOTHING) {
+                return false;
             }
-            long after = isComplete ? range.upTo() : last;
+            long after = polled == Polled.ALL ? range.upTo() : last;
             mount.tracked.updateAndGet(ranges -> ranges.with(range.from(), range.to(), after, last));
         }
         return true;
     }
 
-    private boolean record(CommitLog.ChangedKeys keys, long version) {
-        for (int count = 1; count <= MAX_POLLED_KEYS; count++) {
-            byte[] key = keys.next();
-            if (key == null) {
-                return true;
+    /** The writes that a poll has found. */
+    enum Polled {
+        ALL,
+        /** They are too many or too old, so any key may have changed. */
+        SOME,
+        /** The store cannot report them now. */
+        NOTHING
+    }
+
+    /** Reports the keys of a span that were written above one version, up to another. */
+    static Polled poll(CommitLog log, Scheduler scheduler, Span span, long after, long last, Consumer<byte[]> written) {
+        try (CommitLog.ChangedKeys keys = log.changedKeys(span.from(), span.to(), after, last)) {
+            if (keys == null) {
+                return Polled.NOTHING;
             }
-            versions.record(key, version);
-            if (count % KEYS_PER_YIELD == 0) {
-                scheduler.makeWay();
+            for (int count = 1; count <= MAX_POLLED_KEYS; count++) {
+                byte[] key = keys.next();
+                if (key == null) {
+                    return Polled.ALL;
+                }
+                written.accept(key);
+                if (count % KEYS_PER_YIELD == 0) {
+                    scheduler.makeWay();
+                }
+            }
+        } catch (NokvException e) {
+            if (e.code().retryable()) {
+                return Polled.NOTHING;
+            }
+            if (e.code() != FailureCode.VERSION_TOO_OLD) {
+                throw e;
             }
         }
-        return false;
+        return Polled.SOME;
     }
 
     /** Notes that the feed has reported all writes up to a durable version, so that the next start polls only later ones. */

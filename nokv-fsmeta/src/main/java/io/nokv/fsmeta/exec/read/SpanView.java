@@ -36,6 +36,11 @@ public final class SpanView extends ForwardingView {
         return view;
     }
 
+    /** Returns the view without the limits. */
+    public View whole() {
+        return view;
+    }
+
     /** Makes the scans stop at the next row once {@code condition} holds. At least one row is read before. */
     public void stopWhen(BooleanSupplier condition) {
         shouldStop = condition;

@@ -5,10 +5,14 @@ import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.StatementScope;
+import io.nokv.fsmeta.api.CachedRows;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.exec.column.CachedTable;
+import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.read.RowSamples;
@@ -20,6 +24,7 @@ import io.nokv.fsmeta.record.table.TableCreators;
 import io.nokv.fsmeta.record.table.TableRecord;
 import io.nokv.fsmeta.record.table.TableSize;
 import io.nokv.fsmeta.record.table.TableUsage;
+import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -29,26 +34,31 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of one mount, read from the rows of a view. Safe for one thread at a time. */
 public class StoredTableReader implements TableReader {
+    private static final int PREFETCH_BYTES = 256 << 10;
+
     final TxnRunner runner;
     final long mount;
     private final View view;
     private final Runnable requireOpen;
     /** The statement for which the view was opened. Null if there is none, and for a transaction, which serves many. */
     private final @Nullable StatementScope statement;
+    private final @Nullable ColumnCache cache;
 
     /** @param requireOpen throws once the view is closed */
     public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen) {
-        this(runner, view, mount, requireOpen, null);
+        this(runner, view, mount, requireOpen, null, null);
     }
 
     /** Creates the reader of a statement's view, which the statement may use after its scope has ended. */
     public StoredTableReader(TxnRunner runner, View view, long mount, Runnable requireOpen,
-            @Nullable StatementScope statement) {
+            @Nullable StatementScope statement, @Nullable ColumnCache cache) {
+        this.cache = cache;
         this.statement = statement;
         this.runner = runner;
         this.view = view;
@@ -56,10 +66,10 @@ public class StoredTableReader implements TableReader {
         this.requireOpen = requireOpen;
     }
 
-    /** Returns a reader that supports only {@link #scan}, and therefore needs no other version. */
+    /** Returns a reader that supports only scans, and therefore needs no other version. */
     @SuppressWarnings("NullAway") // Scans do not use the runner.
-    public static TableReader ofScans(View view, long mount, Runnable requireOpen) {
-        return new StoredTableReader(null, view, mount, requireOpen);
+    public static TableReader ofScans(View view, long mount, Runnable requireOpen, @Nullable ColumnCache cache) {
+        return new StoredTableReader(null, view, mount, requireOpen, null, cache);
     }
 
     /** Runs {@code action} while the view is open, and translates the failures of the store. */
@@ -172,6 +182,12 @@ public class StoredTableReader implements TableReader {
         return TableKeys.data(mount, sequence);
     }
 
+    /** Returns the stored keys of a range in the key space that has a prefix. */
+    public static Span span(byte[] prefix, RegionScans.RowKeys range) {
+        return new Span(Bytes.concat(prefix, range.from()),
+                range.to() == null ? Bytes.prefixEnd(prefix) : Bytes.concat(prefix, range.to()));
+    }
+
     final List<byte[]> storedKeys(StoredTable table, long space, List<byte[]> keys) {
         byte[] prefix = prefix(table, space);
         List<byte[]> stored = new ArrayList<>(keys.size());
@@ -198,6 +214,29 @@ public class StoredTableReader implements TableReader {
             byte[] end = to == null ? Bytes.prefixEnd(prefix) : Bytes.concat(prefix, to);
             return new Scan(view.scan(start, Bytes.ORDER.compare(start, end) < 0 ? end : start, reverse), prefix);
         });
+    }
+
+    @Override
+    public final @Nullable CachedRows cachedRows(StoredTable table, int[] columnIds,
+            Function<int[], CachedRows.Builder> builders) {
+        byte[] prefix = prefix(table, table.rowSpace());
+        return cache == null
+                ? null
+                : new CachedTable(cache, new CachedTable.Source(view, prefix,
+                        span -> new Scan(view.scan(span.from(), span.to(), false), prefix), requireOpen), columnIds,
+                        builders);
+    }
+
+    @Override
+    public final void prefetch(StoredTable table, long space, List<RegionScans.RowKeys> ranges) {
+        RemoteReads remote = view.remote();
+        if (remote != null) {
+            byte[] prefix = prefix(table, space);
+            call(() -> {
+                remote.prefetch(ranges.stream().map(range -> span(prefix, range)).toList(), PREFETCH_BYTES);
+                return null;
+            });
+        }
     }
 
     @Override

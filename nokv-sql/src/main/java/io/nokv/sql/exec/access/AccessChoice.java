@@ -8,7 +8,7 @@ import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.StreamingOperator;
-import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.BatchColumn;
 import io.nokv.sql.exec.index.IndexSelector;
 import io.nokv.sql.exec.tree.FileCounts;
 import io.nokv.sql.exec.tree.SwitchingWalk;
@@ -172,10 +172,10 @@ public final class AccessChoice implements StreamingOperator {
     }
 
     @Override
-    public @Nullable List<EntryColumn> entryColumns() {
+    public @Nullable List<BatchColumn> batchColumns() {
         return switch (candidate) {
-            case Candidate.MountScan _ -> candidateRows.entryColumns();
-            case Candidate.ProbedIndex _ -> fallback.entryColumns();
+            case Candidate.MountScan _ -> candidateRows.batchColumns();
+            case Candidate.ProbedIndex _ -> fallback.batchColumns();
             default -> null;
         };
     }

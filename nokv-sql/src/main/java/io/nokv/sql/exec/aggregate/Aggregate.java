@@ -11,8 +11,9 @@ import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowKey;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
-import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
+import io.nokv.sql.exec.column.PageField;
 import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,11 +40,13 @@ public final class Aggregate implements Operator {
     private final boolean mergeable;
     private final boolean sorts;
     /** Of the group and of the calls' arguments, null for none, when entries need not become rows; else null. */
-    private final EntryColumn[] groupColumns;
-    private final EntryColumn[] argumentColumns;
+    private final BatchColumn[] groupColumns;
+    private final BatchColumn[] argumentColumns;
     /** By call, whether its BIGINT arguments are summed in an array first. */
     private final boolean[] sumsAhead;
     private final boolean countsRows;
+    /** Whether the batches are of entries. No rows come between those, and their equal values have equal cells. */
+    private final boolean areOfEntries;
 
     /**
      * One aggregate function.
@@ -71,26 +74,27 @@ public final class Aggregate implements Operator {
         this.sorted = sorted;
         this.mergeable = calls.stream().allMatch(Call::mergeable);
         this.sorts = calls.stream().anyMatch(call -> call.order != null);
-        List<EntryColumn> columns = sorted || !mergeable || sets.size() > 1 ? null : input.entryColumns();
+        List<BatchColumn> columns = sorted || !mergeable || sets.size() > 1 ? null : input.batchColumns();
         boolean plain = columns != null && Arrays.stream(group).allMatch(field -> columns.get(field) != null)
                 && calls.stream().allMatch(call -> isPlain(call, columns));
         this.groupColumns = plain
-                ? Arrays.stream(group).mapToObj(columns::get).toArray(EntryColumn[]::new)
+                ? Arrays.stream(group).mapToObj(columns::get).toArray(BatchColumn[]::new)
                 : null;
         this.argumentColumns = plain
                 ? calls.stream().map(call -> call.arguments.length == 0 ? null : columns.get(call.arguments[0]))
-                        .toArray(EntryColumn[]::new)
+                        .toArray(BatchColumn[]::new)
                 : null;
         this.sumsAhead = new boolean[calls.size()];
         for (int c = 0; plain && c < sumsAhead.length; c++) {
             sumsAhead[c] = argumentColumns[c] != null && argumentColumns[c].isBigint() && !calls.get(c).distinct
                     && calls.get(c).function.get().isAdditive();
         }
+        this.areOfEntries = columns != null && columns.stream().noneMatch(PageField.class::isInstance);
         this.countsRows = calls.stream().anyMatch(call -> call.arguments.length == 0);
     }
 
-    private static boolean isPlain(Call call, List<EntryColumn> columns) {
-        return call.filter < 0 && call.order == null && call.perSet == null
+    private static boolean isPlain(Call call, List<BatchColumn> columns) {
+        return call.filter < 0 && call.order == null && call.perSet == null && !call.takesNulls
                 && (call.arguments.length == 0 && !call.distinct
                         || call.arguments.length == 1 && columns.get(call.arguments[0]) != null);
     }
@@ -99,6 +103,8 @@ public final class Aggregate implements Operator {
         private final RowKey key;
         private final int set;
         private long place;
+        /** The index among the groups of its table. */
+        private int number;
         private final Accumulator[] states = new Accumulator[calls.size()];
         /** By call, the rows to be sorted first, or null; null when all calls take them as they come. */
         private final List<List<Object[]>> waiting = sorts ? new ArrayList<>() : null;
@@ -204,7 +210,7 @@ public final class Aggregate implements Operator {
     }
 
     boolean takesEntries() {
-        return groupColumns != null;
+        return groupColumns != null && areOfEntries;
     }
 
     int[] groupFields() {
@@ -297,6 +303,8 @@ public final class Aggregate implements Operator {
         /** By grouping set. */
         private final List<GroupTable<Group>> tables = new ArrayList<>();
         private final EntryGroups numbering = groupColumns == null ? null : new EntryGroups(groupColumns);
+        /** For a table, the group of each number of {@link #numbering}. */
+        private int[] groupOf = {};
         /** By call with DISTINCT: groups with a value that the call has had. */
         private final EntryGroups[] had = new EntryGroups[calls.size()];
         /** By group, the entries that came side by side. */
@@ -320,6 +328,24 @@ public final class Aggregate implements Operator {
                     table.add(key, new Group(key, tables.size(), place++));
                 }
                 tables.add(table);
+            }
+        }
+
+        /** Writes the number of each row's group. */
+        private void find(BatchRows rows, int[] groups, Execution x) {
+            if (areOfEntries) {
+                numbering.find(rows, groups, values -> add(new RowKey(values), 0, x));
+                return;
+            }
+            numbering.find(rows, groups, values -> {
+                RowKey key = new RowKey(values);
+                Group known = tables.getFirst().find(key);
+                int numbered = numbering.count();
+                groupOf = numbered < groupOf.length ? groupOf : Arrays.copyOf(groupOf, 2 * numbered + 1);
+                groupOf[numbered] = (known == null ? add(key, 0, x) : known).number;
+            });
+            for (int i = 0; i < rows.count(); i++) {
+                groups[i] = groupOf[groups[i]];
             }
         }
 
@@ -369,6 +395,7 @@ public final class Aggregate implements Operator {
         Group add(RowKey key, int set, Execution x) {
             x.budget().charge(MemoryBudget.weight(key.values) + 96 + 64L * calls.size());
             Group group = new Group(key, set, place++);
+            group.number = tables.get(set).groups().size();
             tables.get(set).add(key, group);
             return group;
         }
@@ -392,13 +419,25 @@ public final class Aggregate implements Operator {
 
     private void addRows(Cursor cursor, Gathered into, Execution x) {
         for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
-            x.tick();
-            for (int i = 0; i < into.tables.size(); i++) {
-                GroupTable<Group> table = into.tables.get(i);
-                Group found = table.find(row);
-                (found == null ? into.add(table.key(row), i, x) : found).add(row, x);
-            }
+            addRow(row, into, x);
         }
+    }
+
+    private void addRow(Object[] row, Gathered into, Execution x) {
+        x.tick();
+        for (int i = 0; i < into.tables.size(); i++) {
+            GroupTable<Group> table = into.tables.get(i);
+            Group found = table.find(row);
+            (found == null ? into.add(table.key(row), i, x) : found).add(row, x);
+        }
+    }
+
+    /** Adds the rows that precede the next batch, and returns that batch or null. */
+    private BatchRows nextBatch(BatchCursor cursor, Gathered into, Execution x) {
+        for (Object[] row = cursor.nextUnbatched(); row != null; row = cursor.nextUnbatched()) {
+            addRow(row, into, x);
+        }
+        return cursor.nextBatch(null);
     }
 
     /** As {@link #addRows}, of entries side by side. */
@@ -406,7 +445,7 @@ public final class Aggregate implements Operator {
         List<Group> known = into.tables.getFirst().groups();
         int[] groups = {};
         long[] cells = {};
-        for (EntryRows rows = cursor.nextBatch(null); rows != null; rows = cursor.nextBatch(null)) {
+        for (BatchRows rows = nextBatch(cursor, into, x); rows != null; rows = nextBatch(cursor, into, x)) {
             int count = rows.count();
             x.tick(count);
             if (groups.length < count) {
@@ -414,11 +453,11 @@ public final class Aggregate implements Operator {
                 cells = new long[count];
             }
             if (group.length > 0) {
-                into.numbering.find(rows, groups, values -> into.add(new RowKey(values), 0, x));
+                into.find(rows, groups, x);
             }
             into.count(groups, count);
             for (int c = 0; c < argumentColumns.length; c++) {
-                EntryColumn argument = argumentColumns[c];
+                BatchColumn argument = argumentColumns[c];
                 if (argument == null) {
                     continue;
                 }
@@ -431,12 +470,13 @@ public final class Aggregate implements Operator {
                     into.sum(c, groups, cells, count, x);
                     continue;
                 }
-                boolean isBigint = argument.isBigintIn(rows.block());
+                boolean isBigint = argument.isBigintIn(rows);
+                byte[] bytes = isBigint ? null : argument.bytes(rows);
                 for (int i = 0; i < count; i++) {
                     Accumulator state = known.get(groups[i]).states[c];
                     if (isBigint) {
                         state.addBigint(cells[i], x.budget());
-                    } else if (argument.value(argument.bytes(rows.block()), cells[i]) instanceof Object value) {
+                    } else if (argument.value(bytes, cells[i]) instanceof Object value) {
                         state.addOne(value, x.budget());
                     }
                 }
@@ -445,9 +485,9 @@ public final class Aggregate implements Operator {
     }
 
     /** Makes objects only of the values that a call with DISTINCT has not had lately in their group. */
-    private void addNewValues(EntryRows rows, int[] groups, int call, Gathered into, Execution x) {
+    private void addNewValues(BatchRows rows, int[] groups, int call, Gathered into, Execution x) {
         if (into.had[call] == null || into.had[call].count() > MOST_REMEMBERED_VALUES) {
-            EntryColumn[] columns = Arrays.copyOf(groupColumns, group.length + 1);
+            BatchColumn[] columns = Arrays.copyOf(groupColumns, group.length + 1);
             columns[group.length] = argumentColumns[call];
             into.had[call] = new EntryGroups(columns);
         }

@@ -1,8 +1,8 @@
 package io.nokv.sql.exec.aggregate;
 
-import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -17,7 +17,7 @@ final class EntryGroups {
     private static final long MIX = 0x9E3779B97F4A7C15L;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private final EntryColumn[] columns;
+    private final BatchColumn[] columns;
     private final boolean[] isNumber;
     /** Of the entries at hand, by column. */
     private final long[][] cells;
@@ -35,7 +35,7 @@ final class EntryGroups {
     /** Numbers of groups from 1 on, 0 where there is none; a power of two, at most half of it used. */
     private int[] slots = new int[FIRST_SIZE];
 
-    EntryGroups(EntryColumn[] columns) {
+    EntryGroups(BatchColumn[] columns) {
         this.columns = columns;
         this.isNumber = new boolean[columns.length];
         for (int c = 0; c < columns.length; c++) {
@@ -58,9 +58,8 @@ final class EntryGroups {
      *
      * @param whenNew gets the values of a group that was not there before
      */
-    void find(EntryRows rows, int[] numbers, Consumer<Object[]> whenNew) {
+    void find(BatchRows rows, int[] numbers, Consumer<Object[]> whenNew) {
         int count = rows.count();
-        EntryBlock block = rows.block();
         if (hashes.length < count) {
             hashes = new long[count];
             for (int c = 0; c < cells.length; c++) {
@@ -71,7 +70,7 @@ final class EntryGroups {
             findByNumber(rows, numbers, whenNew);
             return;
         }
-        if (columns.length == 1 && columns[0].isDictionary()) {
+        if (columns.length == 1 && columns[0].isDictionaryIn(rows)) {
             findByCode(rows, numbers, whenNew);
             return;
         }
@@ -82,30 +81,30 @@ final class EntryGroups {
             numbers[i] = found[(int) (hashes[i] >>> 32) & found.length - 1] - 1;
         }
         for (int i = 0; i < count; i++) {
-            if (numbers[i] < 0 || !isIn(block, i, numbers[i])) {
-                numbers[i] = search(block, i, whenNew);
+            if (numbers[i] < 0 || !isIn(rows, i, numbers[i])) {
+                numbers[i] = search(rows, i, whenNew);
             }
         }
     }
 
     /** Finds the groups of a single text, with one search for each distinct value of the block. */
-    private void findByCode(EntryRows rows, int[] numbers, Consumer<Object[]> whenNew) {
+    private void findByCode(BatchRows rows, int[] numbers, Consumer<Object[]> whenNew) {
         long[] values = cells[0];
         columns[0].read(rows, values);
-        byte[] texts = columns[0].bytes(rows.block());
+        byte[] texts = columns[0].bytes(rows);
         int[] known = new int[texts.length + 1];
         for (int i = 0; i < rows.count(); i++) {
             int from = EntryColumn.from(values[i]);
             if (known[from] == 0) {
                 hashes[i] = hash(0, texts, from, EntryColumn.to(values[i]));
-                known[from] = search(rows.block(), i, whenNew) + 1;
+                known[from] = search(rows, i, whenNew) + 1;
             }
             numbers[i] = known[from] - 1;
         }
     }
 
     /** Finds the groups of a single number with few distinct values, mostly without hashing. */
-    private void findByNumber(EntryRows rows, int[] numbers, Consumer<Object[]> whenNew) {
+    private void findByNumber(BatchRows rows, int[] numbers, Consumer<Object[]> whenNew) {
         long[] values = cells[0];
         columns[0].read(rows, values);
         if (findRecent(values, rows.count(), numbers)) {
@@ -114,7 +113,7 @@ final class EntryGroups {
         for (int i = 0; i < rows.count(); i++) {
             if (numbers[i] < 0) {
                 hashes[i] = mixed(values[i]);
-                numbers[i] = search(rows.block(), i, whenNew);
+                numbers[i] = search(rows, i, whenNew);
                 recentGroups[recentSlot(values[i])] = numbers[i] + 1;
                 recentCells[recentSlot(values[i])] = values[i];
             }
@@ -139,28 +138,28 @@ final class EntryGroups {
         return (int) (value ^ value >>> 24) & RECENT - 1;
     }
 
-    private int search(EntryBlock block, int i, Consumer<Object[]> whenNew) {
+    private int search(BatchRows rows, int i, Consumer<Object[]> whenNew) {
         int slot = (int) (hashes[i] >>> 32) & slots.length - 1;
         while (slots[slot] != 0) {
-            if (isIn(block, i, slots[slot] - 1)) {
+            if (isIn(rows, i, slots[slot] - 1)) {
                 return slots[slot] - 1;
             }
             slot = slot + 1 & slots.length - 1;
         }
         Object[] values = new Object[columns.length];
         for (int c = 0; c < values.length; c++) {
-            values[c] = columns[c].value(columns[c].bytes(block), cells[c][i]);
+            values[c] = columns[c].value(columns[c].bytes(rows), cells[c][i]);
         }
         whenNew.accept(values);
-        return add(block, i, slot);
+        return add(rows, i, slot);
     }
 
-    private void hash(EntryRows rows) {
+    private void hash(BatchRows rows) {
         int count = rows.count();
         Arrays.fill(hashes, 0, count, 0);
         for (int c = 0; c < columns.length; c++) {
             columns[c].read(rows, cells[c]);
-            addToHashes(hashes, count, cells[c], isNumber[c], columns[c].bytes(rows.block()));
+            addToHashes(hashes, count, cells[c], isNumber[c], columns[c].bytes(rows));
         }
     }
 
@@ -198,7 +197,7 @@ final class EntryGroups {
         return mixed(hash ^ rest);
     }
 
-    private boolean isIn(EntryBlock block, int i, int group) {
+    private boolean isIn(BatchRows rows, int i, int group) {
         int at = group * width;
         if (keys[at] != hashes[i]) {
             return false;
@@ -208,7 +207,7 @@ final class EntryGroups {
             long key = keys[++at];
             boolean same = isNumber[c]
                     ? cell == key
-                    : Arrays.equals(columns[c].bytes(block), EntryColumn.from(cell), EntryColumn.to(cell), bytes,
+                    : Arrays.equals(columns[c].bytes(rows), EntryColumn.from(cell), EntryColumn.to(cell), bytes,
                             EntryColumn.from(key), EntryColumn.to(key));
             if (!same) {
                 return false;
@@ -217,7 +216,7 @@ final class EntryGroups {
         return true;
     }
 
-    private int add(EntryBlock block, int i, int slot) {
+    private int add(BatchRows rows, int i, int slot) {
         int group = groups++;
         int at = group * width;
         if (at == keys.length) {
@@ -225,7 +224,7 @@ final class EntryGroups {
         }
         keys[at] = hashes[i];
         for (int c = 0; c < columns.length; c++) {
-            keys[++at] = isNumber[c] ? cells[c][i] : kept(columns[c].bytes(block), cells[c][i]);
+            keys[++at] = isNumber[c] ? cells[c][i] : kept(columns[c].bytes(rows), cells[c][i]);
         }
         slots[slot] = groups;
         if (groups * 2 > slots.length) {

@@ -3,8 +3,9 @@ package io.nokv.sql.exec.aggregate;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.scratch.RowLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -41,14 +42,14 @@ final class EntryPartitions {
         private final int width;
         private final int keys;
         private final int[] fields;
-        private final EntryColumn[] columns;
+        private final BatchColumn[] columns;
         private final boolean[] isNumber;
 
-        Layout(List<EntryColumn> ofInput, int[] group, int[] arguments) {
+        Layout(List<BatchColumn> ofInput, int[] group, int[] arguments) {
             width = ofInput.size();
             keys = (int) Arrays.stream(group).distinct().count();
             fields = IntStream.concat(Arrays.stream(group), Arrays.stream(arguments)).distinct().toArray();
-            columns = Arrays.stream(fields).mapToObj(ofInput::get).toArray(EntryColumn[]::new);
+            columns = Arrays.stream(fields).mapToObj(ofInput::get).toArray(BatchColumn[]::new);
             isNumber = new boolean[fields.length];
             for (int c = 0; c < fields.length; c++) {
                 isNumber[c] = columns[c].isNumber();
@@ -92,13 +93,13 @@ final class EntryPartitions {
         return HEADER_BYTES + fields * (1L + FileName.MAX_BYTES) <= PAGE_BYTES;
     }
 
-    void add(EntryRows entries) {
+    void add(BatchRows entries) {
         int count = entries.count();
         if (hashes.length < count) {
             hashes = new long[count];
             cells = new long[cells.length][count];
         }
-        byte[][] bytes = Arrays.stream(layout.columns).map(column -> column.bytes(entries.block()))
+        byte[][] bytes = Arrays.stream(layout.columns).map(column -> column.bytes(entries))
                 .toArray(byte[][]::new);
         Arrays.fill(hashes, 0, count, 0);
         for (int c = 0; c < cells.length; c++) {

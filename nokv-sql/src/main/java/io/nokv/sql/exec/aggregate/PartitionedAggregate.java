@@ -6,7 +6,7 @@ import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadRequest;
-import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.scratch.RowLog;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -46,7 +46,7 @@ public final class PartitionedAggregate implements Operator {
                 || !EntryPartitions.fits(group.length + inMemory.argumentFields().length)
                         ? null
                         : new PartitionedAggregate(input,
-                                new EntryPartitions.Layout(input.entryColumns(), group, inMemory.argumentFields()),
+                                new EntryPartitions.Layout(input.batchColumns(), group, inMemory.argumentFields()),
                                 aggregate,
                                 otherwise, minRows);
     }
@@ -105,7 +105,7 @@ public final class PartitionedAggregate implements Operator {
                 nextPartition = EntryPartitions.COUNT;
                 return;
             }
-            for (EntryRows rows = batches.nextBatch(null); rows != null; rows = batches.nextBatch(null)) {
+            for (BatchRows rows = batches.nextBatch(null); rows != null; rows = batches.nextBatch(null)) {
                 in.tick(rows.count());
                 into.add(rows);
             }

@@ -12,17 +12,20 @@ import java.util.Arrays;
  * A field of rows that is read from entries side by side, without a row. Each entry has a <em>cell</em> of it: a number, or
  * where in the names the bytes lie that it is made of. Equal cells, or bytes, are equal values.
  */
-public abstract class EntryColumn {
+public abstract class EntryColumn implements BatchColumn {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private EntryColumn() {}
 
-    /** Whether cells are numbers. */
-    public abstract boolean isNumber();
-
     /** Whether the value is the cell itself: a BIGINT, or the milliseconds of a TIMESTAMP. */
+    @Override
     public boolean isBigint() {
         return false;
+    }
+
+    @Override
+    public final boolean isOrdered() {
+        return isBigint();
     }
 
     /** Returns a bound on the cells of a block without reading them. Only for a column that {@link #isBigint}. */
@@ -33,10 +36,24 @@ public abstract class EntryColumn {
     /** The cells of {@code rows}. */
     public abstract void read(EntryRows rows, long[] cells);
 
-    public abstract Object value(byte[] names, long cell);
+    @Override
+    public final void read(BatchRows rows, long[] cells) {
+        read((EntryRows) rows, cells);
+    }
 
-    /** Returns the array that the cells of a block refer to. */
-    public byte[] bytes(EntryBlock block) {
+    @Override
+    public final boolean isBigintIn(BatchRows rows) {
+        return isBigintIn(((EntryRows) rows).block());
+    }
+
+    @Override
+    public final boolean isDictionaryIn(BatchRows rows) {
+        return isDictionary();
+    }
+
+    @Override
+    public final byte[] bytes(BatchRows rows) {
+        EntryBlock block = ((EntryRows) rows).block();
         return isNumber() || isDictionary() ? block.texts() : block.names();
     }
 
@@ -83,7 +100,7 @@ public abstract class EntryColumn {
      *
      * @param part from 1
      */
-    public static EntryColumn part(EntryColumn column, String delimiter, long part) {
+    public static EntryColumn part(BatchColumn column, String delimiter, long part) {
         boolean isPlain = column instanceof Name && !(column instanceof Extension) && delimiter.length() == 1
                 && delimiter.charAt(0) < Byte.MAX_VALUE
                 && NameEscapes.ESCAPES.indexOf(delimiter.charAt(0)) < 0

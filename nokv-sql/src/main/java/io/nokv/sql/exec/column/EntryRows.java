@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /** Some entries of a block, in order: rows that nobody has made yet. Overwritten by the next ones. */
-public final class EntryRows {
+public final class EntryRows implements BatchRows {
     private EntryBlock block;
     private int[] places = new int[0];
     private int count;
@@ -81,10 +81,12 @@ public final class EntryRows {
     }
 
     /** Of the entries in the block, ascending; the first {@link #count}. */
+    @Override
     public int[] places() {
         return places;
     }
 
+    @Override
     public int count() {
         return count;
     }

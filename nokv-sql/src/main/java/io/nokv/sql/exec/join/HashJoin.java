@@ -261,7 +261,9 @@ public final class HashJoin implements StreamingOperator {
         Probe(JoinTable table, Cursor input, Execution x) {
             this.table = table;
             this.candidates = table.new Search(x);
-            this.input = input;
+            this.input = (kind == JoinKind.INNER || kind == JoinKind.SEMI) && !keys.computed
+                    ? KeyFilter.of(input, keys.left, table, x)
+                    : input;
             this.x = x;
         }
 

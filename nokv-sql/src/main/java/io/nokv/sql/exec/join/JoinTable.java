@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * The right rows of a {@link HashJoin}, numbered in the order in which they were added. One thread fills and {@linkplain #seal seals} it; then any
@@ -37,6 +38,8 @@ final class JoinTable {
 
     private final Expr[] leftKey;
     private final JoinRange range;
+    /** By part of the key, computed on first use. */
+    private final AtomicReferenceArray<HashBits> bits;
     private Object[][] rows = new Object[FIRST_CAPACITY][];
 
     /** By row, the value of its key, or the array of a key with several. Only the first row of each key has it. */
@@ -60,6 +63,7 @@ final class JoinTable {
         this.leftKey = keys.left().toArray(Expr[]::new);
         this.range = keys.range();
         this.hashed = leftKey.length > 0;
+        this.bits = new AtomicReferenceArray<>(leftKey.length);
     }
 
     /** Returns whether every row so far has a key. */
@@ -87,6 +91,21 @@ final class JoinTable {
             pairs += (double) count * count;
         }
         return hashed ? pairs / Math.max(1, size) : size;
+    }
+
+    /** Returns the hashes of one part of all keys. The table must be sealed and hashed. */
+    HashBits bitsOf(int part) {
+        HashBits known = bits.get(part);
+        if (known == null) {
+            known = new HashBits(distinct);
+            for (int row = 0; row < size; row++) {
+                if (keys[row] != null) {
+                    known.add(Values.hash(leftKey.length == 1 ? keys[row] : ((Object[]) keys[row])[part]));
+                }
+            }
+            bits.set(part, known);
+        }
+        return known;
     }
 
     boolean hasFailedKey() {

@@ -222,11 +222,12 @@ public record JoinChoice(List<JoinInput> inputs, List<JoinCondition> conditions,
 
     /** Returns joined rows from rows that have the earlier joined row at {@code joinedAt}, unless that is -1, and an input's row at {@code inputAt}. */
     private Operator placed(Operator rows, JoinInput input, int joinedAt, int inputAt) {
-        return RowOperators.map(rows, row -> {
+        UnaryOperator<Object[]> place = row -> {
             Object[] joined = joinedAt < 0 ? new Object[width] : Arrays.copyOfRange(row, joinedAt, joinedAt + width);
             System.arraycopy(row, inputAt, joined, input.offset(), input.width());
             return joined;
-        });
+        };
+        return joinedAt < 0 ? RowOperators.shift(rows, input.offset(), width, place) : RowOperators.map(rows, place);
     }
 
     private static Object[] with(Object[] joined, Object[] row, JoinInput input) {

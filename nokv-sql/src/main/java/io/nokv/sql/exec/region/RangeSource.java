@@ -15,7 +15,7 @@ import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.StreamingOperator;
-import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.BatchColumn;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +31,8 @@ public record RangeSource(Fragment.RangeScan scan, Fragment fragment) implements
     }
 
     @Override
-    public List<EntryColumn> entryColumns() {
-        return scan.entryColumns();
+    public List<BatchColumn> batchColumns() {
+        return scan.batchColumns();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.nokv.sql.exec.region;
 
+import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.exec.AllRows;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Fragment;
@@ -11,10 +13,13 @@ import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.aggregate.Aggregate;
-import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.exec.sort.Sort;
 import io.nokv.sql.expr.Expr;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,8 +112,8 @@ public final class RegionScan implements StreamingOperator {
     }
 
     @Override
-    public List<EntryColumn> entryColumns() {
-        return local.entryColumns();
+    public List<BatchColumn> batchColumns() {
+        return local.batchColumns();
     }
 
     @Override
@@ -119,27 +124,80 @@ public final class RegionScan implements StreamingOperator {
         }
         Pushdown offer = new Pushdown(fragment);
         Cursor first = local.open(x, read.with(offer));
-        return !offer.isAccepted() && !scan.acceptsLate() ? first : new Cursor() {
-            private Cursor rows = first;
-            private boolean isOnResults;
+        if (!offer.isAccepted() && !scan.acceptsLate()) {
+            return first;
+        }
+        return scan.acceptsLate() && first instanceof BatchCursor batches
+                ? new ContinuedBatches(batches, offer)
+                : new Continued(first, offer);
+    }
 
-            @Override
-            public Object @Nullable [] next() {
-                Object[] row = rows.next();
-                if (row != null || isOnResults) {
-                    return row;
-                }
-                isOnResults = true;
-                rows.close();
-                rows = offer.results();
+    /** The rows that this node computes, followed by the results of the regions. */
+    private static class Continued implements Cursor {
+        private final Pushdown offer;
+        Cursor rows;
+        boolean isOnResults;
+
+        Continued(Cursor first, Pushdown offer) {
+            this.rows = first;
+            this.offer = offer;
+        }
+
+        @Override
+        public Object @Nullable [] next() {
+            Object[] row = rows.next();
+            return row != null || isOnResults ? row : firstResult();
+        }
+
+        Object @Nullable [] firstResult() {
+            isOnResults = true;
+            rows.close();
+            rows = offer.results();
+            return rows.next();
+        }
+
+        @Override
+        public void close() {
+            isOnResults = true;
+            rows.close();
+        }
+    }
+
+    /** The same with the batches of this node. The results are unbatched rows. */
+    private static final class ContinuedBatches extends Continued implements BatchCursor {
+        private final BatchCursor batches;
+        private @Nullable BatchRows pending;
+
+        ContinuedBatches(BatchCursor batches, Pushdown offer) {
+            super(batches, offer);
+            this.batches = batches;
+        }
+
+        @Override
+        public Object @Nullable [] nextUnbatched() {
+            if (isOnResults) {
                 return rows.next();
             }
+            Object[] row = batches.nextUnbatched();
+            pending = row == null ? batches.nextBatch(null) : null;
+            return row != null || pending != null ? row : firstResult();
+        }
 
-            @Override
-            public void close() {
-                isOnResults = true;
-                rows.close();
-            }
-        };
+        @Override
+        public @Nullable BatchRows nextBatch(@Nullable Predicate<EntryBlock> unwanted) {
+            BatchRows batch = pending;
+            pending = null;
+            return batch;
+        }
+
+        @Override
+        public Supplier<Object[]> rowAt(int place) {
+            return batches.rowAt(place);
+        }
+
+        @Override
+        public @Nullable BatchColumn column(int field) {
+            return batches.column(field);
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.nokv.sql.exec.scan;
 
+import io.nokv.base.error.Invariant;
+import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MeasuredOperator;
@@ -7,13 +10,19 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.StagedFilter;
 import io.nokv.sql.exec.StreamingOperator;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.expr.Expr;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +69,11 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, FirstCou
         return small == null ? new Undecided(x, request) : rest(small, Set.of(), x).open(x, request);
     }
 
+    @Override
+    public List<@Nullable BatchColumn> batchColumns() {
+        return preferred.batchColumns();
+    }
+
     private Operator rest(TableRead read, Set<ByteBuffer> returned, Execution x) {
         MeasuredOperator.record(read.label(), x);
         if (sorted == null) {
@@ -69,15 +83,16 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, FirstCou
         return read.equals(preferred) ? matching : sorted.sort.apply(matching);
     }
 
-    private final class Undecided implements Cursor {
+    private final class Undecided implements StagedFilter.Source, BatchCursor {
         private final Execution x;
         private final ReadRequest request;
-        private final StoredScan.Rows rows;
+        private final ScannedRows rows;
         private final List<ByteBuffer> returned = new ArrayList<>();
         private long keyBytes;
         private long cost;
         private long nextCount = firstCount == FirstCount.LATE ? Long.MAX_VALUE : SMALL_COST;
         private @Nullable Cursor decided;
+        private @Nullable StagedFilter filter;
 
         Undecided(Execution x, ReadRequest request) {
             this.x = x;
@@ -89,11 +104,43 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, FirstCou
         }
 
         @Override
+        public Cursor filtered(StagedFilter by) {
+            Invariant.check(filter == null && decided == null, "a scan receives its filter before its first row");
+            filter = by;
+            return this;
+        }
+
+        @Override
         public Object @Nullable [] next() {
+            return next(false);
+        }
+
+        @Override
+        public Object @Nullable [] nextUnbatched() {
+            return next(true);
+        }
+
+        @Override
+        public @Nullable BatchRows nextBatch(@Nullable Predicate<EntryBlock> unwanted) {
+            return decided instanceof BatchCursor batches ? batches.nextBatch(unwanted) : null;
+        }
+
+        @Override
+        public Supplier<Object[]> rowAt(int place) {
+            return ((BatchCursor) Objects.requireNonNull(decided)).rowAt(place);
+        }
+
+        @Override
+        public @Nullable BatchColumn column(int field) {
+            return rows.column(field);
+        }
+
+        private Object @Nullable [] next(boolean stopsAtBatch) {
             while (decided == null) {
                 TableRead chosen = choose();
                 if (chosen != null) {
-                    decided = continueWith(chosen);
+                    Cursor rest = continueWith(chosen);
+                    decided = filter == null ? rest : RowOperators.filtered(rest, filter, x);
                     continue;
                 }
                 Object[] row = rows.next();
@@ -104,10 +151,12 @@ public record AdaptiveScan(StoredScan preferred, List<TableRead> reads, FirstCou
                 if (sorted == null || sorted.filter.holds(row, x)) {
                     returned.add(ByteBuffer.wrap(rows.key()));
                     keyBytes += KEY_OVERHEAD_BYTES + returned.getLast().capacity();
-                    return row;
+                    if (filter == null || filter.holds(row, x)) {
+                        return row;
+                    }
                 }
             }
-            return decided.next();
+            return stopsAtBatch && decided instanceof BatchCursor batches ? batches.nextUnbatched() : decided.next();
         }
 
         private @Nullable TableRead choose() {

@@ -8,6 +8,9 @@ import io.nokv.sql.exec.Pushdown;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.StatementFragments;
+import io.nokv.sql.exec.column.BatchColumn;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reads of a permanent table as the scan of fragments. Whichever {@link StoredScan} an execution chooses receives the offer, and accepts it if
@@ -37,6 +40,11 @@ public final class StoredSource implements Fragment.Scan {
     @Override
     public boolean acceptsLate() {
         return true;
+    }
+
+    @Override
+    public List<@Nullable BatchColumn> batchColumns() {
+        return allRows.batchColumns();
     }
 
     @Override

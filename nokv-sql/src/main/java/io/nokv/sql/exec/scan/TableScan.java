@@ -21,6 +21,7 @@ import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.exec.column.BatchColumn;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.BlockReader;
@@ -63,7 +64,7 @@ public final class TableScan implements Fragment.RangeScan {
     private final Expr residual;
     private final Expr asOf;
     private final BlockReader blocks;
-    private final List<EntryColumn> entryColumns;
+    private final List<BatchColumn> batchColumns;
     /** Of directories instead of entries. */
     private final boolean counts;
     private final boolean bytes;
@@ -93,8 +94,9 @@ public final class TableScan implements Fragment.RangeScan {
         this.blocks = table.hasEntries() && way == Way.KEY
                 ? new BlockReader(table.columns(), columns)
                 : null;
-        this.entryColumns = blocks != null && bounds.parts().size() <= NAME && bounds.pairs().isEmpty()
-                ? Arrays.stream(columns).mapToObj(i -> EntryColumn.of(i < 0 ? "" : table.columns().get(i).name()))
+        this.batchColumns = blocks != null && bounds.parts().size() <= NAME && bounds.pairs().isEmpty()
+                ? Arrays.stream(columns)
+                        .<BatchColumn>mapToObj(i -> EntryColumn.of(i < 0 ? "" : table.columns().get(i).name()))
                         .toList()
                 : null;
         this.counts = false;
@@ -113,7 +115,7 @@ public final class TableScan implements Fragment.RangeScan {
         this.residual = null;
         this.asOf = asOf;
         this.blocks = null;
-        this.entryColumns = null;
+        this.batchColumns = null;
         this.counts = true;
         this.bytes = bytes;
         this.merged = merged;
@@ -149,8 +151,8 @@ public final class TableScan implements Fragment.RangeScan {
     }
 
     @Override
-    public List<EntryColumn> entryColumns() {
-        return entryColumns;
+    public List<BatchColumn> batchColumns() {
+        return batchColumns;
     }
 
     /** Returns the rows that this scans, or null if it looks them up or they are not spread over regions. */
@@ -241,7 +243,7 @@ public final class TableScan implements Fragment.RangeScan {
     }
 
     private Cursor scan(Execution x, Iterator<String> mounts, MountReader reader, Consumer<List<Operator>> whenLong) {
-        return entryColumns == null
+        return batchColumns == null
                 ? new Scan(x, mounts, reader, whenLong)
                 : new BatchScan(x, mounts, reader, whenLong);
     }

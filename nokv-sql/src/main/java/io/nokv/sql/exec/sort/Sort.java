@@ -11,8 +11,9 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.column.BatchColumn;
+import io.nokv.sql.exec.column.BatchRows;
 import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.expr.Expr;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,7 +35,7 @@ public final class Sort implements Operator {
     private final Expr offset;
     private final Expr fetch;
     /** The first key, if entries can be compared by it before they become rows; else null. */
-    private final EntryColumn firstKey;
+    private final BatchColumn firstKey;
 
     /** @param offset null: 0; @param fetch null: all */
     public Sort(Operator input, RowOrder order, Expr offset, Expr fetch) {
@@ -42,9 +43,9 @@ public final class Sort implements Operator {
         this.order = order;
         this.offset = offset;
         this.fetch = fetch;
-        List<EntryColumn> each = input.entryColumns();
-        EntryColumn first = each == null ? null : each.get(order.keys().getFirst().field());
-        this.firstKey = first != null && first.isBigint() ? first : null;
+        List<BatchColumn> each = input.batchColumns();
+        BatchColumn first = each == null ? null : each.get(order.keys().getFirst().field());
+        this.firstKey = first != null && first.isOrdered() ? first : null;
     }
 
     private record Numbered(Object[] row, long number) {}
@@ -138,12 +139,27 @@ public final class Sort implements Operator {
     private void select(BatchCursor cursor, TopCandidates candidates, Execution x, Consumer<Object[]> keep) {
         long[] cells = {};
         boolean descending = order.keys().getFirst().descending();
-        Predicate<EntryBlock> unwanted = block -> candidates.excludes(firstKey.bound(block, descending));
-        for (EntryRows rows = cursor.nextBatch(unwanted); rows != null; rows = cursor.nextBatch(unwanted)) {
+        boolean nullsAreGreatest = !firstKey.isBigint() && descending == order.keys().getFirst().nullsFirst();
+        Predicate<EntryBlock> unwanted = firstKey instanceof EntryColumn ofEntries
+                ? block -> candidates.excludes(ofEntries.bound(block, descending))
+                : null;
+        while (true) {
+            for (Object[] row = cursor.nextUnbatched(); row != null; row = cursor.nextUnbatched()) {
+                // Equal rows keep the order of their arrival.
+                candidates.flush(keep);
+                keep.accept(row);
+            }
+            BatchRows rows = cursor.nextBatch(unwanted);
+            if (rows == null) {
+                break;
+            }
             int count = rows.count();
             x.tick(count);
             cells = cells.length < count ? new long[count] : cells;
             firstKey.read(rows, cells);
+            for (int i = 0; nullsAreGreatest && i < count; i++) {
+                cells[i] = cells[i] == Long.MIN_VALUE ? Long.MAX_VALUE : cells[i];
+            }
             int[] places = rows.places();
             candidates.offer(cells, count, i -> cursor.rowAt(places[i]));
             if (candidates.needsFlush()) {

@@ -103,6 +103,9 @@ final class TopCandidates {
 
     /** Builds the rows of the pending candidates that have not been displaced, in the order of their arrival. */
     void flush(Consumer<Object[]> rows) {
+        if (pending.isEmpty()) {
+            return;
+        }
         long minRank = threshold.get();
         for (Pending candidate : pending) {
             if (candidate.rank >= minRank) {

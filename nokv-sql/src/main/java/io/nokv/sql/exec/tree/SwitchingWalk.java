@@ -169,7 +169,7 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private static void collect(Cursor cursor, AtomicInteger found, List<Entry> into) {
         // A scan without roots returns an empty cursor.
         while (cursor instanceof BatchCursor batches && found.get() <= MAX_MATCHES) {
-            EntryRows entries = batches.nextBatch(null);
+            EntryRows entries = (EntryRows) batches.nextBatch(null);
             if (entries == null || found.addAndGet(entries.count()) > MAX_MATCHES) {
                 return;
             }

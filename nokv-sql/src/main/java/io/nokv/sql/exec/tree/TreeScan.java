@@ -9,6 +9,7 @@ import io.nokv.sql.exec.Pushdown;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.StatementFragments;
+import io.nokv.sql.exec.column.BatchColumn;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.scan.ScannedTree;
@@ -24,7 +25,7 @@ public final class TreeScan implements Fragment.EntryScan {
     private final Function<Execution, @Nullable ScannedTree> root;
     private final @Nullable Expr prefix;
     private final TreeBatches.Plan scan;
-    private final List<@Nullable EntryColumn> columns;
+    private final List<@Nullable BatchColumn> columns;
     private final boolean hasCostlyRows;
     /** The fragments that return rows and entries; null unless the regions can evaluate the conditions. */
     private final @Nullable Fragment fragment;
@@ -41,7 +42,7 @@ public final class TreeScan implements Fragment.EntryScan {
         this.root = root;
         this.prefix = prefix;
         this.scan = scan;
-        this.columns = names.stream().<@Nullable EntryColumn>map(EntryColumn::of).toList();
+        this.columns = names.stream().<@Nullable BatchColumn>map(EntryColumn::of).toList();
         this.hasCostlyRows = !names.stream().allMatch(BlockConditions::isOfEntry);
         StatementFragments statement = StatementFragments.planned();
         this.fragment = statement == null || description == null
@@ -67,7 +68,7 @@ public final class TreeScan implements Fragment.EntryScan {
     }
 
     @Override
-    public List<@Nullable EntryColumn> entryColumns() {
+    public List<@Nullable BatchColumn> batchColumns() {
         return columns;
     }
 

@@ -2,6 +2,7 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.column.BatchColumn;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.expr.Expr;
@@ -153,20 +154,20 @@ final class LeafShape {
         Operator operator = plain
                 ? RowOperators.fields(scan.operator(), source)
                 : RowOperators.project(scan.operator(), compiler(columns).compileAll(projects),
-                        entryColumns(projects, scan.operator().entryColumns()));
+                        batchColumns(projects, scan.operator().batchColumns()));
         String detail = ExprText.of(query.leaf().rowType().getFieldNames()).all(projects, ", ");
         return new PlanNode("Project", detail, List.of(scan), query.type(), scan.rows(),
                 scan.ordering().project(source),
                 Portability.arePortable(projects) ? RegionScan.project(scan.operator(), operator, detail) : operator);
     }
 
-    /** Returns the {@link Operator#entryColumns} of a projection, from those of its input. */
-    private @Nullable List<@Nullable EntryColumn> entryColumns(List<RexNode> projects,
-            @Nullable List<EntryColumn> scanned) {
+    /** Returns the {@link Operator#batchColumns} of a projection, from those of its input. */
+    private @Nullable List<@Nullable BatchColumn> batchColumns(List<RexNode> projects,
+            @Nullable List<BatchColumn> scanned) {
         if (scanned == null) {
             return null;
         }
-        List<@Nullable EntryColumn> each = new ArrayList<>();
+        List<@Nullable BatchColumn> each = new ArrayList<>();
         for (RexNode project : projects) {
             each.add(switch (project) {
                 case RexInputRef ref -> scanned.get(Arrays.binarySearch(columns, ref.getIndex()));

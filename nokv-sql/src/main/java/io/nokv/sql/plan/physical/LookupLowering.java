@@ -8,6 +8,7 @@ import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.exec.join.LookupJoin;
 import io.nokv.sql.exec.join.NestedJoin;
+import io.nokv.sql.exec.scan.BatchedLookups;
 import io.nokv.sql.exec.scan.TableScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
@@ -42,6 +43,9 @@ final class LookupLowering {
     /** The requests of a scan of a built-in table, and those of a walk or of finding the names of an inode. */
     private static final int SCAN_REQUESTS = 2;
     private static final int WALK_REQUESTS = 4;
+    /** The entries that a batch fetches for each left row, and those for a semi or anti join, which usually needs only the first. */
+    private static final int BATCHED_ENTRIES = 32;
+    private static final int BATCHED_CANDIDATES = 4;
 
     private final Lowering lowering;
     private final RelDataType left;
@@ -93,14 +97,21 @@ final class LookupLowering {
                 && correlated(query).conditions().stream()
                         .allMatch(each -> access.used().contains(each) && isExactKey(each))) {
             PlanNode probe = inner.existence();
-            return new JoinLookup("IndexJoin", "", List.of(probe), forEachRow(probe.operator(), 0, null, null),
+            return new JoinLookup("IndexJoin", "", List.of(probe),
+                    batched(inner.batched(slot, 1, false), forEachRow(probe.operator(), 0, null, null)),
                     bounding, 1, 1, 1, true);
         }
         PlanNode plan = inner.plan();
         int requests = !TableLowering.isPermanent(query) ? 0 : access.isPrimary() ? 1 : 2;
-        return new JoinLookup("IndexJoin", "", List.of(plan), forEachRow(plan.operator(), plan.fields(), null, null),
+        return new JoinLookup("IndexJoin", "", List.of(plan),
+                batched(inner.batched(slot, kind.showsRight() ? BATCHED_ENTRIES : BATCHED_CANDIDATES, true),
+                        forEachRow(plan.operator(), plan.fields(), null, null)),
                 bounding, 1, requests,
                 requests == 1 ? 1 : 1 + ReadCost.FETCH, access.isLookup());
+    }
+
+    private static UnaryOperator<Operator> batched(@Nullable BatchedLookups batches, UnaryOperator<Operator> join) {
+        return batches == null ? join : rows -> join.apply(batches.after(rows));
     }
 
     private @Nullable JoinLookup ofBuiltIn(LeafQuery query, LeafQuery.TableLeaf leaf) {

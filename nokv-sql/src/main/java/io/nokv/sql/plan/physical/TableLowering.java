@@ -5,10 +5,10 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.IndexOrder;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
-import io.nokv.sql.exec.StagedFilter;
 import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.region.RegionScan;
 import io.nokv.sql.exec.scan.AdaptiveScan;
+import io.nokv.sql.exec.scan.BatchedLookups;
 import io.nokv.sql.exec.scan.IndexUnion;
 import io.nokv.sql.exec.scan.StoredScan;
 import io.nokv.sql.exec.scan.StoredSource;
@@ -58,6 +58,8 @@ final class TableLowering {
     /** The other accesses that may read fewer rows. */
     private final List<TableAccess> rivals;
     private final List<Union> unions = new ArrayList<>();
+    /** The scan with which the last plan starts, unless it counts its alternatives first. */
+    private @Nullable StoredScan firstScan;
 
     private record Union(RexNode condition, List<List<TableAccess>> branches) {}
 
@@ -189,18 +191,25 @@ final class TableLowering {
     /** Returns a plan with one empty row if the preferred index has an entry within its bounds, which must not be whole unique keys. */
     PlanNode existence() {
         StoredScan entries = scan(access, IndexOrder.FORWARD);
+        firstScan = entries;
         List<Object[]> one = List.<Object[]>of(new Object[0]);
         return node("TableIndexProbe", table.name() + " using " + shown(access), RowOrdering.NONE,
-                x -> Cursor.of(entries.count(x, 0) > 0 ? one : List.of()));
+                x -> Cursor.of(entries.hasEntry(x) ? one : List.of()));
+    }
+
+    /** Returns the means to batch the lookups of the last plan for the rows in an outer slot, or null if it cannot be batched. */
+    @Nullable
+    BatchedLookups batched(int slot, int maxEntries, boolean needsRows) {
+        return firstScan == null || leaf.asOf() != null || !access.isNarrowed()
+                ? null
+                : new BatchedLookups(firstScan, slot, maxEntries, needsRows);
     }
 
     private Expr staged(List<RexNode> conditions) {
         return !conditions.stream().allMatch(RexUtil::isDeterministic)
                 || RelOptUtil.InputFinder.bits(conditions, null).length() > table.columns().size()
                         ? compile(conditions)
-                        : new StagedFilter(ExprCompiler.plain().compileAll(conditions).toArray(Expr[]::new), conditions
-                                .stream().map(each -> RelOptUtil.InputFinder.bits(each).toArray())
-                                .toArray(int[][]::new));
+                        : StagedFilters.of(conditions);
     }
 
     private PlanNode temporary() {
@@ -214,6 +223,7 @@ final class TableLowering {
     private PlanNode permanent() {
         IndexOrder direction = Objects.requireNonNullElse(order, IndexOrder.FORWARD);
         StoredScan scan = scan(access, direction);
+        firstScan = firstCount() == AdaptiveScan.FirstCount.AT_ONCE ? null : scan;
         boolean usesIndex = access.index() != null && (access.isNarrowed() || isOrdered());
         String name = access.isLookup() ? "TableLookup" : usesIndex || hasRivals() ? "TableIndexScan" : "TableScan";
         List<String> ways = new ArrayList<>();

@@ -50,6 +50,9 @@ final class SpreadQueriesTest {
         PATH("file by path", "SELECT size FROM nokv.files WHERE path = '" + SpreadSqlCluster.TOP + "/p8/a/b/c/run/f1'"),
         JOIN("join by path", "SELECT count(*), sum(f.size) FROM labels l JOIN nokv.files f ON f.path = l.path"
                 + " WHERE l.id BETWEEN 2 AND 200 AND l.id % 2 = 0"),
+        INDEX_JOIN("join by index",
+                "SELECT count(*), sum(b.score) FROM labels a LEFT JOIN labels b ON b.id = a.id * 7 % 3000"
+                        + " WHERE a.id BETWEEN 2 AND 200 AND a.id % 2 = 0"),
         TABLE_SUM("grouped sum of a table", "SELECT class, sum(score) FROM labels GROUP BY class ORDER BY class"),
         TABLE_TOP("top rows of a table", "SELECT id FROM labels ORDER BY score DESC, id LIMIT 5"),
         TABLE_SEARCH("search in a table", "SELECT id FROM labels WHERE score = 299 AND id % 2 = 0");
@@ -95,8 +98,9 @@ final class SpreadQueriesTest {
             requireSame(atStore, measureAll(store));
             cluster.doubleFilesAndRows();
             measureAll(cluster.gateway()).forEach((name, cost) -> assertTrue(
-                    // The join reads a range of the table, which has doubled too.
-                    name.contains(Query.JOIN.label) || cost.bytes <= MAX_BYTES_GROWTH * split.get(name).bytes,
+                    // The joins read a range of the table, which has doubled too.
+                    name.contains(Query.JOIN.label) || name.contains(Query.INDEX_JOIN.label)
+                            || cost.bytes <= MAX_BYTES_GROWTH * split.get(name).bytes,
                     () -> name + " moves " + cost.bytes + " bytes instead of " + split.get(name).bytes));
         });
         BUDGETS.check(trips);

@@ -3,6 +3,7 @@ package io.nokv.sim.cluster;
 import static io.nokv.sim.namespace.Clients.MOUNT;
 
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.SqlResult;
@@ -23,10 +24,13 @@ final class SqlClient implements AutoCloseable {
 
     /** @param user empty while the database has no users */
     SqlClient(ClusterProcess process, String user) {
-        this.node = process.id();
-        AccessControl access = new AccessControl(process.namespace(), true);
-        this.session = NokvSqlEngine.open(process.namespace(), process.node().ports())
-                .forClients(access::as, access::isAdministrator)
+        this(process.id(), NokvSqlEngine.open(process.namespace(), process.node().ports()), process.namespace(), user);
+    }
+
+    SqlClient(long node, NokvSqlEngine engine, LocalNamespace namespace, String user) {
+        this.node = node;
+        AccessControl access = new AccessControl(namespace, true);
+        this.session = engine.forClients(access::as, access::isAdministrator)
                 .open(new SessionOptions(MOUNT, user, user, ZoneOffset.UTC, true));
     }
 

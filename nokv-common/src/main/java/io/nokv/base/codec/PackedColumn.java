@@ -1,4 +1,4 @@
-package io.nokv.fsmeta.exec.column;
+package io.nokv.base.codec;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** An immutable array of numbers, stored as bit-packed differences from the minimum without their common trailing zeros. */
-final class PackedColumn {
+public final class PackedColumn {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     /** A wider value might not fit into one word after the shift within its first byte, so it takes 64 bits. */
     private static final int MAX_PACKED_BITS = 56;
@@ -14,15 +14,15 @@ final class PackedColumn {
     /** The encoded form ends with the minimum, the maximum, the shift and the width. */
     private static final int TRAILER_BYTES = 2 * Long.BYTES + 2;
 
-    final long min;
-    final long max;
+    public final long min;
+    public final long max;
     private final int shift;
     private final int bits;
     private final long mask;
     private final byte[] data;
 
     /** Packs the first {@code count} values, of which there is at least one. */
-    PackedColumn(long[] values, int count) {
+    public PackedColumn(long[] values, int count) {
         long low = values[0];
         long high = values[0];
         long differing = 0;
@@ -37,7 +37,7 @@ final class PackedColumn {
         int needed = Long.SIZE - Long.numberOfLeadingZeros((high - low) >>> shift);
         bits = needed > MAX_PACKED_BITS ? Long.SIZE : needed;
         mask = bits == Long.SIZE ? -1 : (1L << bits) - 1;
-        data = new byte[Math.ceilDiv(count * bits, Byte.SIZE) + Long.BYTES];
+        data = new byte[(count * bits + Byte.SIZE - 1) / Byte.SIZE + Long.BYTES];
         long word = 0;
         int filled = 0;
         int at = 0;
@@ -66,11 +66,11 @@ final class PackedColumn {
     }
 
     /** Returns the column whose {@link #encode} returned this array, which it keeps. */
-    static PackedColumn decode(byte[] encoded) {
+    public static PackedColumn decode(byte[] encoded) {
         return new PackedColumn(encoded);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         byte[] encoded = Arrays.copyOf(data, data.length + TRAILER_BYTES);
         LONGS.set(encoded, data.length, min);
         LONGS.set(encoded, data.length + Long.BYTES, max);
@@ -79,13 +79,13 @@ final class PackedColumn {
         return encoded;
     }
 
-    long get(int index) {
+    public long get(int index) {
         int bit = index * bits;
         return min + ((((long) LONGS.get(data, bit >>> 3) >>> (bit & 7)) & mask) << shift);
     }
 
     /** Decodes {@code count} values to the start of {@code into}. */
-    void read(int from, int count, long[] into) {
+    public void read(int from, int count, long[] into) {
         if (bits == 0) {
             Arrays.fill(into, 0, count, min);
             return;
@@ -95,7 +95,7 @@ final class PackedColumn {
         }
     }
 
-    long bytes() {
+    public long bytes() {
         return (long) data.length + OVERHEAD_BYTES;
     }
 }
