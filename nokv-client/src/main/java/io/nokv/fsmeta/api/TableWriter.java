@@ -4,6 +4,7 @@ import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.format.FormatFeature;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,23 @@ public interface TableWriter extends TableReader {
      * @throws NamespaceException QUOTA_EXCEEDED; TOO_LARGE for a key, a value or the transaction
      */
     void write(StoredTable table, long space, List<Write> writes);
+
+    /**
+     * Prepares the {@link #ingest} of an index that this transaction has added. Returns false if the store cannot ingest rows. Otherwise the transaction
+     * must move to the latest version before it reads the table's rows.
+     */
+    default boolean reserveForIngestion(StoredTable table, long space) {
+        return false;
+    }
+
+    /**
+     * Fills a reserved and empty key space. The entries are written once, past the transaction's buffer, and other transactions see them when it commits.
+     *
+     * @param entries returns the next entry in key order, or null at the end
+     */
+    default void ingest(StoredTable table, long space, Supplier<@Nullable Write> entries) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this store cannot ingest the entries of an index");
+    }
 
     /**
      * Returns the next values of a sequence, ascending. A sequence counts from 0. A rollback does not give values back, and a restart or another node

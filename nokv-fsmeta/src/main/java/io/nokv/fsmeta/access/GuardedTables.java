@@ -8,6 +8,8 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.api.User;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The tables of a mount as one user changes them. Not thread-safe. */
 final class GuardedTables extends GuardedTableReader<TableWriter> implements TableWriter {
@@ -68,6 +70,18 @@ final class GuardedTables extends GuardedTableReader<TableWriter> implements Tab
     public void write(StoredTable table, long space, List<Write> writes) {
         requireAny(table, CHANGE);
         all.write(table, space, writes);
+    }
+
+    @Override
+    public boolean reserveForIngestion(StoredTable table, long space) {
+        require(table, StoredTable.OWN);
+        return all.reserveForIngestion(table, space);
+    }
+
+    @Override
+    public void ingest(StoredTable table, long space, Supplier<@Nullable Write> entries) {
+        require(table, StoredTable.OWN);
+        all.ingest(table, space, entries);
     }
 
     @Override

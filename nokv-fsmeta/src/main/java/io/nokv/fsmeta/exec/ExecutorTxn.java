@@ -80,7 +80,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private Publication publication;
     private final TableBudget tableBudget;
     /** By mount. */
-    private final Map<String, TableWriter> tables = new TreeMap<>();
+    private final Map<String, TableChanges> tables = new TreeMap<>();
     private boolean prepared;
     /** Null until the first lock request. */
     private TransactionLocks locks;
@@ -344,7 +344,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         return call(() -> tables.computeIfAbsent(mount,
                 _ -> new TableChanges(
                         new TableChanges.Context(runner, changes, tableBudget, sources.tableCounters(),
-                                this::afterTableWrite, this::locksWithRoom, this::requireOpen),
+                                sources.unpublished(),
+                                this::afterTableWrite, this::locksWithRoom, this::requireOpen, columns.cache()),
                         sources.mounts().number(txn, mount), mount)));
     }
 
@@ -537,6 +538,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             }
             if (!outcomeUnknown) {
                 changes.ended();
+                tables.values().forEach(TableChanges::ended);
             }
             if (publication != null) {
                 publication.end(commitVersion != 0);

@@ -63,6 +63,7 @@ import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.table.TableCounters;
+import io.nokv.fsmeta.exec.table.UnpublishedSpaces;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -183,11 +184,13 @@ final class NamespaceParts {
                 changeSets.horizons, totals,
                 new AtomicReference<>(columns),
                 ports.memory().prefetches(), journalReads, journals.claims(), runner,
-                new TableCounters(attempts), new LabelledVersions(runner, changeSets.horizons));
+                new TableCounters(attempts), new UnpublishedSpaces(attempts),
+                new LabelledVersions(runner, changeSets.horizons));
         transactions = new Transactions(runner, options, reads, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), directories,
                 journals.claims());
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
+                viewSources.unpublished(),
                 this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
         commitLabels = new CommitLabels(runner, ports, attempts, snapshots, changeSets.horizons, led);

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.DirectoryCache;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.table.TableCounters;
+import io.nokv.fsmeta.exec.table.UnpublishedSpaces;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,4 +24,5 @@ import org.jspecify.annotations.Nullable;
 record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, DirectoryCache directories,
         AncestorCache ancestors, LiveSessions sessions, Horizons horizons, SubtreeTotals totals,
         AtomicReference<@Nullable ColumnCache> columns, MemoryPool prefetchMemory, JournalReads journals,
-        Claims claims, TxnRunner runner, TableCounters tableCounters, LabelledVersions labelled) {}
+        Claims claims, TxnRunner runner, TableCounters tableCounters, UnpublishedSpaces unpublished,
+        LabelledVersions labelled) {}

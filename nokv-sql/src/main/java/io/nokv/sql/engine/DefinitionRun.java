@@ -44,6 +44,8 @@ final class DefinitionRun {
     private final long timeoutMillis;
     private final long startNanos;
     private @Nullable StatementLocks locks;
+    /** Whether the statement has opened its own transaction. */
+    private boolean isAlone;
 
     DefinitionRun(SessionContext context, SessionPlans plans, long statementId, long timeoutMillis) {
         this.context = context;
@@ -90,6 +92,7 @@ final class DefinitionRun {
         }
         for (int attempt = 1;; attempt++) {
             transaction.beginBlock();
+            isAlone = true;
             try {
                 long count = withRestarts(() -> {
                     long changed = steps.getAsLong();
@@ -108,6 +111,7 @@ final class DefinitionRun {
                     throw failure;
                 }
             } finally {
+                isAlone = false;
                 transaction.end(false);
             }
             context.active.pause(statementId, ports,
@@ -211,7 +215,14 @@ final class DefinitionRun {
     }
 
     void buildIndex(TableDefinition table, TableDefinition.Index index) {
-        withExecution(execution -> IndexBuilder.build(execution, txn(), table, index));
+        // A client's transaction may have to keep its version.
+        boolean ingests = isAlone && IndexBuilder.reserve(txn(), table, index);
+        if (ingests) {
+            int mark = txn().mark();
+            txn().restartAt(mark);
+            txn().release(mark);
+        }
+        withExecution(execution -> IndexBuilder.build(execution, txn(), table, index, ingests));
     }
 
     void withExecution(Consumer<Execution> work) {

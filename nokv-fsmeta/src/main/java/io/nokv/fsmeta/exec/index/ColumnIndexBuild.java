@@ -250,7 +250,7 @@ final class ColumnIndexBuild {
                 if (host.shouldStop()) {
                     return false;
                 }
-                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), keys, EMPTY_ROW);
+                ingestion.ingest(snapshot.version(), Span.ofPrefix(index.prefix()), keys, () -> EMPTY_ROW);
             }
             return true;
         }

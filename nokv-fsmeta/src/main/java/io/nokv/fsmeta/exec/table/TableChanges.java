@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.table;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.error.Invariant;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -11,6 +12,7 @@ import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.TableWriter;
 import io.nokv.fsmeta.exec.change.ChangeSet;
+import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.lock.TransactionLocks;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.support.Topic;
@@ -23,13 +25,17 @@ import io.nokv.fsmeta.record.settings.MountRecord;
 import io.nokv.fsmeta.record.table.TableCreators;
 import io.nokv.fsmeta.record.table.TableSize;
 import io.nokv.fsmeta.txn.RunWriter;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,18 +54,21 @@ public final class TableChanges extends StoredTableReader implements TableWriter
      * @param locks returns the locks of the transaction, after it has reserved the memory for so many more
      */
     public record Context(TxnRunner runner, ChangeSet changes, TableBudget budget, TableCounters counters,
+            UnpublishedSpaces unpublished,
             Runnable limitMemory,
-            IntFunction<TransactionLocks> locks, Runnable requireOpen) {}
+            IntFunction<TransactionLocks> locks, Runnable requireOpen, @Nullable ColumnCache cache) {}
 
     private final Context context;
     private final Txn txn;
     private final String mountName;
     private final TableCatalog catalog;
+    /** The key spaces that are reserved for ingestion, with the first version that has their marker. */
+    private final Map<Long, Long> reserved = new TreeMap<>();
     private long nextId;
     private long endId;
 
     public TableChanges(Context context, long mount, String mountName) {
-        super(context.runner, context.changes.txn, mount, context.requireOpen);
+        super(context.runner, context.changes.txn, mount, context.requireOpen, null, context.cache);
         this.context = context;
         this.txn = context.changes.txn;
         this.mountName = mountName;
@@ -218,6 +227,44 @@ public final class TableChanges extends StoredTableReader implements TableWriter
         }
     }
 
+    @Override
+    public boolean reserveForIngestion(StoredTable table, long space) {
+        return call(() -> {
+            admit();
+            // A marker must never name a space that a committed table has, so its id must be from this transaction's block.
+            if (runner.rowIngestion() == null || space >= nextId || space < endId - ID_BLOCK) {
+                return false;
+            }
+            reserved.put(space, Long.MAX_VALUE);
+            context.unpublished.reserve(mount, space);
+            reserved.put(space, runner.readVersion());
+            return true;
+        });
+    }
+
+    @Override
+    public void ingest(StoredTable table, long space, Supplier<@Nullable Write> entries) {
+        change(() -> {
+            Invariant.check(txn.version() >= reserved.getOrDefault(space, Long.MAX_VALUE),
+                    "an ingestion reads at a version that has the marker of its key space");
+            byte[] prefix = prefix(table, space);
+            IngestedEntries keys = new IngestedEntries(prefix, entries, write -> apply(table, space, List.of(write)),
+                    (count, bytes) -> account(table, space, count, bytes));
+            txn.addsData();
+            if (keys.hasNext()) {
+                Objects.requireNonNull(runner.rowIngestion()).ingest(txn.version(), Span.ofPrefix(prefix), keys,
+                        keys::value);
+            }
+            txn.delete(TableKeys.dropped(mount, space));
+        });
+    }
+
+    /** Releases the reserved key spaces, after the transaction has committed or can no longer do so. */
+    public void ended() {
+        reserved.keySet().forEach(space -> context.unpublished.release(new Mounts.Registered(mountName, mount), space));
+        reserved.clear();
+    }
+
     private void apply(StoredTable table, long space, List<Write> writes) {
         byte[] prefix = prefix(table, space);
         long entries = 0;
@@ -258,6 +305,10 @@ public final class TableChanges extends StoredTableReader implements TableWriter
             }
         }
         inserts.flush();
+        account(table, space, entries, growth);
+    }
+
+    private void account(StoredTable table, long space, long entries, long growth) {
         // Even a delta of 0 is needed, because it makes the commit depend on this version of the table.
         txn.add(TableKeys.size(mount, table.id(), table.version()),
                 TableSize.added(table.spaces().indexOf(space), entries, growth));

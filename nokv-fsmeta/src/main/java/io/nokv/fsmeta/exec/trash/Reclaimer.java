@@ -30,6 +30,7 @@ import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.exec.table.UnpublishedSpaces;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
@@ -80,12 +81,14 @@ public final class Reclaimer {
     private final Predicate<NamespaceReads> isRestoring;
     private final MountWorker worker;
     private final KeptExpiry kept;
+    private final UnpublishedSpaces unpublished;
     /** Null unless this is a node of a cluster. */
     private final RegionCalls.Service regions;
 
     public Reclaimer(TxnRunner runner, Ports ports, ExpiryClock expiry, ExecutorOptions options, Attempts attempts,
             Mounts mounts,
-            LedMounts led, JobLeases leases, ChangeSets changeSets, Predicate<NamespaceReads> isRestoring) {
+            LedMounts led, JobLeases leases, ChangeSets changeSets, UnpublishedSpaces unpublished,
+            Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
         this.expiry = expiry;
@@ -97,6 +100,8 @@ public final class Reclaimer {
         this.isRestoring = isRestoring;
         this.kept = new KeptExpiry(runner, attempts, expiry, options.trashMillis());
         this.worker = led.worker("trash", this::pass, Topic.TRASH, Topic.SETTINGS, Topic.DROPPED_TABLES);
+        this.unpublished = unpublished;
+        unpublished.whenReleased(worker::wake);
         RegionCalls calls = runner.regionCalls();
         this.regions = calls == null ? null : calls.reclaiming();
         if (regions != null) {
@@ -177,7 +182,7 @@ public final class Reclaimer {
         if (settings.purged()) {
             tables.deleteAll();
         } else {
-            tables.deleteDropped();
+            tables.deleteDropped(unpublished);
         }
         return due == NEVER ? BackgroundRounds.NEVER : Math.min(due, MOST_MILLIS) * NANOS_PER_MILLI;
     }

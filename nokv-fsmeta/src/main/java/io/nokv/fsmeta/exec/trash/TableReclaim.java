@@ -5,6 +5,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.exec.table.UnpublishedSpaces;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.TableKeys;
 import io.nokv.fsmeta.txn.Txn;
@@ -28,12 +29,22 @@ record TableReclaim(TxnRunner runner, Ports ports, Attempts attempts, long mount
     private static final int BATCH_KEYS = 2_048;
     private static final int BATCH_BYTES = 256 << 10;
 
-    void deleteDropped() {
+    void deleteDropped(UnpublishedSpaces unpublished) {
         byte[] markers = TableKeys.part(mount, TableKeys.DROPPED);
-        byte[] marker = PrefixScan.firstKey(runner.latest(), markers);
-        while (marker != null && delete(TableKeys.data(mount, ((RowKey.Table) RowKey.parse(marker)).id()))
-                && delete(marker)) {
-            marker = PrefixScan.firstKey(runner.latest(), markers);
+        for (byte[] marker = firstKey(markers, markers); marker != null; marker = firstKey(Bytes.successor(marker),
+                markers)) {
+            long id = ((RowKey.Table) RowKey.parse(marker)).id();
+            // In this order, because a transaction may publish its space and end after the marker was read.
+            if (!unpublished.contains(mount, id) && runner.ordered().get(marker) != null
+                    && !(delete(TableKeys.data(mount, id)) && delete(marker))) {
+                return;
+            }
+        }
+    }
+
+    private byte @Nullable [] firstKey(byte[] from, byte[] prefix) {
+        try (View.Rows rows = runner.latest().scan(from, Bytes.prefixEnd(prefix), false)) {
+            return rows.next() ? rows.key() : null;
         }
     }
 
