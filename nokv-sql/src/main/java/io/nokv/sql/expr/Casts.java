@@ -358,8 +358,9 @@ public final class Casts {
         if (exact >= 0) {
             return exact;
         }
-        String digits = text.strip().toLowerCase(Locale.ROOT);
-        switch (digits) {
+        boolean isPlain = isPlainNumber(text, true);
+        String digits = isPlain ? text : text.strip().toLowerCase(Locale.ROOT);
+        switch (isPlain ? "" : digits) {
             case "nan" -> {
                 return Double.NaN;
             }
@@ -372,7 +373,7 @@ public final class Casts {
             default -> {
             }
         }
-        if (!isPlainNumber(digits, true) && !DECIMAL.matcher(digits).matches()) {
+        if (!isPlain && !DECIMAL.matcher(digits).matches()) {
             throw invalid(text, "DOUBLE");
         }
         double value = Double.parseDouble(digits);

@@ -94,7 +94,9 @@ public final class DirectoryResolver {
         while (!open.isEmpty()) {
             open = round(open);
         }
-        return all.stream().map(walk -> walk.result).toList();
+        List<Resolved> results = new ArrayList<>(all.size());
+        all.forEach(walk -> results.add(walk.result));
+        return results;
     }
 
     /** Advances some walks, and returns those that have not ended. */

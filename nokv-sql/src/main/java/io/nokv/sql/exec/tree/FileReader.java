@@ -164,7 +164,8 @@ public final class FileReader {
         resolve(directories.values(), false);
         fetch(lookups, columns, rows);
         // A directory in which nothing was found may have been removed, and another one may have its path.
-        List<Directory> doubtful = directories.values().stream().filter(directory -> !directory.isVerified).toList();
+        Collection<Directory> doubtful = directories.values();
+        doubtful.removeIf(directory -> directory.isVerified);
         if (!doubtful.isEmpty()) {
             resolve(doubtful, true);
             fetch(lookups.stream().filter(lookup -> lookup.directory.isReplaced).toList(), columns, rows);
@@ -242,9 +243,14 @@ public final class FileReader {
 
     /** Reads the entries of some paths in one batch. An entry proves that its directory exists. */
     private void fetch(List<Lookup> lookups, FileColumns columns, List<@Nullable FileRow> into) {
-        List<Lookup> possible = lookups.stream().filter(lookup -> lookup.directory.inode != ABSENT).toList();
-        List<EntryKey> keys = possible.stream().map(lookup -> new EntryKey(lookup.directory.inode, lookup.name))
-                .toList();
+        List<Lookup> possible = new ArrayList<>(lookups.size());
+        List<EntryKey> keys = new ArrayList<>(lookups.size());
+        for (Lookup lookup : lookups) {
+            if (lookup.directory.inode != ABSENT) {
+                possible.add(lookup);
+                keys.add(new EntryKey(lookup.directory.inode, lookup.name));
+            }
+        }
         List<Entry> found = keys.isEmpty()
                 ? List.of()
                 : columns.lookups() != FileColumns.Lookups.NONE
