@@ -103,28 +103,24 @@ public final class TableHistory {
     }
 
     private List<String> definitions() {
-        switch (random.nextInt(6)) {
+        return switch (random.nextInt(6)) {
             case 0, 1 -> {
                 hasExtra = !hasExtra;
-                return List.of(hasExtra
+                yield List.of(hasExtra
                         ? "ALTER TABLE boxes ADD COLUMN extra int" + pick("", " DEFAULT " + random.nextInt(9))
                         : "ALTER TABLE boxes DROP COLUMN extra");
             }
             case 2, 3 -> {
                 hasIndex = !hasIndex;
-                return List.of(hasIndex
+                yield List.of(hasIndex
                         ? "CREATE INDEX by_some ON boxes (" + pick("image", "path", "class, image") + ")"
                         : "DROP INDEX by_some");
             }
-            case 4 -> {
-                return List.of("ALTER TABLE images ALTER COLUMN width TYPE " + pick("int", "bigint"));
-            }
-            default -> {
-                return List.of("TRUNCATE images",
-                        "INSERT INTO images SELECT n, '/d/' || n * 6, n % " + (50 + random.nextInt(600))
-                                + ", 'new' FROM generate_series(0, " + rows / 5 + ") n");
-            }
-        }
+            case 4 -> List.of("ALTER TABLE images ALTER COLUMN width TYPE " + pick("int", "bigint"));
+            default -> List.of("TRUNCATE images",
+                    "INSERT INTO images SELECT n, '/d/' || n * 6, n % " + (50 + random.nextInt(600))
+                            + ", 'new' FROM generate_series(0, " + rows / 5 + ") n");
+        };
     }
 
     /** Returns a change. It deletes only odd ids, so both rows of a transfer exist. */

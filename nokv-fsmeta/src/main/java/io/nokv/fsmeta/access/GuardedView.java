@@ -485,7 +485,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         LabelledContents labelled = labelled(mount);
         return labelled == null
                 ? readable
-                : SubtreeView.where(readable, file -> labelled.permits(file.inode(), Content.inline(file.data())));
+                : new FilteredRows<>(readable, file -> labelled.permits(file.inode(), Content.inline(file.data())));
     }
 
     @Override

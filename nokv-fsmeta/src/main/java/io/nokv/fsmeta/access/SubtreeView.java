@@ -9,11 +9,9 @@ import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
@@ -36,14 +34,12 @@ import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.auth.ModeBits;
 import io.nokv.fsmeta.exec.read.CachedAncestors;
-import io.nokv.fsmeta.exec.read.LevelScan;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,8 +63,6 @@ import java.util.stream.LongStream;
  * as in Linux. An inode that was {@linkplain #reached reached} by name is visible in this view from then on.
  */
 final class SubtreeView {
-    private static final Set<EntryBlock.Field> SUMMED_FIELDS = EnumSet.of(EntryBlock.Field.INODE, EntryBlock.Field.TYPE,
-            EntryBlock.Field.LINK_COUNT, EntryBlock.Field.SIZE, EntryBlock.Field.ALLOCATED_BYTES);
     private static final long MAX_LISTABLE_BYTES = 5 << 20;
 
     private final NamespaceView all;
@@ -584,17 +578,17 @@ final class SubtreeView {
         if (to == from + 1) {
             return of(all.scanXattrs(mount, from, to));
         }
-        return where(scans().xattrs(from, to), next -> mayRead(next.inode(), next.xattr().name()));
+        return new FilteredRows<>(scans().xattrs(from, to), next -> mayRead(next.inode(), next.xattr().name()));
     }
 
     /** Those of {@code found} whose inodes are seen. */
     Rows<InodeXattr> of(Rows<InodeXattr> found) {
-        return where(found, next -> has(next.inode()) && mayRead(next.inode(), next.xattr().name()));
+        return new FilteredRows<>(found, next -> has(next.inode()) && mayRead(next.inode(), next.xattr().name()));
     }
 
     /** Returns the rows whose files are visible and may be read. The rows of a file follow each other. */
     <T> Rows<T> ofReadableFiles(Rows<T> found, ToLongFunction<T> inodeOf) {
-        return where(found, new Predicate<>() {
+        return new FilteredRows<>(found, new Predicate<>() {
             private long inode;
             private boolean readable;
 
@@ -609,57 +603,11 @@ final class SubtreeView {
         });
     }
 
-    static <T> Rows<T> where(Rows<T> found, Predicate<T> wanted) {
-        return new Rows<>() {
-            @Override
-            public T next() {
-                T next = found.next();
-                while (next != null && !wanted.test(next)) {
-                    next = found.next();
-                }
-                return next;
-            }
-
-            @Override
-            public void close() {
-                found.close();
-            }
-        };
-    }
-
     DiskUsage du(long directory, Runnable tick) {
         requireList(directory);
-        return modes == null ? all.du(mount, directory, tick) : sumOfSeen(directory, tick);
-    }
-
-    /** Sums the columns of the visible entries, because the stored totals include hidden ones. */
-    private DiskUsage sumOfSeen(long directory, Runnable tick) {
-        long files = 0;
-        long directories = 1;
-        Attributes own = all.getAttr(mount, directory);
-        long bytes = own.size();
-        long allocated = own.facts().countedBytes();
-        Set<Long> linked = new HashSet<>();
-        try (Rows<EntryBlock> blocks = LevelScan.ofBlocks(all, mount, List.of(directory), SUMMED_FIELDS,
-                this::retainListable)) {
-            for (EntryBlock block = blocks.next(); block != null; block = blocks.next()) {
-                tick.run();
-                long[] types = block.numbers(EntryBlock.Field.TYPE);
-                long[] links = block.numbers(EntryBlock.Field.LINK_COUNT);
-                long[] sizes = block.numbers(EntryBlock.Field.SIZE);
-                long[] allocations = block.numbers(EntryBlock.Field.ALLOCATED_BYTES);
-                for (int i = 0; i < block.count(); i++) {
-                    boolean isDirectory = types[i] == FileType.DIRECTORY.code();
-                    if (isDirectory || links[i] == 1 || linked.add(block.number(EntryBlock.Field.INODE, i))) {
-                        directories += isDirectory ? 1 : 0;
-                        files += isDirectory ? 0 : 1;
-                        bytes += sizes[i];
-                        allocated += Math.max(0, allocations[i]);
-                    }
-                }
-            }
-        }
-        return new DiskUsage(files, directories, bytes, allocated);
+        return modes == null
+                ? all.du(mount, directory, tick)
+                : VisibleUsage.sum(all, mount, directory, this::retainListable, tick);
     }
 
     Rows<DirectoryCount> countBelow(long directory, int maxDepth) {
@@ -674,7 +622,7 @@ final class SubtreeView {
         if (modes == null) {
             return tree;
         }
-        return where(tree, new Predicate<>() {
+        return new FilteredRows<>(tree, new Predicate<>() {
             /** Entries below this depth are in a directory that may not be listed. */
             private int deepest = isListable(directory) ? Integer.MAX_VALUE : 0;
 

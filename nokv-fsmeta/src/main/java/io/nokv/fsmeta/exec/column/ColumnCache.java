@@ -96,7 +96,8 @@ public final class ColumnCache implements AutoCloseable {
             cache.persistence = ColumnPersistence.start(cache, cache.files, stamp);
             cache.warmer.start();
         }
-        if (runner.peers() instanceof Peers peers) {
+        Peers peers = runner.peers();
+        if (peers != null) {
             cache.regionWarmer = new RegionWarmer(cache, peers);
             cache.regionWarmer.start();
         }

@@ -171,7 +171,8 @@ final class ColumnWarmer {
                     // A large transaction is still being converted to row versions.
                     return false;
                 }
-                if (growth.position == 0 && cache.runner.peers() instanceof Peers peers) {
+                Peers peers = cache.runner.peers();
+                if (growth.position == 0 && peers != null) {
                     peers.requestWarming(Span.ofPrefix(Keys.mountPrefix(mount)));
                 }
                 growth.position = step(new NamespaceReads(view, mount, growth.mountName), growth.position);

@@ -53,7 +53,7 @@ public final class FragmentRunner implements RegionScans.Program {
     private static final LocalNamespace NO_NAMESPACE = unavailable(LocalNamespace.class);
     private static final NamespaceView NO_VIEW = (NamespaceView) Proxy.newProxyInstance(
             FragmentRunner.class.getClassLoader(), new Class<?>[]{NamespaceView.class},
-            (_, method, _) -> method.getName().equals("hasRegions") ? Boolean.TRUE : needsSession());
+            (_, method, _) -> method.getName().equals("hasRegions") ? (Object) true : needsSession());
     private static final ObjectNames NO_NAMES = unavailable(ObjectNames.class);
     @SuppressWarnings("unchecked")
     private static final Map<String, String> NO_SETTINGS = unavailable(Map.class);

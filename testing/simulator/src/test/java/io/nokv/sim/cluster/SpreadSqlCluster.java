@@ -24,6 +24,7 @@ final class SpreadSqlCluster extends SimulatedCluster {
     static final int ROWS = 1_920;
     private static final ExecutorOptions OPTIONS = ExecutorOptions.DEFAULT.withColumnCache(4 << 20, 16)
             .withColumnFileBytes(4 << 20);
+    @SuppressWarnings("InlineFormatString") // The script is easier to read by itself.
     private static final String SCRIPT = """
             CREATE USER ada
             CREATE USER bea
