@@ -12,6 +12,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -187,6 +188,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 .maxConnectionIdle(options.maxConnectionIdleMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS).addTransportFilter(counting(metrics))
                 .addStreamTracerFactory(requests)
+                .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadBuffers())
                 .addService(service)
                 .addService(health.service())
                 .addService(ProtoReflectionServiceV1.newInstance()).addService(earlierReflection());
