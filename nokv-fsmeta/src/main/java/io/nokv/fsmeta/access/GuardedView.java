@@ -260,6 +260,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public RegionScans rowsInRegions(String mount, StoredTable table, List<RegionScans.RowKeys> ranges) {
+        Rights.requireRead(kept.user(), mount);
         RegionScans scans = all.rowsInRegions(mount, table, ranges);
         return scans != null && (tables(mount).privileges(table) & StoredTable.SELECT) != 0 ? scans : null;
     }

@@ -220,7 +220,8 @@ class AccessControlTest {
                         "retention.keepsHistory", "retention.setKeepsHistory", "retention.narrow",
                         "retention.estimateSpace", "view.blobUses", "view.versionsWithBlob", "txn.blobUses",
                         "txn.versionsWithBlob", "txn.frozenView.blobUses", "txn.frozenView.versionsWithBlob",
-                        "view.withoutTrash.blobUses", "view.withoutTrash.versionsWithBlob"),
+                        "view.withoutTrash.blobUses", "view.withoutTrash.versionsWithBlob", "view.labelledInodes",
+                        "txn.labelledInodes", "txn.frozenView.labelledInodes", "view.withoutTrash.labelledInodes"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }
