@@ -229,6 +229,12 @@ class LauncherTest {
         String option = Await.value("a start with the cache",
                 () -> cacheOptions(started(Map.of("NOKV_AOT", ""), "stats")), found -> !found.isEmpty()).getFirst();
         assertEquals("classes", Files.readString(Path.of(option.substring(option.indexOf('=') + 1))));
+
+        Path texts = Files.createDirectories(tree.resolve("build-tools/help"));
+        Files.createFile(texts.resolve("nokv.txt"));
+        Files.createFile(texts.resolve("nokv-stats.txt"));
+        assertEquals(List.of(option), cacheOptions(started(Map.of("NOKV_AOT", ""), "stats")));
+        assertEquals(List.of(), cacheOptions(started(Map.of("NOKV_AOT", ""), "stast")), "a mistyped command");
     }
 
     private static List<String> cacheOptions(List<String> options) {
