@@ -219,16 +219,15 @@ public final class TrackCommand implements Callable<Integer> {
         if (Files.notExists(path.data())) {
             throw new IOException("neither " + path.relative() + " nor the dataset " + directory + " exists");
         }
+        Report report;
         try (WorkingCopy copy = session.workingCopy(path, unversioned.isFile(), dataset, transfers, false);
                 TransferProgress.Display _ = progress.show()) {
             copy.confirmSymlink(_ -> {});
-            Report report = copy.push(null, new Push.Options(first, false, false, false), true, _ -> {},
+            report = copy.push(null, new Push.Options(first, false, false, false), true, _ -> {},
                     (version, digest) -> unversioned.to(version, digest).write(path.pointerFile())).report();
             if (!report.conflicts().isEmpty()) {
                 throw new IOException("another user has just created " + directory + "; run the command again");
             }
-            terminal.out().println(
-                    FolderCommand.summary(terminal, "pushed", directory.toString(), first.name(), report, false));
         } catch (NamespaceException e) {
             // A directory for which the user has no grant appears to be missing.
             if (!Set.of(Reason.NOT_FOUND, Reason.NOT_PERMITTED, Reason.PERMISSION_DENIED).contains(e.reason())) {
@@ -237,6 +236,8 @@ public final class TrackCommand implements Callable<Integer> {
             throw new IOException("cannot write the dataset " + directory + " (" + e.getMessage()
                     + "); name one in a directory that you may write: nokv track " + local + " DATASET", e);
         }
+        terminal.out().println(
+                FolderCommand.summary(terminal, "pushed", directory.toString(), first.name(), report, false));
         return Pointer.read(path.pointerFile());
     }
 
