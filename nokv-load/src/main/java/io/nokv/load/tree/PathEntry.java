@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -138,7 +137,7 @@ public final class PathEntry {
      * @param stored the stored entry at the path of each, or null
      */
     static void readPostponed(List<@Nullable PathEntry> entries, List<@Nullable Entry> stored) {
-        Map<PathEntry, Future<?>> running = new IdentityHashMap<>();
+        IdentityHashMap<PathEntry, Future<?>> running = new IdentityHashMap<>();
         for (int i = 0; i < entries.size(); i++) {
             PathEntry entry = entries.get(i);
             if (entry != null && entry.postponedReads != null && !entry.isUnchangedSince(stored.get(i))) {

@@ -175,7 +175,7 @@ record ImportRows(NamespaceReads reads, long top) {
         return rows.stream()
                 .filter(row -> row.source().kind() != Import.Kind.LOAD && row.host().equals(own.host())
                         && row.source().directory() != top && reads.inode(row.source().directory()) != null
-                        && OwnedInventory.isAtOrBelow(reads, top, row.source().directory())
+                        && OwnedInventory.isAtOrBelow(reads, /* directory= */ top, /* top= */ row.source().directory())
                         && isPartOf(own.source(), row.source()))
                 .max(Comparator.comparingInt(row -> row.source().address().length())).orElse(null);
     }
@@ -265,7 +265,7 @@ record ImportRows(NamespaceReads reads, long top) {
             txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())),
                     row.host(), row.top(), false).encode());
         } else if (row != null && reads.inode(row.source().directory()) != null
-                && OwnedInventory.isAtOrBelow(reads, top, row.source().directory())) {
+                && OwnedInventory.isAtOrBelow(reads, /* directory= */ top, /* top= */ row.source().directory())) {
             String below = SourceHealth.relativePath(reads.pathOf(row.source().directory()), reads.pathOf(top));
             txn.put(key, row.withCoverage(withSubdirectory(row.source().coverage(), below, coverage)).encode());
         }

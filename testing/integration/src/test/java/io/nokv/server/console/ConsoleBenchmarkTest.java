@@ -85,7 +85,7 @@ class ConsoleBenchmarkTest {
                 new Page("Versions", "versions?path=/data", ALL), new Page("SQL", "sql", "Tables"),
                 new Page("Pipelines", "pipelines", "Consumers"), new Page("Trash", "trash", "Trash"),
                 new Page("Quotas", "quotas", "Quotas"), new Page("Overview", "overview", "Ready"),
-                new Page("Users", "users", "ada"), new Page("History", "history", "/data"),
+                new Page("Users", "users", "/data"), new Page("History", "history", "/data"),
                 new Page("Sessions", "sessions", "Sessions"), new Page("Statements", "statements", "Running"),
                 new Page("Hot directories", "hot", "Hot"), new Page("Nodes", "nodes", "Nodes"));
     }
