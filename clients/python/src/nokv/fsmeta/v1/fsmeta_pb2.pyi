@@ -880,14 +880,16 @@ class DropIndexRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ...) -> None: ...
 
 class DuRequest(_message.Message):
-    __slots__ = ["directory", "mount", "version"]
+    __slots__ = ["charged_only", "directory", "mount", "version"]
+    CHARGED_ONLY_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    charged_only: bool
     directory: int
     mount: str
     version: int
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., charged_only: bool = ...) -> None: ...
 
 class DuResponse(_message.Message):
     __slots__ = ["allocated_bytes", "bytes", "directories", "files"]
@@ -2620,24 +2622,30 @@ class PipelineResponse(_message.Message):
     def __init__(self, replies: _Optional[_Iterable[_Union[PipelineReply, _Mapping]]] = ..., horizon: _Optional[int] = ...) -> None: ...
 
 class ProbeBlobStoreRequest(_message.Message):
-    __slots__ = ["directory_id", "mount", "move_target"]
+    __slots__ = ["directory_id", "mount", "move_target", "space"]
     DIRECTORY_ID_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     MOVE_TARGET_FIELD_NUMBER: _ClassVar[int]
+    SPACE_FIELD_NUMBER: _ClassVar[int]
     directory_id: str
     mount: str
     move_target: bool
-    def __init__(self, mount: _Optional[str] = ..., directory_id: _Optional[str] = ..., move_target: bool = ...) -> None: ...
+    space: bool
+    def __init__(self, mount: _Optional[str] = ..., directory_id: _Optional[str] = ..., move_target: bool = ..., space: bool = ...) -> None: ...
 
 class ProbeBlobStoreResponse(_message.Message):
-    __slots__ = ["accessible", "challenge", "same_directory"]
+    __slots__ = ["accessible", "challenge", "free_bytes", "same_directory", "total_bytes"]
     ACCESSIBLE_FIELD_NUMBER: _ClassVar[int]
     CHALLENGE_FIELD_NUMBER: _ClassVar[int]
+    FREE_BYTES_FIELD_NUMBER: _ClassVar[int]
     SAME_DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_BYTES_FIELD_NUMBER: _ClassVar[int]
     accessible: bool
     challenge: str
+    free_bytes: int
     same_directory: bool
-    def __init__(self, accessible: bool = ..., same_directory: bool = ..., challenge: _Optional[str] = ...) -> None: ...
+    total_bytes: int
+    def __init__(self, accessible: bool = ..., same_directory: bool = ..., challenge: _Optional[str] = ..., total_bytes: _Optional[int] = ..., free_bytes: _Optional[int] = ...) -> None: ...
 
 class PublishPatchResponse(_message.Message):
     __slots__ = ["commit_version", "done", "edits"]

@@ -4,6 +4,7 @@ import io.nokv.content.store.BlobStore;
 import io.nokv.content.store.DirectoryStore;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.ContentPage;
@@ -261,6 +262,20 @@ public final class MountContents implements AutoCloseable {
         return shared.stores.served() == null && shared.stores.find() instanceof DirectoryStore store
                 ? Files.getFileStore(store.root())
                 : null;
+    }
+
+    /** Returns the space of the blob store's disk, which the server measures if it carries the bytes. */
+    public BlobTransfers.Space space() throws IOException {
+        ServedBlobs served = shared.stores.served();
+        if (served != null) {
+            return shared.stores.storage().blobStore().startsWith("s3://")
+                    ? BlobTransfers.Space.UNKNOWN
+                    : served.space();
+        }
+        FileStore disk = fileStore();
+        return disk == null
+                ? BlobTransfers.Space.UNKNOWN
+                : new BlobTransfers.Space(disk.getTotalSpace(), disk.getUsableSpace());
     }
 
     /** Returns whether this client reads and writes blobs through the server. It may wait a few seconds for the probe of a bucket. */

@@ -31,8 +31,12 @@ final class ServedBlobs {
 
     private final Lanes<BlobTransfers.Read> reads;
     private final Lanes<BlobTransfers.Write> writes;
+    private final BlobTransfers server;
+    private final String mount;
 
     ServedBlobs(BlobTransfers server, String mount) {
+        this.server = server;
+        this.mount = mount;
         reads = new Lanes<>(batch -> withoutContext(() -> server.read(mount, batch)));
         writes = new Lanes<>(batch -> withoutContext(() -> server.write(mount, batch)));
     }
@@ -63,6 +67,10 @@ final class ServedBlobs {
             }
             throw storeFailure(e);
         }
+    }
+
+    BlobTransfers.Space space() {
+        return server.space(mount);
     }
 
     /** Stores a blob durably. */

@@ -23,6 +23,12 @@ public interface BlobTransfers {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Write(BlobId blob, int dataBytes, byte[] bytes, int length) {}
 
+    /** The size of a blob store's disk, and the bytes that new blobs can still use. */
+    record Space(long totalBytes, long freeBytes) {
+        /** The space of a bucket, or of a store whose server cannot measure it. */
+        public static final Space UNKNOWN = new Space(0, 0);
+    }
+
     /** The relation of a client's blob store to that of the server. */
     enum Match {
         /** Both use the same directory. */
@@ -56,6 +62,11 @@ public interface BlobTransfers {
      * @param hasFile tests whether the client's directory has a file that the server has just created
      */
     Match probe(String mount, String directoryId, Predicate<String> hasFile);
+
+    /** Returns the space of a blob store that the mount serves. */
+    default Space space(String mount) {
+        return Space.UNKNOWN;
+    }
 
     /** Returns whether the server can access the target of the mount's {@link BlobMove}. Only for administrators. */
     boolean reachesMoveTarget(String mount);

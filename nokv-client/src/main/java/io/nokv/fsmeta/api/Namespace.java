@@ -188,6 +188,14 @@ public interface Namespace extends AutoCloseable {
         throw NamespaceException.notImplemented(this, "du");
     }
 
+    /**
+     * Works like {@link #du}, but counts a hard-linked inode only in its accounting directory, which may be outside the tree. Hard links therefore do not
+     * add to the cost. A server before 0.9.0 returns the result of {@code du}.
+     */
+    default DiskUsage chargedUsage(String mount, long directory, long version) {
+        return du(mount, directory, version);
+    }
+
     /** Resolves a path and lists its names at one version. Further pages should pass the version of the first. */
     default NamePage readDir(String mount, EntryPath directory, FileName after, int limit, long version) {
         return readByPath(mount, directory.forListing(), version,

@@ -40,7 +40,8 @@ public final class AsynchronousCommits implements InvocationHandler {
             "lookupInode", "getXattr", "listXattrs", "batchListXattrs", "batchLookup", "batchGetAttr", "readDir",
             "readDirPlus",
             "batchReadDir",
-            "listSubtree", "du", "quota", "quotas", "setLock", "getLock", "read", "readAll", "createSession");
+            "listSubtree", "du", "chargedUsage", "quota", "quotas", "setLock", "getLock", "read", "readAll",
+            "createSession");
 
     /** What does not look at files, or asks for the leader itself. */
     private static final Set<String> PLAIN = Set.of("sync", "mount", "registerMount", "renewSession",

@@ -145,6 +145,12 @@ public sealed interface ClientReads extends Namespace permits NamespaceClient {
     }
 
     @Override
+    default DiskUsage chargedUsage(String mount, long directory, long version) {
+        return WireValues.usage(connection().call(Rpc.DU, DuRequest.newBuilder().setMount(mount).setDirectory(directory)
+                .setVersion(version).setChargedOnly(true).build()));
+    }
+
+    @Override
     default List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version) {
         return BatchReads.lookup(connection(), mount, parent, names, version);
     }

@@ -172,6 +172,29 @@ record RemoteBlobs(ClientConnection connection) implements BlobTransfers {
     }
 
     @Override
+    public Space space(String mount) {
+        ProbeBlobStoreRequest request = ProbeBlobStoreRequest.newBuilder().setMount(mount).setSpace(true).build();
+        try {
+            return atAnyServer(channel -> {
+                ClientCall<ProbeBlobStoreRequest, ProbeBlobStoreResponse> call = channel
+                        .newCall(Rpc.PROBE_BLOB_STORE.method(), CallOptions.DEFAULT);
+                try (Attempt<ProbeBlobStoreRequest, ProbeBlobStoreResponse> attempt = new Attempt<>(call)) {
+                    call.sendMessage(request);
+                    ProbeBlobStoreResponse response = attempt.receive();
+                    call.halfClose();
+                    attempt.awaitEnd();
+                    return new Space(response.getTotalBytes(), response.getFreeBytes());
+                }
+            });
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return Space.UNKNOWN;
+        }
+    }
+
+    @Override
     public boolean reachesMoveTarget(String mount) {
         ProbeBlobStoreRequest request = ProbeBlobStoreRequest.newBuilder().setMount(mount).setMoveTarget(true).build();
         return atAnyServer(

@@ -47,7 +47,7 @@ final class Installation {
             copy(Path.of(javaHome), directory.resolve("jdk"));
             script = script.replace("'" + javaHome + "/", "'" + ROOT + "/jdk/");
         }
-        Files.writeString(bin.resolve("nokv"), script);
+        Files.writeString(bin.resolve("nokv"), script.replace("#!/bin/sh\n", backgroundSupport()));
         Files.writeString(bin.resolve("java"), script.replace(" '" + nokv.main() + "'", ""));
         copy(SourceTree.resolve("clients/python/src"), directory.resolve("python"));
         Path metadata = Files.createDirectories(directory.resolve("python/nokv-0.dist-info"));
@@ -58,6 +58,14 @@ final class Installation {
             copy(Minio.PROGRAM, bin.resolve("minio"));
         }
         ChildProcess.run(new ProcessBuilder("chmod", "-R", "a+rx", directory.toString()));
+    }
+
+    /** Returns the start of a script that handles {@code fuse --background} with the function of the real launcher. */
+    private static String backgroundSupport() throws IOException {
+        String launcher = Files.readString(SourceTree.resolve("nokv"));
+        int start = launcher.indexOf("mount_in_background() {");
+        return "#!/bin/bash\nlauncher=$0\n" + launcher.substring(start, launcher.indexOf("\n}\n", start))
+                + "\n}\nmount_in_background \"$@\"\n";
     }
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {

@@ -176,6 +176,16 @@ interface GuardedReads extends GuardedCalls {
     }
 
     @Override
+    default DiskUsage chargedUsage(String mount, long directory, long version) {
+        return guard().read(mount, version, () -> all().chargedUsage(mount, directory, version), part -> {
+            part.requireList(directory);
+            return rights().identity() == null
+                    ? all().chargedUsage(mount, directory, part.version())
+                    : part.du(directory, () -> {});
+        });
+    }
+
+    @Override
     default NamespaceView view(long version) {
         rights().requireUser();
         return new GuardedView<>(all().view(version), rights());

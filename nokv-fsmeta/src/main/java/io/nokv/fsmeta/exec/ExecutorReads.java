@@ -151,6 +151,14 @@ interface ExecutorReads extends ExecutorCalls {
     }
 
     @Override
+    default DiskUsage chargedUsage(String mount, long directory, long version) {
+        Permissions.notForIdentities("summing the usage of a whole tree");
+        try (ExecutorView view = view(version)) {
+            return view.chargedUsage(mount, directory);
+        }
+    }
+
+    @Override
     default ExecutorView view(long version) {
         return gate().call(() -> {
             View view = parts().viewAt(version);

@@ -405,6 +405,13 @@ class ExecutorView implements NamespaceView {
         });
     }
 
+    final DiskUsage chargedUsage(String mount, long directory) {
+        return call(() -> {
+            NamespaceReads reads = reads(mount);
+            return TreeUsage.charged(reads, directory, totals(reads, directory, () -> {}));
+        });
+    }
+
     @Override
     public final Rows<DirectoryCount> totalsBelow(String mount, long directory, boolean bytes, Runnable tick) {
         return call(() -> {

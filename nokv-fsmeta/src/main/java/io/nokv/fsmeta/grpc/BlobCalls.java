@@ -186,6 +186,12 @@ record BlobCalls(@Nullable BlobService service, Admission admission, RpcMetrics 
                     .setAccessible(blobs.reachesMoveTarget(WireRequests.mount(request.getMount()))).build());
             client.awaitEnd();
             return;
+        } else if (request.getSpace()) {
+            BlobTransfers.Space space = blobs.space(WireRequests.mount(request.getMount()));
+            client.send(ProbeBlobStoreResponse.newBuilder().setTotalBytes(space.totalBytes())
+                    .setFreeBytes(space.freeBytes()).build());
+            client.awaitEnd();
+            return;
         }
         blobs.probe(WireRequests.mount(request.getMount()), request.getDirectoryId(),
                 (isAccessible, isSame, challenge) -> {

@@ -32,6 +32,9 @@ public interface BlobService {
     /** Implements {@link BlobTransfers#reachesMoveTarget}. */
     boolean reachesMoveTarget(String mount) throws InterruptedException;
 
+    /** Implements {@link BlobTransfers#space}. */
+    BlobTransfers.Space space(String mount) throws InterruptedException;
+
     /** Implements {@link BlobTransfers#probe}. */
     void probe(String mount, String directoryId, Prober client) throws InterruptedException;
 }

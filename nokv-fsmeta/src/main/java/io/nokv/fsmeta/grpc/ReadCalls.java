@@ -133,7 +133,10 @@ final class ReadCalls {
     }
 
     DuResponse du(DuRequest q) {
-        return WireValues.usage(namespace.du(WireRequests.mount(q.getMount()), q.getDirectory(), q.getVersion()));
+        String mount = WireRequests.mount(q.getMount());
+        return WireValues.usage(q.getChargedOnly()
+                ? namespace.chargedUsage(mount, q.getDirectory(), q.getVersion())
+                : namespace.du(mount, q.getDirectory(), q.getVersion()));
     }
 
     ReadDirResponse readDir(ReadDirRequest q) {

@@ -29,6 +29,11 @@ record EchoingBlobs(Namespace namespace) implements BlobService {
     }
 
     @Override
+    public BlobTransfers.Space space(String mount) {
+        return BlobTransfers.Space.UNKNOWN;
+    }
+
+    @Override
     public void probe(String mount, String directoryId, BlobService.Prober client) throws InterruptedException {
         namespace.mount(mount + directoryId);
         client.report(true, false, "challenge");

@@ -24,6 +24,7 @@ final class CacheWatch implements AutoCloseable {
 
     private final Namespace namespace;
     private final String mount;
+    private final long root;
     private final Inodes inodes;
     private final KernelCache cache;
     private final KernelMount kernel;
@@ -38,8 +39,9 @@ final class CacheWatch implements AutoCloseable {
     private volatile Namespace.Watch watch;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private CacheWatch(Namespace namespace, String mount, Inodes inodes, KernelCache cache, KernelMount kernel,
-            Syncs syncs, MountSession session, OpenFiles files, DelayedCloses closes) {
+    private CacheWatch(Namespace namespace, String mount, long root, Inodes inodes, KernelCache cache,
+            KernelMount kernel, Syncs syncs, MountSession session, OpenFiles files, DelayedCloses closes) {
+        this.root = root;
         this.files = files;
         this.closes = closes;
         this.session = session;
@@ -50,14 +52,15 @@ final class CacheWatch implements AutoCloseable {
         this.cache = cache;
         this.kernel = kernel;
         this.syncs = syncs;
-        this.watch = namespace.watchSubtree(mount, inodes.root(), 0);
+        this.watch = namespace.watchSubtree(mount, root, 0);
         this.thread = Thread.ofPlatform().daemon().name("fuse-watch").unstarted(this::follow);
     }
 
-    /** Hears of every change from now on. */
-    static CacheWatch start(Namespace namespace, String mount, Inodes inodes, KernelCache cache, KernelMount kernel,
-            Syncs syncs, MountSession session, OpenFiles files, DelayedCloses closes) {
-        CacheWatch started = new CacheWatch(namespace, mount, inodes, cache, kernel, syncs, session, files, closes);
+    /** Starts to follow the changes below a directory. */
+    static CacheWatch start(Namespace namespace, String mount, long root, Inodes inodes, KernelCache cache,
+            KernelMount kernel, Syncs syncs, MountSession session, OpenFiles files, DelayedCloses closes) {
+        CacheWatch started = new CacheWatch(namespace, mount, root, inodes, cache, kernel, syncs, session, files,
+                closes);
         started.thread.start();
         return started;
     }
@@ -163,10 +166,11 @@ final class CacheWatch implements AutoCloseable {
     /** Retries until there is a new watch. The failure can last, for example after the user has lost a privilege. */
     private void startAgain() {
         watch.close();
+        kernel.forgetInode(root, false); // After a revoke, no new watch starts.
         try {
             do {
                 try {
-                    watch = namespace.watchSubtree(mount, inodes.root(), 0);
+                    watch = namespace.watchSubtree(mount, root, 0);
                     session.renew(); // Finds out whether the database has been restored.
                     inodes.doubt();
                     forgetAll();

@@ -28,6 +28,7 @@ final class ConnectionWatchdog implements AutoCloseable {
             done
             echo 1""";
     private static final Path CONNECTIONS = Path.of("/sys/fs/fuse/connections");
+    private static final String CONNECTION_FIELD = "fuse_connection:";
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final int AT_FDCWD = -100;
@@ -47,10 +48,10 @@ final class ConnectionWatchdog implements AutoCloseable {
         this.process = process;
     }
 
-    /** Starts the watchdog of the mount on {@code directory}. It does nothing if fusectl is not mounted and this process may not mount it. */
-    static ConnectionWatchdog start(String directory) {
+    /** Starts the watchdog of a mount. It does nothing if fusectl is not mounted and this process may not mount it. */
+    static ConnectionWatchdog start(FuseDevice device) {
         try {
-            String abortFile = connectionNumber(directory) + "/abort";
+            String abortFile = connectionNumber(device) + "/abort";
             if (Files.exists(CONNECTIONS.resolve(abortFile))) {
                 return new ConnectionWatchdog(spawn(CONNECTIONS.resolve(abortFile)));
             }
@@ -61,16 +62,23 @@ final class ConnectionWatchdog implements AutoCloseable {
                 Linux.call("close", connections);
             }
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "the mount on " + directory + " has no watchdog", e);
+            LOG.log(Level.DEBUG, "the mount on " + device.directory() + " has no watchdog", e);
             return new ConnectionWatchdog(null);
         }
     }
 
     /** Sends no request to the file system. */
-    private static int connectionNumber(String directory) throws IOException {
+    private static int connectionNumber(FuseDevice device) throws IOException {
+        if (device.mounter() == FuseDevice.Mounter.PARENT) {
+            // The mount point is unknown.
+            return Files.readAllLines(Path.of("/proc/self/fdinfo/" + device.descriptor())).stream()
+                    .filter(line -> line.startsWith(CONNECTION_FIELD))
+                    .map(line -> Integer.valueOf(line.substring(CONNECTION_FIELD.length()).trim())).findFirst()
+                    .orElseThrow(() -> new IOException("this kernel does not show the connection of a descriptor"));
+        }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment status = arena.allocate(STATX_BYTES, Long.BYTES);
-            check("statx", Linux.call("statx", AT_FDCWD, directory, AT_STATX_DONT_SYNC, 0, status));
+            check("statx", Linux.call("statx", AT_FDCWD, device.directory(), AT_STATX_DONT_SYNC, 0, status));
             return status.get(ValueLayout.JAVA_INT, STATX_DEV_MINOR_OFFSET);
         }
     }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -287,6 +288,11 @@ final class FileData {
         if (isDisplaced) {
             flush(node);
         }
+    }
+
+    /** Returns the files that pending writes have extended at least {@code delay} ago. */
+    List<Node> grownFiles(Duration delay) {
+        return dirty.values().stream().filter(node -> node.hasUnpublishedGrowth(delay)).toList();
     }
 
     long dirtyFiles() {

@@ -76,7 +76,7 @@ final class Fusermount {
         message.set(ValueLayout.JAVA_LONG, 40, CONTROL_BYTES);
         long received = check("recvmsg", Linux.call("recvmsg", socket, message, 0));
         if ((int) received == 0 || message.get(ValueLayout.JAVA_LONG, 40) == 0) {
-            throw new IOException("fusermount3 mounts nothing there");
+            throw new IOException("fusermount3 could not mount the file system; it has printed the cause");
         }
         return control.get(ValueLayout.JAVA_INT, 16);
     }

@@ -14,9 +14,11 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
@@ -31,7 +33,8 @@ final class Inodes {
 
     private final Namespace durable;
     private final Namespace asynchronous;
-    private final long root;
+    /** The directories whose trees the file system shows. Only a {@link GrantedTree} has several. */
+    private final Set<Long> roots = ConcurrentHashMap.newKeySet();
     private final String mount;
     private final LeasedDirectories leases;
     private final QuotaRetries quotaRetries = new QuotaRetries();
@@ -44,19 +47,27 @@ final class Inodes {
     /**
      * @param durable reads, and commits the changes, so that other clients see each one when its call returns
      * @param asynchronous opens files
-     * @param root the directory that is mounted
      */
-    Inodes(Namespace durable, Namespace asynchronous, LeasedDirectories leases, String mount, long root) {
+    Inodes(Namespace durable, Namespace asynchronous, LeasedDirectories leases, String mount) {
         this.leases = leases;
         this.durable = durable;
-        this.root = root;
         this.asynchronous = asynchronous;
         this.mount = mount;
-        remember(new Entry(root, null, durable.getAttr(mount, root, 0)));
     }
 
-    long root() {
-        return root;
+    void addRoot(long directory) {
+        roots.add(directory);
+    }
+
+    /** Returns the root under which the kernel has last seen an inode. Returns any root if the kernel has forgotten a directory on the way. */
+    long rootOf(long inode) {
+        Set<Long> visited = new HashSet<>();
+        for (Node at = find(inode); at != null && visited.add(at.inode()); at = find(at.entry().parent())) {
+            if (roots.contains(at.inode())) {
+                return at.inode();
+            }
+        }
+        return roots.iterator().next();
     }
 
     // ---- what the kernel knows ----------------------------------------------------------------------------------
@@ -136,7 +147,7 @@ final class Inodes {
             return node.saw(durable.getAttr(mount, inode, 0));
         } catch (NamespaceException e) {
             if (e.reason() == Reason.NOT_FOUND) {
-                requireAccess();
+                requireAccess(inode);
                 return node.remove(); // by another client
             }
             throw e;
@@ -148,7 +159,8 @@ final class Inodes {
      *
      * @throws NamespaceException NOT_PERMITTED if the user sees neither the mounted directory nor the whole mount
      */
-    void requireAccess() {
+    void requireAccess(long inode) {
+        long root = rootOf(inode);
         if (durable.batchGetAttr(mount, List.of(root, Namespace.ROOT_INODE), 0).stream().allMatch(Objects::isNull)) {
             throw new NamespaceException(Reason.NOT_PERMITTED, "the user no longer has a privilege on the directory "
                     + root + " of mount " + mount);

@@ -10,8 +10,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A mount of type fuse: brings each request of the kernel to a file system, on many threads, and the answer back. */
 final class KernelMount implements AutoCloseable {
@@ -54,14 +51,6 @@ final class KernelMount implements AutoCloseable {
     private static final int MOST_PAGES = 64;
     private static final int BUFFER_BYTES = MOST_PAGES * PAGE_BYTES + PAGE_BYTES;
     private static final int NOTICE_BYTES = 512;
-    private static final int STATFS_BYTES = 256;
-    private static final int OPEN_READ_WRITE_CLOEXEC = 02000002;
-    /** Any writer of the namespace can create set-user-ID files and devices, so the kernel must not honour them. */
-    private static final int MOUNT_NOSUID = 2;
-    private static final int MOUNT_NODEV = 4;
-    private static final int MOUNT_RDONLY = 1;
-    private static final int UNMOUNT_FORCE = 1;
-    private static final int UNMOUNT_DETACH = 2;
     /** Without FUSE_EXPLICIT_INVAL_DATA, the kernel drops a file's pages when a lookup changes its size. It would otherwise extend them with zeros. */
     static final int WANTED = Protocol.ASYNC_READ | Protocol.EXPORT_SUPPORT | Protocol.BIG_WRITES
             | Protocol.ASYNC_DIO | Protocol.PARALLEL_DIROPS
@@ -69,12 +58,11 @@ final class KernelMount implements AutoCloseable {
             | Protocol.SETXATTR_EXT | Protocol.POSIX_ACL | Protocol.DONT_MASK;
     private static final int LOCKS = Protocol.POSIX_LOCKS | Protocol.FLOCK_LOCKS;
 
-    private final String directory;
+    private final FuseDevice mounted;
     private final int device;
-    private final boolean byRoot;
     private final long root;
-    /** The uid that the kernel sees as the owner of every entry, or null for the stored owners. */
-    private final @Nullable Integer shownOwner;
+    private final IdMapping users;
+    private final IdMapping groups;
     /** On a read-only mount, the kernel keeps the locks itself. */
     private final boolean isReadOnly;
     private final ConnectionWatchdog watchdog;
@@ -91,74 +79,44 @@ final class KernelMount implements AutoCloseable {
     /** Somebody has unmounted it. */
     private volatile boolean unmounted;
     private boolean closed;
+    /** Whether requests fail, because this process has stopped serving a file system that only its parent can unmount. */
+    private volatile boolean isRejecting;
+    /**
+     * Whether the kernel has installed attributes of the root. The root starts with the mode 0, and an invalidation makes the kernel discard the reply to a
+     * concurrent GETATTR, so that access would fail with EACCES. Until this is set, the root's attributes are therefore neither cached nor invalidated.
+     */
+    private volatile boolean hasRootAttributes;
+    /** The latest calling thread that has received the root's attributes before {@link #hasRootAttributes} was set, or 0. */
+    private volatile int rootReader;
     /** Once the device is closed, its descriptor may belong to another file. */
     private volatile boolean deviceClosed;
     /** The flags that may be agreed on, and after INIT those that have been. */
     private volatile int features;
     private volatile boolean canExpireNames;
 
-    private KernelMount(String directory, int device, boolean byRoot, long root, boolean isReadOnly,
-            @Nullable Integer shownOwner) {
-        this.shownOwner = shownOwner;
+    private KernelMount(FuseDevice mounted, long root, boolean isReadOnly, IdMapping users, IdMapping groups) {
+        this.mounted = mounted;
+        this.device = mounted.descriptor();
         this.root = root;
         this.isReadOnly = isReadOnly;
-        this.directory = directory;
-        this.device = device;
-        this.byRoot = byRoot;
-        this.watchdog = ConnectionWatchdog.start(directory);
+        this.users = users;
+        this.groups = groups;
+        this.watchdog = ConnectionWatchdog.start(mounted);
     }
 
     /**
-     * Mounts on an existing directory. Nothing there can be reached before {@link #serve}.
+     * Mounts on an existing directory, or adopts {@code /dev/fd/N}. Nothing there can be reached before {@link #serve}.
      *
-     * @param mapsOwners whether a user other than root, who is then the only one with access, appears to own all entries
+     * @param allowsOthers whether other local users have access to the file system of a user other than root
+     * @param mapsOwners whether a user other than root appears to own all entries
      */
-    static KernelMount on(Path directory, String source, long root, boolean isReadOnly, BooleanSupplier mapsOwners)
-            throws IOException {
-        String at = directory.toRealPath().toString();
-        int user = (int) Linux.call("geteuid");
-        if (user != 0) {
-            Integer shownOwner = mapsOwners.getAsBoolean() ? user : null;
-            return new KernelMount(at,
-                    Fusermount.mount(at,
-                            (isReadOnly ? "ro," : "") + "default_permissions,subtype=nokv,fsname=" + source),
-                    false, root, isReadOnly, shownOwner);
-        }
-        int device = (int) Linux.call("open", "/dev/fuse", OPEN_READ_WRITE_CLOEXEC);
-        if (device < 0) {
-            throw new IOException("/dev/fuse cannot be opened: errno " + -device);
-        }
-        String options = "fd=" + device + ",rootmode=40000,user_id=0,group_id=0,allow_other,default_permissions";
-        long result = Linux.call("mount", source, at, "fuse.nokv",
-                MOUNT_NOSUID | MOUNT_NODEV | (isReadOnly ? MOUNT_RDONLY : 0), options);
-        if (result < 0) {
-            Linux.call("close", device);
-            throw new IOException("nothing can be mounted on " + at + ": errno " + -result);
-        }
-        return new KernelMount(at, device, true, root, isReadOnly, null);
-    }
-
-    /** Detaches the file system on a directory if it is NoKV's and its process has ended. */
-    static void detachIfAbandoned(Path directory) throws IOException {
-        Path absolute = directory.toAbsolutePath();
-        // Unlike stat(2), statfs(2) is never served from a cache. It fails with ECONNABORTED if the connection ends during the call.
-        long result = Linux.call("statfs", absolute.toString(), new byte[STATFS_BYTES]);
-        if (result != -Errno.ENOTCONN && result != -Errno.ECONNABORTED) {
-            return;
-        }
-        String at = absolute.getParent().toRealPath().resolve(absolute.getFileName()).toString();
-        String escaped = at.replace("\\", "\\134").replace(" ", "\\040");
-        String type = new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8).lines()
-                .map(line -> line.split(" ")).filter(fields -> fields[1].equals(escaped)).map(fields -> fields[2])
-                .reduce("", (_, topmost) -> topmost);
-        if (!type.equals("fuse.nokv")) {
-            return;
-        }
-        if (Linux.call("geteuid") == 0) {
-            Linux.call("umount2", at, UNMOUNT_DETACH);
-        } else {
-            Fusermount.unmount(at);
-        }
+    static KernelMount on(Path directory, String source, long root, boolean isReadOnly, boolean allowsOthers,
+            BooleanSupplier mapsOwners) throws IOException {
+        IdMapping users = IdMapping.ofUsers();
+        IdMapping shownUsers = !users.isRoot() && mapsOwners.getAsBoolean() ? users.showingAllAsOwn() : users;
+        IdMapping groups = IdMapping.ofGroups();
+        return new KernelMount(FuseDevice.open(directory, source, isReadOnly, allowsOthers), root, isReadOnly,
+                shownUsers, groups);
     }
 
     /** @param allowedFeatures the flags of INIT that may be used if the kernel offers them */
@@ -204,11 +162,11 @@ final class KernelMount implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errno = Linux.errnoPlace(arena);
             MemorySegment memory = arena.allocate(BUFFER_BYTES, Long.BYTES);
-            Request request = new Request(memory.asByteBuffer(), root, shownOwner);
+            Request request = new Request(memory.asByteBuffer(), root, users, groups);
             int maxIdle = 2 * files.threads();
             while (true) {
                 int length = Linux.read(device, memory, errno);
-                if (length == -Errno.ENODEV) {
+                if (length == -Errno.ENODEV || length == -Errno.ECONNABORTED) {
                     unmounted = true;
                     return;
                 } else if (length < 0) {
@@ -251,10 +209,33 @@ final class KernelMount implements AutoCloseable {
                 agree(request, files);
                 return 0;
             }
+            if (isRejecting) {
+                return Protocol.hasReply(request.opcode()) ? Errno.ENOTCONN : NO_REPLY;
+            } else if (isReadOnly && request.isChange()) {
+                return Errno.EROFS; // The parent may have mounted the descriptor for writing.
+            } else if (!hasRootAttributes) {
+                return answerBeforeRootAttributes(files, request);
+            }
             return files.answer(request) ? 0 : NO_REPLY;
         } catch (IOException | RuntimeException e) {
             return errno(request.opcode(), e);
         }
+    }
+
+    private int answerBeforeRootAttributes(FileSystem files, Request request) throws IOException {
+        int thread = request.reply().thread;
+        // The kernel has checked the permissions of the root, or a thread has finished the call that received its attributes.
+        if (request.opcode() == Protocol.LOOKUP || request.opcode() == Protocol.OPENDIR
+                || (thread != 0 && thread == rootReader)) {
+            hasRootAttributes = true;
+            return files.answer(request) ? 0 : NO_REPLY;
+        } else if (!files.answer(request)) {
+            return NO_REPLY;
+        } else if (request.opcode() == Protocol.GETATTR || request.opcode() == Protocol.SETATTR) {
+            request.forbidCaching();
+            rootReader = thread;
+        }
+        return 0;
     }
 
     private static int errno(int opcode, Exception e) {
@@ -313,6 +294,9 @@ final class KernelMount implements AutoCloseable {
 
     /** The kernel forgets the attributes of an inode, and with {@code contents} its pages. */
     void forgetInode(long inode, boolean contents) {
+        if (inode == root && !hasRootAttributes) {
+            return;
+        }
         notify(Protocol.NOTIFY_INVAL_INODE,
                 out -> out.putLong(Request.kernelNumber(inode, root)).putLong(contents ? 0 : -1)
                         .putLong(0));
@@ -368,14 +352,15 @@ final class KernelMount implements AutoCloseable {
             return;
         }
         closed = true;
-        if (!unmounted && !byRoot) {
-            Fusermount.unmount(directory);
-        } else if (!unmounted && Linux.call("umount2", directory, 0) == -Errno.EBUSY) {
-            Linux.call("umount2", directory, UNMOUNT_FORCE | UNMOUNT_DETACH);
+        isRejecting = !unmounted && mounted.mounter() == FuseDevice.Mounter.PARENT;
+        if (isRejecting) {
+            replies.awaitAll();
+        } else if (!unmounted) {
+            mounted.unmount();
         }
         checks.shutdown();
         // Of a mount that was detached while in use there is no end yet: the kernel sees it with the end of the process.
-        if (haveThreadsEnded()) {
+        if (!isRejecting && haveThreadsEnded()) {
             deviceClosed = true;
             Linux.call("close", device);
             watchdog.close();

@@ -83,4 +83,9 @@ final class KernelNames implements LeaseHost {
     public void expire(long parent, FileName name) {
         kernel().forgetName(parent, name.bytes(), false);
     }
+
+    @Override
+    public void expireAttributes(long directory) {
+        kernel().forgetInode(directory, false);
+    }
 }

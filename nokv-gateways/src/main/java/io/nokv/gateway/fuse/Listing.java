@@ -65,7 +65,7 @@ final class Listing {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
-            inodes.requireAccess(); // Otherwise another client has removed the directory, so it is empty.
+            inodes.requireAccess(directory); // Otherwise another client has removed the directory, so it is empty.
         }
     }
 

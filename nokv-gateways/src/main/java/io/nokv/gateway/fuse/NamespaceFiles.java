@@ -1,8 +1,6 @@
 package io.nokv.gateway.fuse;
 
-import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -11,13 +9,11 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.lease.LeasedDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
 import java.time.Duration;
 import java.util.List;
 
@@ -27,12 +23,14 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private static final long LOOKUP_WAIT_MILLIS = 2;
     /** The largest number of seconds whose nanoseconds fit a long. */
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000_000L;
-    /** The capacity that is reported for a blob store in S3, which has no limit. */
-    private static final long BUCKET_BYTES = 1L << 50;
+    /** How long the kernel caches the attributes of a directory without a lease. It covers the rest of the system call that has looked the directory up. */
+    private static final Duration UNLEASED_DIRECTORY_CACHE = Duration.ofMillis(100);
+    /** The same time for the root. Each absolute path checks the root's mode, and no lookup refreshes it. */
+    private static final Duration UNLEASED_ROOT_CACHE = Duration.ofSeconds(1);
 
     private final Namespace namespace;
     private final String mount;
-    private final MountContents contents;
+    private final Capacity capacity;
     private final Inodes inodes;
     private final FileRequests files;
     private final FileData data;
@@ -44,19 +42,19 @@ final class NamespaceFiles implements KernelMount.FileSystem {
     private final Duration nameCache;
 
     /** @param nameCache how long the kernel may use a name without looking it up again */
-    NamespaceFiles(Namespace namespace, String mount, MountContents contents, Inodes inodes, FileRequests files,
+    NamespaceFiles(Namespace namespace, String mount, Capacity capacity, Inodes inodes, FileRequests files,
             FileData data, KernelMount kernel, LeasedDirectories leases, KernelNames names, Duration nameCache) {
         this.leases = leases;
         this.names = names;
         this.nameCache = nameCache;
         this.namespace = namespace;
         this.mount = mount;
-        this.contents = contents;
+        this.capacity = capacity;
         this.inodes = inodes;
         this.files = files;
         this.data = data;
         this.listing = new Listing(namespace, mount, inodes, leases);
-        this.lookups = new SharedLookups(namespace, mount, LOOKUP_WAIT_MILLIS);
+        this.lookups = new SharedLookups(namespace, mount, LOOKUP_WAIT_MILLIS, inodes::requireAccess);
         this.xattrs = new XattrRequests(namespace, mount, inodes, data, kernel, leases);
     }
 
@@ -76,7 +74,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         names.received(r);
         switch (r.opcode()) {
             case Protocol.LOOKUP -> lookup(r);
-            case Protocol.GETATTR -> answerAttributes(r, inodes.leasedAttributes(r.inode()));
+            case Protocol.GETATTR -> getAttributes(r);
             case Protocol.SETATTR -> setAttributes(r);
             case Protocol.READLINK -> r.answer().put(inodes.get(r.inode()).known().target());
             case Protocol.MKNOD -> {
@@ -127,7 +125,7 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             case Protocol.FSYNCDIR, Protocol.SYNCFS, Protocol.RELEASEDIR -> {
                 // Every change of a name is already durable, and an open directory has no state.
             }
-            case Protocol.STATFS -> putCapacity(r);
+            case Protocol.STATFS -> capacity.answer(r, List.of(inodes.rootOf(r.inode())));
             case Protocol.GETXATTR -> xattrs.get(r);
             case Protocol.LISTXATTR -> xattrs.list(r);
             case Protocol.SETXATTR -> xattrs.set(r);
@@ -165,15 +163,16 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             // The kernel does not cache it, so that a file is found as soon as another client has created it.
             r.putEntry(r.answer(), null, Duration.ZERO);
         } else {
-            answerEntry(r, found, nameCache.isZero() ? loan : nameCache);
+            answerEntry(r, found, nameCache.isZero() ? loan : nameCache,
+                    loan.isZero() ? attributeCache(found.attributes()) : loan);
         }
     }
 
     private Mutation.Create creation(Request r, FileType type, int mode, int umask, int device, FileName name,
             byte[] target) {
-        return new Mutation.Create(mount, r.inode(), name, new NewInode(type, mode & 07777 & ~umask, r.uid(), r.gid(),
-                target == null ? 0 : target.length, device, null, target).inheritingGroup()
-                .omitting(new NewInode.Omitted(false, false, mode & umask & 0777)));
+        return new Mutation.Create(mount, r.inode(), name, new NewInode(type, mode & 07777 & ~umask,
+                r.users.stored(r.uid()), r.groups.stored(r.gid()), target == null ? 0 : target.length, device, null,
+                target).inheritingGroup().omitting(new NewInode.Omitted(false, false, mode & umask & 0777)));
     }
 
     private Entry make(Request r, FileType type, int mode, int umask, int device, FileName name, byte[] target) {
@@ -238,28 +237,55 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
     }
 
-    private void answerEntry(Request r, Entry entry) {
-        answerEntry(r, entry, nameCache);
+    /** Replies with an entry, and counts one lookup of it. */
+    void answerEntry(Request r, Entry entry) {
+        answerEntry(r, entry, nameCache, attributeCache(entry.attributes()));
     }
 
-    private void answerEntry(Request r, Entry entry, Duration cachedFor) {
+    private void answerEntry(Request r, Entry entry, Duration cachedFor, Duration attributeCache) {
         Attributes known = inodes.remember(entry);
         r.reply().ifAbandoned(() -> inodes.forget(known.inode(), 1));
         if (r.opcode() != Protocol.LOOKUP) {
             inodes.get(known.inode()).changedHere(entry.attributes());
         }
-        r.answerEntry(known, files.refreshIfGrown(r, known) ? Duration.ZERO : cachedFor, Request.ATTRIBUTE_CACHE);
+        r.answerEntry(known, files.refreshIfGrown(r, known) ? Duration.ZERO : cachedFor, attributeCache);
     }
 
     // ---- attributes ---------------------------------------------------------------------------------------------
+
+    /** Returns whether recalls keep the kernel's attributes of directories current. A working directory is used without a lookup that would refresh them. */
+    private boolean lendsAttributes() {
+        return nameCache.isZero() && names.takesLoans() && leases.mayLease();
+    }
+
+    /** Returns how long the kernel may cache attributes that come without a loan. */
+    private Duration attributeCache(Attributes attributes) {
+        return attributes.isDirectory() && lendsAttributes() ? UNLEASED_DIRECTORY_CACHE : Request.ATTRIBUTE_CACHE;
+    }
+
+    private void getAttributes(Request r) {
+        Node node = inodes.get(r.inode());
+        if (!node.known().isDirectory() || !lendsAttributes()) {
+            answerAttributes(r, inodes.leasedAttributes(r.inode()));
+            return;
+        }
+        LeasedDirectories.Lookup leased = leases.lendAttributes(r.inode());
+        Entry entry = leased == null ? null : leased.entry();
+        if (leased != null && entry != null) {
+            Duration loan = names.lend(r, leased.loan());
+            r.answerAttributes(node.saw(entry.attributes()), loan);
+        } else {
+            r.answerAttributes(inodes.attributes(r.inode()), r.isAboutRoot() ? UNLEASED_ROOT_CACHE : Duration.ZERO);
+        }
+    }
 
     private void answerAttributes(Request r, Attributes attributes) {
         files.refreshIfGrown(r, attributes);
         putAttributes(r, attributes);
     }
 
-    private static void putAttributes(Request r, Attributes attributes) {
-        r.put(r.answer().putLong(Request.ATTRIBUTE_CACHE.toSeconds()).putLong(0), attributes);
+    private void putAttributes(Request r, Attributes attributes) {
+        r.answerAttributes(attributes, attributeCache(attributes));
     }
 
     private void setAttributes(Request r) throws IOException {
@@ -292,10 +318,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             data.dropPrivileges(node, false, r.reply());
         }
         // A chown to the owner that the program has seen, as by rsync -a, must not take the entry from its stored owner.
-        boolean keepsOwner = (which & Protocol.SET_UID) == 0 || r.showsAllAsOwnedBy(uid);
+        boolean keepsOwner = (which & Protocol.SET_UID) == 0 || r.users.repeatsShown(uid, node.known().uid());
+        boolean keepsGroup = (which & Protocol.SET_GID) == 0 || r.groups.repeatsShown(gid, node.known().gid());
         Attributes changed = data.set(node,
-                new Mutation.SetAttr(mount, r.inode(), newMode, keepsOwner ? null : (Integer) uid,
-                        (which & Protocol.SET_GID) == 0 ? null : (Integer) gid,
+                new Mutation.SetAttr(mount, r.inode(), newMode, keepsOwner ? null : (Integer) r.users.stored(uid),
+                        keepsGroup ? null : (Integer) r.groups.stored(gid),
                         (which & Protocol.SET_SIZE) == 0 ? null : (Long) size,
                         time(which, Protocol.SET_ATIME, Protocol.SET_ATIME_NOW, atime, atimeNanos),
                         time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos), null),
@@ -316,33 +343,5 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         return (which & setNow) != 0
                 ? Node.now()
                 : clamped * 1_000_000_000L + (Math.abs(clamped) == MAX_SECONDS ? 0 : nanos);
-    }
-
-    /** Returns the quota of the mounted directory, or its totals if it has none. */
-    private Quota usage() {
-        try {
-            return namespace.quota(mount, inodes.root());
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.NOT_FOUND) {
-                throw e;
-            }
-            DiskUsage totals = namespace.du(mount, inodes.root(), 0);
-            return new Quota(mount, inodes.root(), 0, 0, totals.bytes(), totals.files() + totals.directories());
-        }
-    }
-
-    private void putCapacity(Request r) throws IOException {
-        Quota used = usage();
-        FileStore disk = contents.fileStore();
-        long total = disk == null ? BUCKET_BYTES : disk.getTotalSpace();
-        long free = disk == null ? Math.max(0, BUCKET_BYTES - used.usedBytes()) : disk.getUsableSpace();
-        if (used.limitBytes() > 0) {
-            total = used.limitBytes();
-            free = Math.clamp(used.limitBytes() - used.usedBytes(), 0, free);
-        }
-        long freeInodes = used.limitInodes() > 0
-                ? Math.max(0, used.limitInodes() - used.usedInodes())
-                : Integer.MAX_VALUE;
-        r.answerCapacity(total, free, used.usedInodes() + freeInodes, freeInodes);
     }
 }

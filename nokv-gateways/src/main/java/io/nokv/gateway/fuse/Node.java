@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ final class Node {
     /** The end and the time of the pending writes; 0 if there are none. */
     private long pendingEnd;
     private long pendingTimeNs;
+    /** The time at which the pending writes first extended the file. Null if they have not, or if their early commit has been attempted. */
+    private @Nullable Long extendedNanos;
     /** The size to which another client has extended the file, until the kernel has it; otherwise 0. */
     private long grownSize;
     private boolean removed;
@@ -153,8 +156,21 @@ final class Node {
     }
 
     synchronized void written(long end) {
+        if (end > stored.size() && pendingEnd <= stored.size()) {
+            extendedNanos = System.nanoTime();
+        }
         pendingEnd = Math.max(pendingEnd, end);
         pendingTimeNs = now();
+    }
+
+    /** Returns whether pending writes have extended the file at least {@code delay} ago. */
+    synchronized boolean hasUnpublishedGrowth(Duration delay) {
+        return extendedNanos != null && System.nanoTime() - extendedNanos >= delay.toNanos();
+    }
+
+    /** Records an attempt to commit the growth. If it fails, the ordinary write-back repeats it. */
+    synchronized void publishingGrowth() {
+        extendedNanos = null;
     }
 
     /** Ends the pending writes. The attributes are the result of their commit, or null if they were dropped. */
@@ -162,6 +178,7 @@ final class Node {
         if (fresh != null) {
             saw(fresh);
         }
+        extendedNanos = null;
         pendingEnd = 0;
         pendingTimeNs = 0;
     }

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -267,8 +268,8 @@ final class OpenFiles {
         closes.expedite(inode);
     }
 
-    /** Repeats the opens and closes that a crash of the server has undone. Called regularly, by one thread. */
-    void confirm() {
+    /** Repeats the opens and closes that a crash of the server has undone. Each watch calls it regularly. */
+    synchronized void confirm() {
         written.forEach(this::reopen);
         closes.confirm();
         int losses = syncs.losses();
@@ -294,6 +295,15 @@ final class OpenFiles {
             }
         }
         confirmedLosses = isComplete ? losses : confirmedLosses;
+    }
+
+    /** Commits writes that have extended a file at least {@code delay} ago, so that other clients can follow it. The caller holds the file's write lock. */
+    void publishGrowth(Node node, Duration delay) {
+        if (node.hasUnpublishedGrowth(delay)) {
+            node.publishingGrowth();
+            node.file().mayCloseEarly = false; // More bytes are likely to follow.
+            writeBack(node);
+        }
     }
 
     /** Commits the pending writes of a file, and reopens it if its session has ended. The caller holds the file's write lock. */

@@ -95,6 +95,11 @@ final class Protocol {
 
     private Protocol() {}
 
+    /** Returns whether the kernel waits for a reply to this kind of request. */
+    static boolean hasReply(int opcode) {
+        return opcode != FORGET && opcode != BATCH_FORGET && opcode != INTERRUPT;
+    }
+
     /** Returns whether a request can wait for the blob store, or for the lock of a file that does. */
     static boolean mayUseBlobs(int opcode) {
         return switch (opcode) {

@@ -19,6 +19,7 @@ final class Request {
     static final int ENTRY_BYTES = 128;
     /** How long the kernel caches attributes that neither a lookup nor the watch refreshes. */
     static final Duration ATTRIBUTE_CACHE = Duration.ofSeconds(10);
+    private static final int O_ACCMODE = 03;
     private static final long KERNEL_ROOT = 1;
     private static final long SECOND = 1_000_000_000L;
     private static final int BLOCK_BYTES = 64 << 10;
@@ -26,7 +27,8 @@ final class Request {
 
     private final ByteBuffer buffer;
     private final long root;
-    private final @Nullable Integer shownOwner;
+    final IdMapping users;
+    final IdMapping groups;
     private int opcode;
     private long unique;
     private long inode;
@@ -36,8 +38,9 @@ final class Request {
     private PendingReply reply;
 
     /** @param root the directory that is mounted */
-    Request(ByteBuffer buffer, long root, @Nullable Integer shownOwner) {
-        this.shownOwner = shownOwner;
+    Request(ByteBuffer buffer, long root, IdMapping users, IdMapping groups) {
+        this.users = users;
+        this.groups = groups;
         this.root = root;
         this.buffer = buffer.order(ByteOrder.nativeOrder());
     }
@@ -82,13 +85,24 @@ final class Request {
         return inode;
     }
 
+    boolean isAboutRoot() {
+        return inode == root;
+    }
+
     int uid() {
         return uid;
     }
 
-    /** Returns whether the kernel sees {@code owner} as the owner of every entry. */
-    boolean showsAllAsOwnedBy(int owner) {
-        return shownOwner != null && shownOwner == owner;
+    /** Returns whether the request changes the file system, or opens a file for writing. */
+    boolean isChange() {
+        return switch (opcode) {
+            case Protocol.SETATTR, Protocol.SYMLINK, Protocol.MKNOD, Protocol.MKDIR, Protocol.UNLINK, Protocol.RMDIR,
+                    Protocol.RENAME, Protocol.RENAME2, Protocol.LINK, Protocol.CREATE, Protocol.SETXATTR,
+                    Protocol.REMOVEXATTR ->
+                true;
+            case Protocol.OPEN -> (buffer.getInt(HEADER_BYTES) & O_ACCMODE) != 0;
+            default -> false;
+        };
     }
 
     int gid() {
@@ -172,6 +186,16 @@ final class Request {
                 .putInt(CAPACITY_BLOCK_BYTES).put(new byte[28]);
     }
 
+    /** Replies to GETATTR or SETATTR. */
+    void answerAttributes(Attributes attributes, Duration cachedFor) {
+        put(answer().putLong(cachedFor.toSeconds()).putInt(cachedFor.toNanosPart()).putInt(0), attributes);
+    }
+
+    /** Sets the time for which the kernel may cache the reply to GETATTR or SETATTR to zero. */
+    void forbidCaching() {
+        buffer.putLong(ANSWER_HEADER_BYTES, 0).putInt(ANSWER_HEADER_BYTES + Long.BYTES, 0);
+    }
+
     /** Answers with an entry, which can be the root. */
     void answerEntry(Attributes attributes, Duration nameCache, Duration attributeCache) {
         ByteBuffer out = answer();
@@ -188,7 +212,7 @@ final class Request {
         out.putLong(attributes == null ? 0 : attributes.inode());
         out.putLong(0); // generation: inode numbers are never used again
         out.putLong(nameCache.toSeconds()).putLong(attributeCache.toSeconds()).putInt(nameCache.toNanosPart())
-                .putInt(0);
+                .putInt(attributeCache.toNanosPart());
         if (attributes == null) {
             out.put(new byte[88]);
         } else {
@@ -203,7 +227,7 @@ final class Request {
         out.putInt((int) Math.floorMod(a.atimeNs(), SECOND)).putInt((int) Math.floorMod(a.mtimeNs(), SECOND))
                 .putInt((int) Math.floorMod(a.ctimeNs(), SECOND));
         out.putInt(typeBits(a.type()) | a.mode()).putInt((int) a.linkCount())
-                .putInt(shownOwner == null ? a.uid() : shownOwner).putInt(a.gid());
+                .putInt(users.shown(a.uid())).putInt(groups.shown(a.gid()));
         out.putInt((int) a.rdev()).putInt(BLOCK_BYTES).putInt(0);
     }
 

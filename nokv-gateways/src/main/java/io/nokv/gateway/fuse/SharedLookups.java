@@ -6,11 +6,14 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +34,16 @@ final class SharedLookups {
     private final Namespace namespace;
     private final String mount;
     private final long maxWaitMillis;
+    private final LongConsumer requireAccess;
     /** The latest unfinished batch of each directory. */
     private final Map<Long, Batch> latest = new HashMap<>();
 
-    /** @param maxWaitMillis the longest wait for the previous call, so that timeouts and long round trips do not add up */
-    SharedLookups(Namespace namespace, String mount, long maxWaitMillis) {
+    /**
+     * @param maxWaitMillis the longest wait for the previous call, so that timeouts and long round trips do not add up
+     * @param requireAccess fails if a directory in which nothing was found is hidden from the user
+     */
+    SharedLookups(Namespace namespace, String mount, long maxWaitMillis, LongConsumer requireAccess) {
+        this.requireAccess = requireAccess;
         this.maxWaitMillis = maxWaitMillis;
         this.namespace = namespace;
         this.mount = mount;
@@ -63,11 +71,30 @@ final class SharedLookups {
         try {
             return batch.entries.join().get(index);
         } catch (CompletionException e) {
-            if (e.getCause() instanceof NamespaceException rejected && rejected.reason() == Reason.NOT_FOUND) {
-                return null;
-            }
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
+    }
+
+    private List<@Nullable Entry> lookUp(long directory, List<FileName> names) {
+        List<@Nullable Entry> found = Collections.nCopies(names.size(), null);
+        try {
+            // The server's event loop responds to a single lookup itself.
+            if (names.size() == 1) {
+                return Collections.singletonList(namespace.lookup(mount, directory, names.getFirst(), 0));
+            }
+            found = namespace.batchLookup(mount, directory, names, 0);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            } else if (String.valueOf(e.getMessage())
+                    .contains("directory " + directory + " of mount " + mount + " has no entry ")) {
+                return found; // Only a visible directory gives this text. Any other text costs one more call.
+            }
+        }
+        if (found.stream().allMatch(Objects::isNull)) {
+            requireAccess.accept(directory);
+        }
+        return found;
     }
 
     private void send(long directory, Batch batch, @Nullable Batch previous) {
@@ -78,10 +105,7 @@ final class SharedLookups {
             batch.isSent = true;
         }
         try {
-            // The server's event loop responds to a single lookup itself.
-            batch.entries.complete(batch.names.size() == 1
-                    ? List.of(namespace.lookup(mount, directory, batch.names.getFirst(), 0))
-                    : namespace.batchLookup(mount, directory, batch.names, 0));
+            batch.entries.complete(lookUp(directory, batch.names));
         } catch (RuntimeException | Error e) {
             batch.entries.completeExceptionally(e);
         }

@@ -155,13 +155,9 @@ final class SnapshotFiles implements KernelMount.FileSystem {
             }
             case Protocol.LISTXATTR -> Xattrs.putNames(r, namespace.listXattrs(mount, r.inode(), version));
             case Protocol.STATFS -> {
-                DiskUsage used = namespace.du(mount, snapshot.root().inode(), version);
+                DiskUsage used = namespace.chargedUsage(mount, snapshot.root().inode(), version);
                 r.answerCapacity(used.bytes(), 0, used.files() + used.directories(), 0);
             }
-            case Protocol.SETATTR, Protocol.SYMLINK, Protocol.MKNOD, Protocol.MKDIR, Protocol.UNLINK, Protocol.RMDIR,
-                    Protocol.RENAME, Protocol.RENAME2, Protocol.LINK, Protocol.CREATE, Protocol.SETXATTR,
-                    Protocol.REMOVEXATTR ->
-                throw new Errno.Refusal(Errno.EROFS);
             default -> throw new Errno.Refusal(Errno.ENOSYS);
         }
     }

@@ -133,8 +133,9 @@ final class XattrRequests {
             r.skip(4);
             return (flags & Protocol.SETXATTR_KILL_SGID) != 0;
         }
-        return (inode.mode() & Node.SETGID) != 0 && r.uid() != 0 && r.gid() != inode.gid()
-                && !Caller.hasGroup(r.reply().thread, inode.gid());
+        int group = r.groups.shown(inode.gid());
+        return (inode.mode() & Node.SETGID) != 0 && r.uid() != 0 && r.gid() != group
+                && !Caller.hasGroup(r.reply().thread, group);
     }
 
     void set(Request r) {

@@ -9,6 +9,7 @@ import io.nokv.content.store.DirectoryStore;
 import io.nokv.content.store.StoreFullException;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
@@ -102,17 +103,24 @@ public final class BlobServer implements AutoCloseable {
         return results;
     }
 
-    /** Throws unless a directory's disk keeps its reserve after the writes in flight. The database is usually on the same disk. */
+    /** Throws unless a directory's disk keeps its reserve after the writes in flight. */
     void requireSpace(BlobStore store) throws StoreFullException {
-        if (store instanceof DirectoryStore directory) {
-            File disk = directory.root().toFile();
-            long total = disk.getTotalSpace();
-            // Some network file systems report no size.
-            if (total > 0 && disk.getUsableSpace() - writingBytes.get() < Math.min(MAX_RESERVE_BYTES, total / 5)
-                    + MARGIN_BYTES) {
-                throw new StoreFullException(store + " above its disk reserve", null);
-            }
+        BlobTransfers.Space space = space(store);
+        // Some network file systems report no size.
+        if (space.totalBytes() > 0 && space.freeBytes() == 0) {
+            throw new StoreFullException(store + " above its disk reserve", null);
         }
+    }
+
+    /** Returns the space above the reserve of a directory's disk, after the writes in flight. The database is usually on the same disk. */
+    BlobTransfers.Space space(BlobStore store) {
+        if (!(store instanceof DirectoryStore directory)) {
+            return BlobTransfers.Space.UNKNOWN;
+        }
+        File disk = directory.root().toFile();
+        long total = disk.getTotalSpace();
+        long reserve = Math.min(MAX_RESERVE_BYTES, total / 5) + MARGIN_BYTES;
+        return new BlobTransfers.Space(total, Math.max(0, disk.getUsableSpace() - writingBytes.get() - reserve));
     }
 
     private static NamespaceException closed() {

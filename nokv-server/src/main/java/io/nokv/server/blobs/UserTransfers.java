@@ -130,6 +130,24 @@ record UserTransfers(BlobServer server, String user, BlobRights rights) implemen
     }
 
     @Override
+    public BlobTransfers.Space space(String mount) throws InterruptedException {
+        rights.requireMount(mount);
+        if (!server.namespace.mount(mount).has(MountOption.SERVE_BLOBS)) {
+            return BlobTransfers.Space.UNKNOWN;
+        }
+        try {
+            HostedBlobs blobs = server.mount(mount);
+            return run(() -> blobs.recorded() instanceof DirectoryStore
+                    ? server.space(blobs.accessible())
+                    : BlobTransfers.Space.UNKNOWN);
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot access the blob store of mount " + mount, e);
+            throw new NamespaceException(Reason.UNSUPPORTED,
+                    "this server cannot access the blob store of mount " + mount);
+        }
+    }
+
+    @Override
     public void probe(String mount, String directoryId, Prober client) throws InterruptedException {
         rights.requireMount(mount);
         Path challenge;

@@ -1,6 +1,7 @@
 package io.nokv.server.cli.gateway;
 
 import io.nokv.content.DiskCache;
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -34,10 +35,10 @@ import picocli.CommandLine.Spec;
         "Runs until the file system is unmounted or the process is stopped."}, footer = {"",
                 "Example: nokv fuse /mnt/nokv --addr 127.0.0.1:8090 --mount datasets"})
 public final class FuseCommand extends GatewayCommand {
-    /** The variable with which the helper of mount(8) makes the process a daemon once it has mounted. */
+    /** The variable with which the launcher tells the process that it has started for {@code --background}. */
     private static final String DETACH = "NOKV_FUSE_DETACH";
 
-    @Parameters(paramLabel = "DIR", description = "The existing local directory on which the file system appears.")
+    @Parameters(paramLabel = "DIR", description = "The existing local directory on which the file system appears, or /dev/fd/N for a descriptor that another program has mounted.")
     private Path mountPoint = Path.of("");
 
     @Option(names = "--path", paramLabel = "PATH", description = "The directory of the mount that becomes the root of the file system. Default: /.")
@@ -57,6 +58,19 @@ public final class FuseCommand extends GatewayCommand {
     @Option(names = "--read-only", description = "Rejects all changes through this file system. Locks are then local, and the gateway deletes no released blobs.")
     private boolean readOnly;
 
+    @Option(names = "--background", description = "Returns when the file system is usable, and leaves its process running. Fails with the cause if nothing was mounted.")
+    private boolean background;
+
+    @Option(names = "--log", paramLabel = "FILE", description = "The file to which a mount in the background appends its log. Default: syslog, with the tag nokv-fuse.")
+    private @Nullable Path log;
+
+    @Option(names = {"-f",
+            "--foreground"}, description = "Stays in the foreground, which is the default. Programs that start a file system can pass this option.")
+    private boolean foreground;
+
+    @Option(names = "--allow-other", description = "Lets other local users in, as root's file system always does. It needs user_allow_other in /etc/fuse.conf.")
+    private boolean allowOther;
+
     @Mixin
     private CacheOptions cacheOptions = new CacheOptions();
 
@@ -74,6 +88,21 @@ public final class FuseCommand extends GatewayCommand {
         }
         if (snapshot != null && nameCacheMillis != 0) {
             throw new IOException("--name-cache cannot be combined with --snapshot, whose names are always cached");
+        }
+        if (background && foreground) {
+            throw new IOException("--background cannot be combined with --foreground");
+        } else if (background && System.getenv(DETACH) == null) {
+            throw new IOException("--background needs the launcher; run the nokv script instead of java");
+        } else if (log != null && !background) {
+            throw new IOException("--log needs --background; in the foreground, redirect the standard error");
+        }
+        if (FuseMount.isMountedDescriptor(mountPoint)) {
+            if (allowOther) {
+                throw new IOException("--allow-other cannot be combined with " + mountPoint
+                        + "; the program that mounts the descriptor sets that option");
+            }
+            cacheOptions.validate(mountPoint);
+            return;
         }
         FuseMount.detachIfAbandoned(mountPoint);
         if (!Files.isDirectory(mountPoint)) {
@@ -97,14 +126,8 @@ public final class FuseCommand extends GatewayCommand {
     @Override
     void serve(Backend backend) throws IOException, InterruptedException {
         try (DiskCache cache = cacheOptions.open();
-                FuseMount fuse = snapshot == null
-                        ? FuseMount.mount(backend.server(), backend.retries()::stop, backend.mount(), root(backend),
-                                backend.contents().cachingIn(cache), mountPoint,
-                                new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly, backend.metrics(),
-                                        !noLeases))
-                        : FuseMount.mount(backend.server(), backend.retries()::stop, backend.snapshot(path, snapshot),
-                                backend.contents().cachingIn(cache), mountPoint, backend.metrics())) {
-            if (System.getenv(DETACH) != null) {
+                FuseMount fuse = mount(backend, backend.contents().cachingIn(cache))) {
+            if (background) {
                 FuseMount.leaveSession();
             }
             ready("mounted on " + mountPoint + (fuse.isReadOnly() ? " (read-only)" : ""), fuse::close);
@@ -112,35 +135,57 @@ public final class FuseCommand extends GatewayCommand {
         }
     }
 
-    private long root(Backend backend) {
+    private FuseMount mount(Backend backend, MountContents contents) throws IOException {
+        Runnable stopRetries = backend.retries()::stop;
+        if (snapshot != null) {
+            return FuseMount.mount(backend.server(), stopRetries, backend.snapshot(path, snapshot), contents,
+                    mountPoint, backend.metrics(), allowOther);
+        }
+        FuseMount.Options options = new FuseMount.Options(Duration.ofMillis(nameCacheMillis), readOnly,
+                backend.metrics(), !noLeases, allowOther);
+        Entry root = visibleRoot(backend);
+        return root == null
+                ? FuseMount.mount(backend.server(), stopRetries, backend.mount(), grants(backend.mount()), contents,
+                        mountPoint, options)
+                : FuseMount.mount(backend.server(), stopRetries, backend.mount(), root.inode(), contents, mountPoint,
+                        options);
+    }
+
+    /** Returns the directory to mount, or null if it is missing or hidden. */
+    private @Nullable Entry visibleRoot(Backend backend) {
         try {
             Entry found = NamespacePath.find(backend.server(), backend.mount(), path);
             if (!found.attributes().isDirectory()) {
                 throw new CommandFailure(ExitCode.FAILED, "cannot mount " + path + ": it is not a directory");
             }
-            return found.inode();
+            return found;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
-            throw new CommandFailure(ExitCode.FAILED,
-                    "the user sees no directory " + path + " in mount " + backend.mount() + remedy(backend.mount()));
+            return null;
         }
     }
 
-    /** Returns the end of the error for a missing or hidden directory. Only SQL lists a user's grants. */
-    private String remedy(String mount) {
-        String general = "; name one on which the user has a privilege with --path";
+    /** Returns the granted directories below a missing or hidden root, and fails if there are none. Only SQL lists a user's grants. */
+    private FuseMount.Grants grants(String mount) {
+        String problem = "the user sees no directory " + path + " in mount " + mount;
+        String general = problem + "; name one on which the user has a privilege with --path";
         List<String> paths;
         try (Connection connection = connectForSql(mount)) {
             paths = GrantedPaths.of(connection, mount);
         } catch (SQLException | CommandFailure e) {
-            return general + " (cannot list those directories: " + e.getMessage() + ")";
+            throw new CommandFailure(ExitCode.FAILED,
+                    general + " (cannot list those directories: " + e.getMessage() + ")");
         }
-        return paths.isEmpty()
+        FuseMount.Grants grants = GrantedPaths.below(path, paths);
+        if (!grants.directories().isEmpty()) {
+            return grants;
+        }
+        throw new CommandFailure(ExitCode.FAILED, paths.isEmpty()
                 ? general
-                : "; mount a directory on which the user has a privilege:" + GrantedPaths
+                : problem + "; mount a directory on which the user has a privilege:" + GrantedPaths
                         .commands(Objects.requireNonNull(spec).root().commandLine().getParseResult().originalArgs(),
-                                paths);
+                                paths));
     }
 }

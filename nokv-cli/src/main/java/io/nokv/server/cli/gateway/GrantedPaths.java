@@ -1,5 +1,8 @@
 package io.nokv.server.cli.gateway;
 
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.gateway.fuse.FuseMount;
 import io.nokv.sqlline.ControlCharacters;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -9,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The directories that a user can mount in place of a hidden one. */
 final class GrantedPaths {
@@ -38,6 +42,19 @@ final class GrantedPaths {
             }
         }
         return List.copyOf(paths);
+    }
+
+    /** Returns those of the granted paths that are below {@code root}. */
+    static FuseMount.Grants below(String root, List<String> paths) {
+        List<FileName> prefix = names(root);
+        return new FuseMount.Grants(prefix, paths.stream().map(GrantedPaths::names)
+                .filter(path -> path.size() > prefix.size() && path.subList(0, prefix.size()).equals(prefix))
+                .map(path -> path.subList(prefix.size(), path.size())).toList());
+    }
+
+    private static List<FileName> names(String path) {
+        return Stream.of(path.split("/", -1)).filter(name -> !name.isEmpty())
+                .map(name -> FileName.of(NameEscapes.unescape(name))).toList();
     }
 
     /** Returns a line for each path, which repeats a command line with that path. Each line follows a line break. */

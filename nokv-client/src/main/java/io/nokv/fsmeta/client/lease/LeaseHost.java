@@ -14,4 +14,7 @@ public interface LeaseHost {
 
     /** Returns when the cache that has received a {@link NameLoan} no longer uses the name. It may block. */
     void expire(long parent, FileName name);
+
+    /** Returns when that cache no longer uses the attributes of a directory. Only a cache that can reach a directory without its name needs this. */
+    default void expireAttributes(long directory) {}
 }

@@ -44,6 +44,8 @@ final class LeaseRenewals {
     private boolean isRenewing;
     private boolean isPolling;
     private boolean isClosed;
+    /** Whether the server has rejected the latest attempt to register. */
+    private boolean isRejected;
 
     LeaseRenewals(Namespace namespace, String mount, LeaseHost host, Copies copies) {
         this.namespace = namespace;
@@ -57,6 +59,11 @@ final class LeaseRenewals {
     /** Returns the current holder, or 0. The caller has the lock. */
     long holder() {
         return holder;
+    }
+
+    /** Returns false if leases are turned off, or the server grants none. The caller has the lock. */
+    boolean mayLease() {
+        return !isClosed && !isRejected;
     }
 
     /** Returns for how long the copies are still valid, which may be negative. The caller has the lock. */
@@ -105,6 +112,7 @@ final class LeaseRenewals {
             abandon();
         } finally {
             synchronized (copies) {
+                isRejected = pauseNanos == UNSUPPORTED_NANOS;
                 isRenewing = false;
             }
         }
@@ -281,8 +289,9 @@ final class LeaseRenewals {
         }
     }
 
-    /** Invalidates the name of a directory. A rename by this client can move the name while the invalidation waits for it. */
+    /** Invalidates the attributes and the name of a directory. A rename by this client can move the name while the invalidation waits for it. */
     private void expire(DirectoryCopy copy) {
+        host.expireAttributes(copy.inode());
         Place done = null;
         while (true) {
             Place place;

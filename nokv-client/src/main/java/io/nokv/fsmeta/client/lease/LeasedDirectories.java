@@ -213,6 +213,33 @@ public final class LeasedDirectories implements AutoCloseable {
         return covered == null ? null : covered.entry().attributes;
     }
 
+    /** Returns false if leases are turned off, or the server grants none. */
+    public boolean mayLease() {
+        synchronized (copies) {
+            return renewals.mayLease();
+        }
+    }
+
+    /**
+     * Returns the attributes of a leased directory, with a loan unless its lease is about to end. The caller must call {@link NameLoan#sent} on the loan.
+     * The other cache must discard attributes that it requested before {@link LeaseHost#expireAttributes}, because a recall does not wait for their
+     * installation.
+     */
+    public @Nullable Lookup lendAttributes(long directory) {
+        return covered(directory) == null ? null : ifValid(() -> {
+            DirectoryCopy copy = copies.granted(directory);
+            Attributes attributes = copy == null || copy.own == null ? null : copy.own.attributes;
+            if (copy == null || attributes == null) {
+                return null;
+            }
+            NameLoan loan = lend(copy);
+            if (loan != null) {
+                loan.installed();
+            }
+            return new Lookup(new Entry(0, null, attributes), loan);
+        });
+    }
+
     /** Returns all extended attributes of an inode. If the copy lacks them, one request reads those of many inodes of its directory. */
     public @Nullable List<Xattr> xattrs(long inode) {
         Copies.Covered covered = covered(inode);

@@ -55,13 +55,23 @@ public final class TreeUsage {
      */
     public static DiskUsage of(NamespaceReads reads, long root, @Nullable LongFunction<DirectoryTotals> totals,
             Runnable tick) {
+        return sum(reads, root, totals, true, tick);
+    }
+
+    /** Works like {@link #of}, without the inodes that are charged outside the tree. It reads no entries of files. */
+    public static DiskUsage charged(NamespaceReads reads, long root, @Nullable LongFunction<DirectoryTotals> totals) {
+        return sum(reads, root, totals, false, () -> {});
+    }
+
+    private static DiskUsage sum(NamespaceReads reads, long root, @Nullable LongFunction<DirectoryTotals> totals,
+            boolean countsOutside, Runnable tick) {
         TreeUsage sum = new TreeUsage(reads, root);
         // A scan of the mount would fetch the entries between the counters from other nodes.
         if (totals == null && root == Namespace.ROOT_INODE && reads.remote() == null) {
-            sum.ofMount(tick);
+            sum.ofMount(countsOutside, tick);
         } else {
-            boolean nothingOutside = totals != null && root == Namespace.ROOT_INODE
-                    && totals.apply(Inodes.TRASH).inodes() == 0 && totals.apply(Inodes.RECLAIMED).inodes() == 0;
+            boolean nothingOutside = !countsOutside || (totals != null && root == Namespace.ROOT_INODE
+                    && totals.apply(Inodes.TRASH).inodes() == 0 && totals.apply(Inodes.RECLAIMED).inodes() == 0);
             SubtreeDirectories walk = SubtreeDirectories.pruned(reads, root, totals,
                     below -> nothingOutside || !below.hasExtraNames());
             sum.reads = walk.reads();
@@ -79,14 +89,14 @@ public final class TreeUsage {
     }
 
     /** Nothing is outside but the trash. */
-    private void ofMount(Runnable tick) {
+    private void ofMount(boolean countsOutside, Runnable tick) {
         try (MountScan rows = new MountScan(reads.view, reads.mount, RowKind.DIRECTORY,
                 Keys.directory(reads.mount, root), null, reads.trashed()::contains)) {
             while (rows.next()) {
                 tick.run();
                 DirectoryState state = NamespaceReads.decoded(rows.key(), rows.value(), DirectoryState::decode);
                 add(DirectoryTotals.of(0, state));
-                if (!reads.trashed().isEmpty() && state.entries() != state.inodes()) {
+                if (countsOutside && !reads.trashed().isEmpty() && state.entries() != state.inodes()) {
                     addFromOutside(Inodes.directory(rows.group()));
                 }
             }

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.gateway.GatewayMetrics;
 import io.nokv.testing.Await;
 import io.nokv.testing.Minio;
 import io.nokv.testing.Tier;
@@ -80,7 +81,8 @@ class BlobBudgetTest {
         traffic = contents.traffic();
         mounted = Files.createDirectories(scratch.resolve("mounted"));
         mount = TestMount.of(contents, () -> FuseMount.mount(server.client(), () -> {}, MOUNT, Namespace.ROOT_INODE,
-                contents, mounted, Duration.ZERO));
+                null, contents, mounted, new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE),
+                TestMount.environment(System::nanoTime, Protocol.ALL_FEATURES)));
     }
 
     @AfterEach

@@ -29,7 +29,7 @@ class ConnectionWatchdogTest {
 
         public static void main(String[] arguments) throws IOException, InterruptedException {
             long root = Namespace.ROOT_INODE;
-            KernelMount kernel = KernelMount.on(Path.of(arguments[0]), "blocked", root, false, () -> false);
+            KernelMount kernel = KernelMount.on(Path.of(arguments[0]), "blocked", root, false, false, () -> false);
             kernel.serve(request -> {
                 switch (request.opcode()) {
                     case Protocol.GETATTR -> request.put(request.answer().putLong(0).putLong(0),
@@ -67,7 +67,7 @@ class ConnectionWatchdogTest {
                 Await.until("the call to fail", () -> !caller.isAlive());
                 assertEquals(1, caller.exitValue());
                 mount.await();
-                KernelMount.detachIfAbandoned(mounted);
+                FuseDevice.detachIfAbandoned(mounted);
                 assertFalse(Files.readString(Path.of("/proc/self/mounts")).contains(mounted.toString()));
             } finally {
                 Linux.call("umount2", mounted.toString(), UNMOUNT_FORCE_AND_DETACH);

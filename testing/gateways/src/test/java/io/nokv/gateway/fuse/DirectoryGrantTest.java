@@ -1,5 +1,6 @@
 package io.nokv.gateway.fuse;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -32,10 +33,14 @@ import io.nokv.server.project.Environment;
 import io.nokv.server.project.ServerUrl;
 import io.nokv.server.project.StoredLogins;
 import io.nokv.server.tls.CertificateFiles;
+import io.nokv.testing.ChildProcess;
+import io.nokv.testing.Jvm;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +86,7 @@ class DirectoryGrantTest {
     }
 
     @Test
-    void theErrorForAHiddenRootHasACommandForEachGrantedDirectory(@TempDir Path scratch) throws IOException {
+    void theErrorForAMissingRootHasACommandForEachGrantedDirectory(@TempDir Path scratch) throws IOException {
         try (SecuredServer server = new SecuredServer(scratch,
                 MountStorage.NONE.withBlobStore(Files.createDirectory(scratch.resolve("blobs")).toString()))) {
             server.createUser("ada", "/teams/vision", Privilege.WRITE);
@@ -96,11 +101,68 @@ class DirectoryGrantTest {
             List<String> command = new ArrayList<>(List.of("fuse", scratch.toString(), "--addr", server.address()));
             command.addAll(server.arguments("ada"));
             String prefix = "  nokv " + String.join(" ", command) + " --path ";
-            for (List<String> more : List.of(List.<String>of(), List.of("--path", "/teams"), List.of("--path=/no"))) {
+            for (List<String> more : List.of(List.of("--path", "/teams/secret"), List.of("--path=/no"))) {
                 String error = CapturedRun.of(Stream.concat(command.stream(), more.stream()).toArray(String[]::new))
                         .expect(1).err();
                 assertEquals(List.of(prefix + "'/shared data'", prefix + "/teams/vision"),
                         error.lines().skip(1).toList(), error);
+            }
+        }
+    }
+
+    @Test
+    void aHiddenRootShowsTheGrantedDirectories(@TempDir Path scratch) throws Exception {
+        TestMount.assumeMountable();
+        Path mounted = Files.createDirectory(scratch.resolve("mounted"));
+        try (SecuredServer server = new SecuredServer(scratch,
+                MountStorage.NONE.withBlobStore(Files.createDirectory(scratch.resolve("blobs")).toString()))) {
+            server.createUser("ada", "/teams/vision", Privilege.WRITE);
+            server.createUser("staff", "/shared data", Privilege.WRITE);
+            server.createUser("bob", "/teams/secret", Privilege.WRITE);
+            server.namespace().users().setMember("ada", "staff", true);
+            List<String> command = new ArrayList<>(List.of("fuse", mounted.toString(), "--addr", server.address()));
+            command.addAll(server.arguments("ada"));
+            try (ChildProcess fuse = new ChildProcess(Jvm.nokv().command(command.toArray(String[]::new)),
+                    scratch.resolve("fuse.log"))) {
+                fuse.awaitLine("mounted on ");
+                assertArrayEquals(new String[]{"shared data", "teams"}, mounted.toFile().list());
+                assertArrayEquals(new String[]{"vision"}, mounted.resolve("teams").toFile().list());
+                assertThrows(NoSuchFileException.class, () -> Files.size(mounted.resolve("teams/secret")));
+                assertThrows(AccessDeniedException.class, () -> Files.createFile(mounted.resolve("teams/new")));
+                Path file = Files.move(Files.writeString(mounted.resolve("teams/vision/f"), "bytes"),
+                        mounted.resolve("shared data/f"));
+                assertEquals(5, server.namespace().stat(SecuredServer.MOUNT, EntryPath.of("/shared data/f"), 0).entry()
+                        .attributes().size());
+                assertTrue(Files.getFileStore(mounted).getUsableSpace() > 0);
+
+                server.namespace().users().setMember("ada", "staff", false);
+                assertThrows(AccessDeniedException.class, () -> Files.size(file));
+                assertArrayEquals(new String[]{"teams"}, mounted.toFile().list());
+                fuse.terminate();
+            } finally {
+                Linux.call("umount2", mounted.toString(), 2);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRevokedFileIsNotReportedAsMissing(boolean leases, @TempDir Path scratch) throws IOException {
+        TestMount.assumeMountable();
+        Path mounted = scratch.resolve("mounted");
+        try (SecuredServer server = new SecuredServer(scratch, MountStorage.NONE)) {
+            server.createUser("ada", "/home", Privilege.WRITE);
+            server.createUser("staff", "/runs", Privilege.WRITE);
+            server.namespace().users().setMember("ada", "staff", true);
+            long runs = server.namespace().stat(SecuredServer.MOUNT, EntryPath.of("/runs"), 0).entry().inode();
+            try (NamespaceClient client = NamespaceClient.connect(server.options("ada", SecuredServer.PASSWORD));
+                    TestMount _ = TestMount.on(mounted, client, runs, scratch.resolve("blobs"), Duration.ofMinutes(1),
+                            new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE, leases), System::nanoTime,
+                            Protocol.ALL_FEATURES)) {
+                Path checkpoint = Files.createFile(mounted.resolve("checkpoint"));
+                assertThrows(NoSuchFileException.class, () -> Files.size(mounted.resolve("missing")));
+                server.namespace().users().setMember("ada", "staff", false);
+                assertThrows(AccessDeniedException.class, () -> Files.size(checkpoint));
             }
         }
     }

@@ -68,9 +68,9 @@ class FencedMountTest {
             }
             MountContents contents = MountContents.open(client, MOUNT, ContentOptions.DEFAULT.withAccess(access));
             try (TestMount _ = TestMount.of(contents,
-                    () -> FuseMount.mount(client, retries::stop, MOUNT, Namespace.ROOT_INODE, contents, mounted,
-                            new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE), System::nanoTime,
-                            Protocol.ALL_FEATURES))) {
+                    () -> FuseMount.mount(client, retries::stop, MOUNT, Namespace.ROOT_INODE, null, contents, mounted,
+                            new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE),
+                            TestMount.environment(System::nanoTime, Protocol.ALL_FEATURES)))) {
                 // The second write leaves prefetched leases, which the fence aborts.
                 Files.write(mounted.resolve("first"), bytes);
                 Files.write(mounted.resolve("second"), bytes);

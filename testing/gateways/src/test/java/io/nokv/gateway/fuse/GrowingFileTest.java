@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.content.ContentOptions;
+import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +89,25 @@ class GrowingFileTest {
             }
             for (Future<?> result : readers) {
                 result.get();
+            }
+        }
+    }
+
+    @Test
+    void anotherMountFollowsALogThatIsNeverSynced() throws IOException {
+        Path writer = Files.createDirectory(scratch.resolve("writer"));
+        MountContents contents = MountContents.open(namespace.client, MountedNamespace.MOUNT,
+                ContentOptions.DEFAULT.withBlobDirectory(scratch.resolve("contents")));
+        try (TestMount _ = TestMount.of(contents,
+                () -> FuseMount.mount(namespace.client, () -> {}, MountedNamespace.MOUNT, Namespace.ROOT_INODE,
+                        contents, writer, Duration.ZERO));
+                OutputStream log = Files.newOutputStream(writer.resolve("followed"));
+                Descriptor tail = Descriptor.open(namespace.mounted.resolve("followed"), 0)) {
+            for (int lines = 1; lines <= 2; lines++) {
+                String expected = LINE.repeat(lines);
+                log.write(LINE.getBytes(UTF_8));
+                // The ordinary write-back would take 30 seconds.
+                Await.until("line " + lines, Duration.ofSeconds(25), () -> tail.read().equals(expected));
             }
         }
     }

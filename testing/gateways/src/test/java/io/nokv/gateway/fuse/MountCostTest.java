@@ -184,7 +184,7 @@ class MountCostTest {
         SharedLookups lookups = new SharedLookups(ObservedClient.of(client, (_, _) -> {
             sent.incrementAndGet();
             responses.await();
-        }), MOUNT, TimeUnit.HOURS.toMillis(1));
+        }), MOUNT, TimeUnit.HOURS.toMillis(1), _ -> {});
         client.apply(Change.create(MOUNT, EntryPath.of("/name0"), NewInode.file(0644)), null);
         List<FutureTask<Entry>> results = new ArrayList<>();
         for (int i = 0; i < threads; i++) {

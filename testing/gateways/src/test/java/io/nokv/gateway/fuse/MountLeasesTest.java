@@ -142,6 +142,30 @@ class MountLeasesTest {
     }
 
     @Test
+    void aWorkingDirectoryHasTheModeThatAnotherClientHasSet() throws Exception {
+        try (LocalServer server = LocalServer.start(scratch.resolve("data"));
+                NamespaceClient client = server.connect()) {
+            populate(client, "a");
+            try (TestMount _ = mount(client, (_, _) -> {});
+                    Descriptor directory = Descriptor.open(mounted("a/inner"), 0)) {
+                // Like a working directory, this link reaches the inode without a lookup.
+                Path link = Path.of("/proc/self/fd/" + directory.number());
+                Await.until("a lease of the directory", () -> {
+                    int before = reads.get();
+                    return Files.exists(link.resolve("file")) && Files.exists(mounted("a/inner/file"))
+                            && reads.get() == before;
+                });
+                // The first change recalls the lease, and the others find the directory without a lease.
+                for (int mode = 0700; mode < 0710; mode++) {
+                    client.apply(new Mutation.SetAttr(MOUNT, inode(client, "/a/inner"), mode, null, null, null, null,
+                            null, null), null);
+                    assertEquals(mode, (int) Files.getAttribute(link, "unix:mode") & 0777);
+                }
+            }
+        }
+    }
+
+    @Test
     void aRecallKeepsTheWorkingDirectoryOfAProgram() throws Exception {
         try (LocalServer server = LocalServer.start(scratch.resolve("data"));
                 NamespaceClient client = server.connect()) {

@@ -108,6 +108,32 @@ class MountProcessTest {
     }
 
     @Test
+    void servesADescriptorThatAnotherProgramHasMounted() throws Exception {
+        Path mounted = Files.createDirectory(scratch.resolve("descriptor"));
+        client.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("served"), NewInode.file(0644)),
+                null);
+        ProcessBuilder command = new ProcessBuilder("bash", "-ec", """
+                serve() { bash installed/bin/nokv fuse --addr "$0" --read-only --background --log descriptor.log "$1"; }
+                exec 3<>/dev/fuse
+                serve /dev/fd/3 || echo "exit code $?"
+                mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 test descriptor
+                serve /dev/fd/3
+                exec 3>&-
+                ls descriptor/served
+                touch descriptor/served || true
+                """, server.grpcAddress()).directory(scratch.toFile());
+        try {
+            Process script = start(command);
+            String output = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertEquals(0, script.waitFor(), output);
+            assertTrue(output.matches("(?s).*no file system is mounted.*exit code 2\n.*mounted on /dev/fd/3.*"
+                    + "descriptor/served\n.*Read-only file system\n"), output);
+        } finally {
+            Linux.call("umount2", mounted.toString(), 2);
+        }
+    }
+
+    @Test
     void cachedInodesStayWithinTheBudgetAndRequestsAreMeasured() throws Exception {
         int files = 13_000;
         client.registerMount("many");
@@ -153,9 +179,13 @@ class MountProcessTest {
     }
 
     private static Process startHelper(Path directory, String options) throws IOException {
-        ProcessBuilder command = new ProcessBuilder(scratch.resolve("mount.fuse.nokv").toString(), "nokv:" + MOUNT,
-                directory.toString(), "-n", "-o", options + ",_netdev,log=" + scratch.resolve("helper.log"));
-        command.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_AOT", "off"));
+        return start(new ProcessBuilder(scratch.resolve("mount.fuse.nokv").toString(), "nokv:" + MOUNT,
+                directory.toString(), "-n", "-o", options + ",_netdev,log=" + scratch.resolve("helper.log")));
+    }
+
+    private static Process start(ProcessBuilder command) throws IOException {
+        command.environment()
+                .putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_AOT", "off", "LC_ALL", "C"));
         command.environment().remove("NOKV_JAVA_OPTS");
         return command.redirectErrorStream(true).start();
     }

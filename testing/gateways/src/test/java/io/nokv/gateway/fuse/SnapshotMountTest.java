@@ -203,7 +203,7 @@ class SnapshotMountTest {
                     (int) Linux.call("open", mounted.resolve("d/large").toString(), Descriptor.READ_WRITE));
             assertEquals(-Errno.EROFS, (int) Linux.call("mkdir", mounted.resolve("new").toString(), 0755));
         }
-        List<String> reads = List.of("mount", "stat", "read", "readDirPlus", "getXattr", "listXattrs", "du",
+        List<String> reads = List.of("mount", "stat", "read", "readDirPlus", "getXattr", "listXattrs", "chargedUsage",
                 "transfers");
         Map<String, Integer> made = calls.take(PERIODIC);
         assertTrue(reads.containsAll(made.keySet()), made::toString);

@@ -56,8 +56,13 @@ record TestMount(FuseMount fuse, MountContents contents) implements AutoCloseabl
         Namespace server = client instanceof NamespaceClient remote ? remote.withRetries(retries) : client;
         MountContents contents = MountContents.open(server, MountedNamespace.MOUNT,
                 ContentOptions.DEFAULT.withBlobDirectory(blobDirectory));
-        return of(contents, () -> FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, contents,
-                Files.createDirectories(mountPoint), options, clockNanos, features));
+        return of(contents, () -> FuseMount.mount(server, retries::stop, MountedNamespace.MOUNT, root, null, contents,
+                Files.createDirectories(mountPoint), options, environment(clockNanos, features)));
+    }
+
+    /** Returns an environment that does not commit growing files early, so that a slow test still decides when its writes are committed. */
+    static FuseMount.Environment environment(LongSupplier clockNanos, int features) {
+        return new FuseMount.Environment(clockNanos, features, Duration.ofHours(1));
     }
 
     static TestMount of(Path mountPoint, Namespace client, ServedSnapshot snapshot) throws IOException {

@@ -73,6 +73,8 @@ final class TeamGuideTest {
             assertReadsFilesOf(ben, ada);
             ada.run("cp samples/rows.txt vision/moved.txt");
             assertRows(ben, "nokv pull /vision/samples@v1 moved >&2; cat moved/rows.txt", ada);
+            ada.run("fusermount3 -u vision");
+            ben.run("fusermount3 -u vision");
             running.stream().skip(1).forEach(Host::kill);
 
             assertFalse(follow("three nodes").contains("depend on"));
