@@ -20,8 +20,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Imports a tree of empty files beside other programs, and reads slow sources. */
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false, description = "The import of a tree beside duc index, with a slow statx, and beside INSERT into PostgreSQL; the listing of a slow bucket.")
@@ -48,9 +52,23 @@ public final class ImportBenchmark implements Callable<Integer> {
     @Option(names = "--dir", defaultValue = "benchmark/target/import", description = "Where the tree and the databases live; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
+    @Option(names = "--tree", description = "An existing tree, such as /usr, for DUC alone. It is only read.")
+    private Path existingTree;
+
+    @Spec
+    private CommandSpec spec;
+
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
+        if (existingTree != null && !parts.equals(List.of(Part.DUC))) {
+            throw new ParameterException(spec.commandLine(), "--tree requires --parts DUC");
+        }
         try (Scratch _ = new Scratch(directory)) {
+            if (existingTree != null) {
+                Path tree = existingTree.toRealPath();
+                new ScanMeasurements(directory.toAbsolutePath(), tree, 0, 0, rounds).besideDuc(countEntries(tree));
+                return 0;
+            }
             Path tree = directory.resolve("tree").toAbsolutePath();
             if (!parts.equals(List.of(Part.BUCKET))) {
                 make(tree);
@@ -59,7 +77,7 @@ public final class ImportBenchmark implements Callable<Integer> {
                     rounds);
             for (Part part : parts) {
                 switch (part) {
-                    case DUC -> scans.besideDuc();
+                    case DUC -> scans.besideDuc(scans.entries());
                     case STATX -> scans.withSlowStatx();
                     case BUCKET -> scans.ofSlowBucket();
                     case POSTGRESQL -> besidePostgres(tree);
@@ -85,6 +103,13 @@ public final class ImportBenchmark implements Callable<Integer> {
                 System.out.printf(Locale.ROOT, "| %d | %,.0f/s | %,.0f/s | %.2f |%n", round, ours, theirs,
                         ours / theirs);
             }
+        }
+    }
+
+    /** Returns the number of entries below a directory. The walk also brings their inodes into the kernel's cache. */
+    private static long countEntries(Path tree) throws IOException {
+        try (Stream<Path> entries = Files.walk(tree)) {
+            return entries.count() - 1;
         }
     }
 

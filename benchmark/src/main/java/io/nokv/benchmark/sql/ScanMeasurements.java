@@ -2,6 +2,7 @@ package io.nokv.benchmark.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.content.s3.S3Settings;
@@ -24,7 +25,7 @@ import java.util.TreeSet;
  * The measurements of how fast an import reads its source. Each prints a table.
  *
  * @param work a directory for databases
- * @param tree a tree of {@code directories} with {@code filesEach} files
+ * @param tree a tree of {@code directories} with {@code filesEach} files; both are 0 for a tree that the benchmark has not made
  */
 record ScanMeasurements(Path work, Path tree, int directories, int filesEach, int rounds) {
     private static final NokvProgram CLASSES = NokvProgram.importer();
@@ -33,7 +34,7 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
 
     private record Run(double seconds, String output) {}
 
-    private long entries() {
+    long entries() {
         return (long) directories * (filesEach + 1) + (directories > MAX_FLAT ? Math.ceilDiv(directories, GROUP) : 0);
     }
 
@@ -55,22 +56,26 @@ record ScanMeasurements(Path work, Path tree, int directories, int filesEach, in
     }
 
     /** Times whole commands on a cached tree. Both programs start with no database, and then update theirs. */
-    void besideDuc() throws IOException, InterruptedException {
+    void besideDuc(long entries) throws IOException, InterruptedException {
         String launcher = System.getProperty("nokv.launcher");
         List<String> nokv = launcher == null ? CLASSES.command() : List.of(launcher);
         run(nokv, "version");
+        System.out.printf(Locale.ROOT, "%,d entries%n%n", entries);
         System.out.println("| round | run | nokv import | duc index | relative speed |\n|---|---|---|---|---|");
         for (int round = 1; round <= rounds; round++) {
             for (String kind : List.of("created", "unchanged")) {
                 Run ours = run(nokv, "import", tree.toString(), "--json", "--data",
                         work.resolve("db" + round).toString());
-                long count = new ObjectMapper().readTree(ours.output).findPath(kind).asLong();
-                if (count != entries()) {
-                    throw new IOException(count + " of " + entries() + " entries are " + kind + ": " + ours.output);
+                JsonNode report = new ObjectMapper().readTree(ours.output);
+                // Other programs read the files of a real tree, which changes their access times.
+                long count = report.findPath(kind).asLong()
+                        + (directories == 0 ? report.findPath("updated").asLong() : 0);
+                if (count != entries) {
+                    throw new IOException(count + " of " + entries + " entries are " + kind + ": " + ours.output);
                 }
                 Run theirs = run(
                         List.of("duc", "index", "-d", work.resolve("duc" + round).toString(), tree.toString()));
-                System.out.printf(Locale.ROOT, "| %d | %s | %.1f s | %.1f s | %.2f |%n", round,
+                System.out.printf(Locale.ROOT, "| %d | %s | %.2f s | %.2f s | %.2f |%n", round,
                         kind.equals("created") ? "first" : "repeated", ours.seconds, theirs.seconds,
                         theirs.seconds / ours.seconds);
             }
