@@ -159,12 +159,17 @@ final class TreeSurvey {
                 child.parent = parent.inode;
                 child.name = block.name(i).escaped();
                 child.value += options.measure == Measure.FILES ? 0 : Math.max(0, amounts[i]);
-            } else if (links[i] <= 1 || linked.add(block.number(Field.INODE, i))) {
+                continue;
+            }
+            // The import itself reads a symlink, and only the files of a file tree have access times.
+            long useNs = allocated[i] == SourceFacts.UNKNOWN || types[i] != FileType.FILE.code()
+                    ? mtimes[i]
+                    : Math.max(mtimes[i], atimes[i]);
+            if (links[i] > 1 && !linked.add(block.number(Field.INODE, i))) {
+                // The bytes count in only one directory, but the file may be in use through any of its names.
+                parent.lastUseNs = Math.max(parent.lastUseNs, useNs);
+            } else {
                 long amount = options.measure == Measure.FILES ? 1 : Math.max(0, amounts[i]);
-                // The import itself reads a symlink, and only the files of a file tree have access times.
-                long useNs = allocated[i] == SourceFacts.UNKNOWN || types[i] != FileType.FILE.code()
-                        ? mtimes[i]
-                        : Math.max(mtimes[i], atimes[i]);
                 int group = options.byKind
                         ? FileKind.of(block.names(), block.nameFrom(i), block.nameTo(i),
                                 (int) block.number(Field.MODE, i)).ordinal()

@@ -137,6 +137,26 @@ class ColleagueBrowserTest {
     }
 
     @Test
+    void noTreeWithAHardLinkToAUsedFileIsCold() throws Exception {
+        LocalNamespace namespace = server.database().namespace();
+        namespace.registerMount("links");
+        try {
+            root.write(
+                    """
+                            INSERT INTO files (mount, path, type) VALUES ('links', '/a', 'DIRECTORY'), ('links', '/b', 'DIRECTORY'),
+                                ('links', '/c', 'DIRECTORY');
+                            INSERT INTO files (mount, path, size) VALUES ('links', '/a/used', 1);
+                            INSERT INTO files (mount, path, size, mtime_ns) VALUES ('links', '/a/old', 1, 1), ('links', '/b/old', 1, 1),
+                                ('links', '/c/old', 1, 1);
+                            INSERT INTO dentries (mount, parent, name, inode)
+                                VALUES ('links', INODE_OF('links:/b'), 'used', INODE_OF('links:/a/used'))""");
+            assertEquals(List.of("/c"), root.get("trees?mount=links").json().get("coldest").findValuesAsText("path"));
+        } finally {
+            namespace.retireMount("links");
+        }
+    }
+
+    @Test
     void anAdministratorHasAtMostEightPages() throws Exception {
         open("root", "");
         assertEquals(List.of("Storage", "Files", "Space", "Versions", "SQL", "Users", "Operation"),
