@@ -100,6 +100,7 @@ final class QuickstartCommand implements Callable<Integer> {
         terminal.out()
                 .println("Importing the metadata of " + source + " into " + (isEmbedded ? directory : where.address()));
         try (OpenNamespace open = isEmbedded ? share(directory) : where.openExisting()) {
+            ImportCommand.requireNoSymlink(open.namespace(), mount, target);
             ImportOptions options = new ImportOptions(
                     samePath ? ImportCommand.absolute(source) : NativePath.bytes(source), mount,
                     NamespacePath.bytes(target), false,

@@ -29,6 +29,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -41,6 +42,9 @@ import picocli.CommandLine.Option;
         "Exits with 1 if there is no database, and with 3 if its server is unreachable."}, footer = {
                 "", "Example: nokv status"})
 final class StatusCommand implements Callable<Integer> {
+    /** The facts that a terminal does not get beside the changes of a folder. */
+    private static final Set<String> SETTINGS = Set.of("inline_bytes", "postgres_mode", "format");
+
     private final Terminal terminal;
     private final Map<String, String> facts = new LinkedHashMap<>();
 
@@ -75,6 +79,9 @@ final class StatusCommand implements Callable<Integer> {
                 facts.put("server", "running at " + ServerUrl.SCHEME + servers);
             }
             describe(open.namespace());
+            if (terminal.outputIsTerminal() && !json && (folder != null || !tracked.paths().isEmpty())) {
+                facts.keySet().removeAll(SETTINGS);
+            }
             if (folder != null) {
                 folder.describe(open.namespace(), facts);
             } else if (!tracked.paths().isEmpty()) {

@@ -61,6 +61,9 @@ final class FirstCommandsTest {
         assertLacks(first, "special", "disappeared", "heap", "per imported entry");
         assertContains("No entry has changed.", say(project, "import ./source --path /s"));
         assertContains("0 special; 0 further hard links", project.ok("import ./source --path /s").out());
+        say(project, "rm -r /s");
+        assertContains("3.0 MiB", say(project, "trash list"));
+        assertLacks(project.ok("trash list").out(), "MiB");
         project.fails(2, "run nokv server", "import ./source --follow");
     }
 
@@ -73,6 +76,9 @@ final class FirstCommandsTest {
         String tracked = say(project, "track numbers --label v1 -m First");
         assertContains("8.0 KiB transferred", tracked);
         assertLacks(tracked, "git", "Git");
+        assertLacks(say(project, "status"), "inline bytes", "postgres mode", "format:");
+        assertContains("\"inline_bytes\"", say(project, "status --json"));
+        assertEquals("4096", project.status("inline bytes"));
         String list = say(project, "snapshot list");
         assertTrue(list.matches("(?s).*\n/datasets/numbers +v1 .* First\n"), list);
         assertContains("Parents: none", project.ok("snapshot list").out());

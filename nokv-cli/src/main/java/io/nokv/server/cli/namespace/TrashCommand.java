@@ -18,6 +18,7 @@ import io.nokv.server.cli.support.OwnedReport;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cli.support.Times;
+import io.nokv.server.log.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -102,14 +103,15 @@ public final class TrashCommand implements Runnable {
                         "NOT_FOUND: the trash of mount " + mount + " has no entry " + name + "; see nokv trash list"));
     }
 
-    private static Table table(Namespace namespace, String mount, List<Removed> all) {
-        Table table = new Table("name", "path", "files", "bytes", "removed_at");
+    private static Table table(Namespace namespace, String mount, List<Removed> all, boolean hasUnits) {
+        Table table = new Table("name", "path", "files", hasUnits ? "size" : "bytes", "removed_at");
         for (Removed removed : all) {
             Attributes attributes = removed.entry.attributes();
             DiskUsage usage = attributes.isDirectory()
                     ? namespace.du(mount, attributes.inode(), 0)
                     : new DiskUsage(1, 0, attributes.size());
-            table.row(removed.in.name().escaped(), removed.path, usage.files(), usage.bytes(),
+            table.row(removed.in.name().escaped(), removed.path, usage.files(),
+                    hasUnits ? Amounts.bytes(usage.bytes()) : (Object) usage.bytes(),
                     Times.ofMillis(removed.in.attributes().createdNs() / NANOS_PER_MILLI));
         }
         return table;
@@ -124,7 +126,7 @@ public final class TrashCommand implements Runnable {
 
         @Override
         protected Table ask(Namespace namespace) {
-            return table(namespace, mount(), all(namespace, mount()));
+            return table(namespace, mount(), all(namespace, mount()), isForPerson());
         }
     }
 
@@ -182,7 +184,7 @@ public final class TrashCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             List<Removed> gone = name == null ? all(namespace, mount()) : List.of(find(namespace, mount(), name));
-            Table table = table(namespace, mount(), gone);
+            Table table = table(namespace, mount(), gone, isForPerson());
             purge(terminal, namespace, mount(), gone, name == null);
             return table;
         }

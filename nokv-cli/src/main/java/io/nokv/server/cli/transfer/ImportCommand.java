@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.WarningCode;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.load.bucket.ObjectEntries;
 import io.nokv.load.bucket.S3Address;
 import io.nokv.load.directory.ImportOptions;
@@ -139,6 +141,9 @@ public final class ImportCommand implements Callable<Integer> {
         boolean embedded = where.address() == null;
         requireDirectory(source);
         try (OpenNamespace open = where.openForImport(dryRun)) {
+            if (samePath) {
+                requireNoSymlink(open.namespace(), mount == null ? where.config().mount() : mount, path);
+            }
             ImportOptions options = new ImportOptions(
                     locations || follow.follow || samePath ? absolute(source) : NativePath.bytes(source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
@@ -196,6 +201,29 @@ public final class ImportCommand implements Callable<Integer> {
         }
         String address = ScanRecord.addressOf(absolute(source));
         return address.substring("file://".length()).replaceFirst("(?<=.)/$", "");
+    }
+
+    /** Rejects a target of {@code --same-path} that leads through a symlink in the mount, because the files would be stored under another path. */
+    public static void requireNoSymlink(Namespace namespace, String mount, String target) {
+        for (String at = target; at.length() > 1; at = at.substring(0, at.lastIndexOf('/'))) {
+            if (isSymlink(namespace, mount, at)) {
+                throw new CommandFailure(ExitCode.FAILED, "cannot import " + target + " at its own path, because " + at
+                        + " is a symlink in the index; import the directory that realpath prints, or the parent of the symlink");
+            }
+        }
+    }
+
+    private static boolean isSymlink(Namespace namespace, String mount, String path) {
+        try {
+            return namespace.lookupPath(mount, NamespacePath.bytes(path), false, 0).attributes()
+                    .type() == FileType.SYMLINK;
+        } catch (NamespaceException e) {
+            // The import creates a missing directory, and the user may have no rights on its ancestors.
+            return switch (e.reason()) {
+                case NOT_FOUND, MOUNT_NOT_FOUND, PERMISSION_DENIED, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS -> false;
+                default -> throw e;
+            };
+        }
     }
 
     static byte[] realPath(String directory) {

@@ -192,6 +192,9 @@ class RealPathsTest {
         assertThrows(SQLException.class, () -> sql("ada", "SELECT drop_source('/b', true)"));
         assertEquals("/a/team/f /b/g", sql(FILES));
         assertContains("pass --path", nokv(login("ada", "import", "./b")).expect(1).err());
+        nokv(login("root", "import", "./a", "--same-path")).expect(0);
+        sql("GRANT ALL ON DIRECTORY '~/a/team' TO ada");
+        nokv(login("ada", "import", "./a/team", "--same-path")).expect(0);
     }
 
     @Test
@@ -209,6 +212,19 @@ class RealPathsTest {
         ok("import ./b --path " + directory + "/a/other");
         assertEquals("~/a ~/a/other", sql("SELECT path FROM nokv.imports ORDER BY 1"));
         assertContains("cannot be combined", nokv("import", "./a", "--same-path", "--path", "/x").expect(2).err());
+    }
+
+    @Test
+    void anIndexedSymlinkNeverRedirectsAnImportAtItsOwnPath() throws Exception {
+        shell("mkdir -p a/{v1,v2}/sub; touch a/v1/sub/one a/v2/sub/two; ln -s v1 a/current");
+        ok("import ./a --same-path");
+        shell("ln -sfn v2 a/current");
+        for (String source : List.of("./a/current", "./a/current/sub")) {
+            assertContains("/a/current is a symlink in the index",
+                    nokv("import", source, "--same-path", "--delete").expect(1).err());
+        }
+        assertEquals("~/a/v1/sub/one ~/a/v2/sub/two", sql(FILES));
+        assertEquals("~/a", sql("SELECT path FROM nokv.imports"));
     }
 
     @Test
