@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class CachedTable implements CachedRows {
     /** The cost of reading one row by its key from the store, in rows of a scan. */
     private static final int LOOKUP_ROWS = 8;
+    /** A page ends early once its stored rows have this multiple of {@link ColumnCache#pageBytes}. */
+    private static final int STORED_PAGES = 4;
 
     /**
      * The stored rows of a table.
@@ -190,18 +192,31 @@ public final class CachedTable implements CachedRows {
                 ? segment.page == null && segment.trackedTo >= servedVersion && isDue(segment)
                 : readsAll ? cache.tables.hasRoomFor(cache.pageBytes()) : isDue(segment);
         int[] added = !isWanted || valid == null ? ids : valid.missing(ids);
-        if (!isWanted || (valid != null && added.length == 0) || WaitFree.isHere()) {
+        if (!isWanted || (valid != null && added.length == 0) || WaitFree.isHere()
+                || !cache.tables.builds.tryAcquire()) {
             return false;
         }
+        try {
+            buildPage(segment, valid, added);
+        } finally {
+            cache.tables.builds.release();
+        }
+        return true;
+    }
+
+    /** The end of a page depends on its stored rows and not on its columns, so that any columns can be added within the same bound on memory. */
+    private void buildPage(RowSegment segment, @Nullable RowPage valid, int[] added) {
         Builder builder = builders.apply(added);
         ByteWriter keys = new ByteWriter();
         int[] offsets = new int[cache.pageRows + 1];
         int rows = 0;
+        long storedBytes = 0;
+        long maxStoredBytes = STORED_PAGES * cache.pageBytes();
         byte[] end = segment.to;
         Slice slice = new Slice();
         try (View.Rows stored = cache.runner.viewAt(servedVersion).scan(segment.from, segment.to, false)) {
             while (stored.next()) {
-                if (rows == cache.pageRows || keys.size() >= cache.pageBytes()) {
+                if (rows == cache.pageRows || storedBytes >= maxStoredBytes) {
                     end = stored.key();
                     break;
                 }
@@ -210,14 +225,15 @@ public final class CachedTable implements CachedRows {
                         slice.to() - slice.from() - source.prefix.length);
                 offsets[++rows] = keys.size();
                 stored.lendValue(slice);
+                storedBytes += offsets[rows] - offsets[rows - 1] + slice.to() - slice.from();
                 builder.add(slice.array(), slice.from(), slice.to());
             }
         }
         Invariant.check(valid == null || valid.rows() == rows, "a valid page has all rows of its segment");
         RowPage page = valid != null
                 ? valid
-                : new RowPage(servedVersion, keys.toBytes(), Arrays.copyOf(offsets, rows + 1));
+                : new RowPage(servedVersion, keys.toBytes(), Arrays.copyOf(offsets, rows + 1),
+                        storedBytes > maxStoredBytes / 2);
         cache.tables.publish(segment, valid, rows == 0 ? page : page.with(added, builder.finish()), end);
-        return true;
     }
 }

@@ -11,6 +11,8 @@ final class RowPage implements CachedRows.Page {
     private static final int OVERHEAD_BYTES = 128;
 
     final long version;
+    /** Whether the stored rows are so large that a merge with another page might have to be divided again. */
+    final boolean isLarge;
     private final byte[] keys;
     /** The start of each key, followed by the end of the last. */
     private final int[] offsets;
@@ -22,9 +24,10 @@ final class RowPage implements CachedRows.Page {
     private final @Nullable Column[] columns;
 
     /** Creates a page without columns. */
-    RowPage(long version, byte[] keys, int[] offsets) {
+    RowPage(long version, byte[] keys, int[] offsets, boolean isLarge) {
         int rows = offsets.length - 1;
         this.version = version;
+        this.isLarge = isLarge;
         this.keys = keys;
         this.offsets = offsets;
         this.shared = rows < 2 ? 0 : Arrays.mismatch(keys, 0, offsets[1], keys, offsets[rows - 1], offsets[rows]);
@@ -36,6 +39,7 @@ final class RowPage implements CachedRows.Page {
 
     private RowPage(RowPage page, int[] ids, @Nullable Column[] columns) {
         this.version = page.version;
+        this.isLarge = page.isLarge;
         this.keys = page.keys;
         this.offsets = page.offsets;
         this.shared = page.shared;

@@ -58,6 +58,11 @@ final class RowSegment {
         return both;
     }
 
+    boolean hasLargePage() {
+        RowPage cached = page;
+        return cached != null && cached.isLarge;
+    }
+
     boolean contains(byte[] key) {
         return Bytes.ORDER.compare(from, key) <= 0 && Bytes.ORDER.compare(key, to) < 0;
     }

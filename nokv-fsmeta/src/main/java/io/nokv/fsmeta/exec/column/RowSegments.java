@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * writes, but stays valid for the versions that were readable before. Tables take at most half of the cache, and yield to entries. Thread-safe.
  */
 final class RowSegments {
+    private static final int MAX_BUILDS = 4;
+
+    /** The permits to build a page, whose buffers no budget counts. A reader that gets none uses the store. */
+    final Semaphore builds = new Semaphore(MAX_BUILDS);
     private final ColumnCache cache;
     private final long limitBytes;
     private final ConcurrentNavigableMap<byte[], RowSegment> segments = new ConcurrentSkipListMap<>(Bytes.ORDER);
@@ -210,7 +215,7 @@ final class RowSegments {
 
     /** Joins a small segment with the one before it, so that deleted rows and short scans leave no fragments. */
     void mergeWithPrevious(RowSegment segment, Span bounds) {
-        if (segment.rows > cache.pageRows / 2) {
+        if (segment.rows > cache.pageRows / 2 || segment.hasLargePage()) {
             return;
         }
         lock.lock();
@@ -222,6 +227,7 @@ final class RowSegments {
             RowSegment previous = lower.getValue();
             int maxRows = previous.page == null && segment.page == null ? cache.pageRows : cache.pageRows / 4;
             if (previous.rows >= 0 && segment.rows >= 0 && previous.rows + segment.rows <= maxRows
+                    && !previous.hasLargePage()
                     && Bytes.ORDER.compare(previous.to, segment.from) == 0 && isWithin(previous, bounds)) {
                 replace(List.of(previous, segment), List.of(previous.merged(segment)));
             }
@@ -253,7 +259,8 @@ final class RowSegments {
             }
             replace(List.of(segment), Bytes.ORDER.compare(end, segment.to) == 0
                     ? List.of(cached)
-                    : List.of(cached, segment.part(end, segment.to, RowSegment.UNKNOWN_ROWS,
+                    : List.of(cached, segment.part(end, segment.to,
+                            segment.rows > page.rows() ? segment.rows - page.rows() : RowSegment.UNKNOWN_ROWS,
                             Math.max(0, segment.credit() - page.rows()))));
         } finally {
             lock.unlock();
