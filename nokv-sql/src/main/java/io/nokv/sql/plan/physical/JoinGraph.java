@@ -6,6 +6,7 @@ import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.plan.rel.EffectCall;
 import io.nokv.sql.plan.rel.LeafQuery;
 import io.nokv.sql.plan.rel.LockingRel;
+import io.nokv.sql.plan.rel.VolatileColumns;
 import io.nokv.sql.plan.rel.Volatility;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,7 +102,12 @@ final class JoinGraph {
 
     /** Returns whether a node may be read ahead, or more than once. */
     static boolean isRepeatable(RelNode rel) {
-        return !Volatility.differsBetweenRuns(rel) && !locksOrWaits(rel);
+        return !Volatility.differsBetweenRuns(rel) && !hasVolatileColumns(rel) && !locksOrWaits(rel);
+    }
+
+    /** Finds the volatile expressions that have been extracted, which {@link Volatility} no longer sees. */
+    private static boolean hasVolatileColumns(RelNode rel) {
+        return rel instanceof VolatileColumns || rel.getInputs().stream().anyMatch(JoinGraph::hasVolatileColumns);
     }
 
     static boolean locksOrWaits(RelNode rel) {

@@ -47,6 +47,8 @@ final class JoinGraphLowering {
     private final RowGoal goal;
     private final List<PlanNode> alone = new ArrayList<>();
     private final List<PlanNode> shown = new ArrayList<>();
+    /** The offsets of the inputs that must not be read ahead. */
+    private final List<Integer> unrepeatable;
 
     /** The input whose order the join keeps, because it has its own ORDER BY or because it locks or waits for each row; or -1. */
     private final int firstInput;
@@ -62,6 +64,8 @@ final class JoinGraphLowering {
         this.graph = graph;
         this.inputs = graph.inputs();
         this.type = graph.joinedType();
+        this.unrepeatable = inputs.stream().filter(input -> !JoinGraph.isRepeatable(input.rel()))
+                .map(JoinGraph.Input::offset).toList();
         List<RexNode> evaluated = new ArrayList<>(graph.conditions());
         inputs.forEach(input -> evaluated.addAll(input.on()));
         for (int i = 0; i < graph.outputs().size(); i++) {
@@ -124,7 +128,8 @@ final class JoinGraphLowering {
         IntUnaryOperator position = field -> first.has(field)
                 ? field - first.offset()
                 : first.width() + field - second.offset();
-        JoinLowering join = new JoinLowering(lowering, scan(index), second.rel(), alone.get(1 - index), second.kind(),
+        JoinLowering join = new JoinLowering(lowering, scan(index), JoinGraph.isRepeatable(first.rel()), second.rel(),
+                alone.get(1 - index), second.kind(),
                 (second.isFree() ? graph.conditions() : second.on()).stream()
                         .map(each -> JoinLowering.shift(each, position)).toList());
         JoinLookup lookup = join.lookup(_ -> true);
@@ -255,7 +260,8 @@ final class JoinGraphLowering {
         List<JoinStep> steps = new ArrayList<>();
         if (!input.isFree()) {
             JoinStep.Feed feed = new JoinStep.Feed();
-            PlanNode join = new JoinLowering(lowering, left(feed), input.rel(), rows, input.kind(),
+            PlanNode join = new JoinLowering(lowering, left(feed), areOthersRepeatable(input), input.rel(), rows,
+                    input.kind(),
                     asRight(input, input.on())).plan(null);
             shown.add(join);
             steps.add(new JoinStep(graph.inputsOf(input.on()) & ~own, feed, join.operator(),
@@ -286,12 +292,18 @@ final class JoinGraphLowering {
                 steps);
     }
 
+    /** Returns whether all inputs that can precede one may be read ahead. */
+    private boolean areOthersRepeatable(JoinGraph.Input input) {
+        return unrepeatable.stream().allMatch(offset -> offset == input.offset());
+    }
+
     /** Returns null if the conditions serve no index, or only with bounds that are already {@code planned}. */
     private @Nullable JoinStep lookup(int index, long source, List<RexNode> conditions, Set<List<RexNode>> planned) {
         JoinGraph.Input input = inputs.get(index);
         JoinStep.Feed feed = new JoinStep.Feed();
         List<RexNode> on = asRight(input, conditions);
-        JoinLowering step = new JoinLowering(lowering, left(feed), input.rel(), alone.get(index), input.kind(), on);
+        JoinLowering step = new JoinLowering(lowering, left(feed), areOthersRepeatable(input), input.rel(),
+                alone.get(index), input.kind(), on);
         JoinLookup lookup = step.lookup(planned::add);
         if (lookup == null) {
             return null;

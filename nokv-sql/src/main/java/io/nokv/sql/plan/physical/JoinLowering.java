@@ -33,19 +33,23 @@ import org.jspecify.annotations.Nullable;
 final class JoinLowering {
     private final Lowering lowering;
     private final PlanNode left;
+    private final boolean isLeftRepeatable;
     private final RelNode right;
     private final PlanNode alone;
     private final JoinKind kind;
     private final List<RexNode> conditions;
 
     /**
+     * @param isLeftRepeatable whether the left rows {@linkplain JoinGraph#isRepeatable may be read ahead}
      * @param alone the plan of the right side without the conditions
      * @param conditions over the fields of both sides
      */
-    JoinLowering(Lowering lowering, PlanNode left, RelNode right, PlanNode alone, JoinKind kind,
+    JoinLowering(Lowering lowering, PlanNode left, boolean isLeftRepeatable, RelNode right, PlanNode alone,
+            JoinKind kind,
             List<RexNode> conditions) {
         this.lowering = lowering;
         this.left = left;
+        this.isLeftRepeatable = isLeftRepeatable;
         this.right = right;
         this.alone = alone;
         this.kind = kind;
@@ -73,7 +77,8 @@ final class JoinLowering {
         IntUnaryOperator position = field -> (field + first * (all - width)) % all;
         RexBuilder rex = join.getCluster().getRexBuilder();
         RexNode condition = shift(join.getCondition(), position);
-        PlanNode node = new JoinLowering(lowering, sides.get(first), join.getInput(1 - first), sides.get(1 - first),
+        PlanNode node = new JoinLowering(lowering, sides.get(first), JoinGraph.isRepeatable(join.getInput(first)),
+                join.getInput(1 - first), sides.get(1 - first),
                 kind,
                 lowering.isPlain() ? HashKeys.conditionsOf(condition) : HashKeys.withImplied(condition, rex))
                 .plan(join.getInput(first));
@@ -99,7 +104,7 @@ final class JoinLowering {
     JoinLookup lookup(Predicate<List<RexNode>> isWanted) {
         return kind == JoinKind.FULL || lowering.isPlain() || !conditions.stream().allMatch(RexUtil::isDeterministic)
                 ? null
-                : new LookupLowering(lowering, left.type(), kind, conditions, isWanted).of(right);
+                : new LookupLowering(lowering, left.type(), isLeftRepeatable, kind, conditions, isWanted).of(right);
     }
 
     /** Returns the join by some lookups, which switches to a hash table if that can be cheaper. */

@@ -49,6 +49,7 @@ final class LookupLowering {
 
     private final Lowering lowering;
     private final RelDataType left;
+    private final boolean isLeftRepeatable;
     private final int width;
     private final JoinKind kind;
     private final List<RexNode> conditions;
@@ -59,10 +60,12 @@ final class LookupLowering {
      * @param conditions over the fields of both sides
      * @param isWanted tests the conditions that bound a lookup, before that is planned
      */
-    LookupLowering(Lowering lowering, RelDataType left, JoinKind kind, List<RexNode> conditions,
+    LookupLowering(Lowering lowering, RelDataType left, boolean isLeftRepeatable, JoinKind kind,
+            List<RexNode> conditions,
             Predicate<List<RexNode>> isWanted) {
         this.lowering = lowering;
         this.left = left;
+        this.isLeftRepeatable = isLeftRepeatable;
         this.width = left.getFieldCount();
         this.kind = kind;
         this.conditions = conditions;
@@ -110,8 +113,9 @@ final class LookupLowering {
                 requests == 1 ? 1 : 1 + ReadCost.FETCH, access.isLookup());
     }
 
-    private static UnaryOperator<Operator> batched(@Nullable BatchedLookups batches, UnaryOperator<Operator> join) {
-        return batches == null ? join : rows -> join.apply(batches.after(rows));
+    /** A batch reads left rows that a limit above may not need, so it must not lock them or call their volatile functions. */
+    private UnaryOperator<Operator> batched(@Nullable BatchedLookups batches, UnaryOperator<Operator> join) {
+        return batches == null || !isLeftRepeatable ? join : rows -> join.apply(batches.after(rows));
     }
 
     private @Nullable JoinLookup ofBuiltIn(LeafQuery query, LeafQuery.TableLeaf leaf) {

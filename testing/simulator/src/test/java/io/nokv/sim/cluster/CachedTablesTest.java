@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Permanent tables in a column cache with small pages: the results of a {@link TableHistory} are those of a server without a cache, and the store is read
@@ -207,6 +209,57 @@ final class CachedTablesTest {
                 assertEquals(warm, server.cost(report));
             }
         }
+    }
+
+    /** A page is built in memory that no budget counts, so its size must not grow with the width of the rows. */
+    @Test
+    void wideRowsGetSmallerPagesThatStayCached() {
+        int columns = 40;
+        int rows = 512 + 4 * PAGE_ROWS;
+        try (Server server = new Server(32 << 20, false)) {
+            server.run("CREATE TABLE wide (id int PRIMARY KEY, " + eachColumn(columns, "c# text") + ")");
+            server.run("INSERT INTO wide SELECT n, " + eachColumn(columns, "rpad(n::text, 240, 'x')")
+                    + " FROM generate_series(1, " + rows + ") n");
+            server.warmCost("SELECT count(c1) FROM wide");
+            String all = "SELECT " + eachColumn(columns, "count(c#)") + " FROM wide";
+            long warm = server.warmCost(all);
+            assertTrue(warm < FIRST_ROWS, "rows read: " + warm);
+            server.run("UPDATE wide SET c1 = NULL WHERE id = 650");
+            long changed = server.cost(all) - warm;
+            assertTrue(changed > 0 && changed < PAGE_ROWS / 4, "rows of the changed page: " + changed);
+            assertEquals(rows - 1L, server.run(all).getFirst().getFirst());
+            assertEquals(warm, server.warmCost(all));
+        }
+    }
+
+    /** Returns a list with a copy of a text for each column, whose number replaces {@code #}. */
+    private static String eachColumn(int columns, String text) {
+        return String.join(", ", IntStream.rangeClosed(1, columns).mapToObj(c -> text.replace("#", "" + c)).toList());
+    }
+
+    /** A join batches its lookups only after 16 rows. */
+    @ParameterizedTest
+    @ValueSource(strings = {"JOIN t a ON a.id = j.id + 1", "LEFT JOIN t a ON a.id = j.id + 1",
+            "JOIN t a ON a.id = j.id + 1 JOIN t b ON b.id = a.id + 1"})
+    void aJoinDoesNotReadLockingOrVolatileRowsAhead(String join) {
+        try (Server server = new Server(8 << 20, false).fill(2_000)) {
+            server.run("CREATE SEQUENCE s");
+            String joined = join + " WHERE coalesce(a.n, 0) >= 0";
+            assertEquals(firstUnlockedRow(server, ""), firstUnlockedRow(server, joined));
+            server.run("SELECT j.id FROM (SELECT nextval('s') AS id FROM t) j " + joined + " LIMIT 20");
+            assertEquals(21, server.sessions.getFirst().number("SELECT nextval('s')"));
+        }
+    }
+
+    /** Returns the first row that another session can lock while a query has returned 20 locked rows. */
+    private static long firstUnlockedRow(Server server, String join) {
+        server.run("BEGIN");
+        assertEquals(20, server
+                .run("SELECT j.id FROM (SELECT id FROM t ORDER BY id FOR UPDATE SKIP LOCKED) j " + join + " LIMIT 20")
+                .size());
+        long id = server.sessions.getLast().number("SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED");
+        server.run("ROLLBACK");
+        return id;
     }
 
     @Test
