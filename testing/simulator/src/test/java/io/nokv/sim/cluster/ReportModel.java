@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 final class ReportModel {
     private static final int ROWS = 700;
     /** The user has lost a grant or has none, or the statement has met a fault. */
-    private static final Set<String> EXPECTED_STATES = Set.of("42501", "3D000", "53000", "57P03", "40003", "72000");
+    private static final Set<String> EXPECTED_STATES = Set.of("42501", "NSMNT", "53000", "57P03", "40003", "72000");
     private static final Set<Reason> EXPECTED_REASONS = Set.of(Reason.NOT_PERMITTED, Reason.MOUNT_NOT_FOUND,
             Reason.VERSION_TOO_OLD);
     private static final String FILES = " FROM nokv.files FOR VERSION AS OF ? WHERE starts_with(path, ?)";
