@@ -104,7 +104,10 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
 
     @Override
     public @Nullable RowIngestion rowIngestion() {
-        return !(kv instanceof LocalKv local) ? null : (version, span, keys, value) -> {
+        if (!(kv instanceof LocalKv local) || !local.staging().options().usesRuns()) {
+            return null;
+        }
+        return (version, span, keys, value) -> {
             local.requireSpace(DiskSpace.AMPLE, null);
             local.ranges().ingest(new Timestamp(version), span.from(), span.to(), keys, value);
         };
