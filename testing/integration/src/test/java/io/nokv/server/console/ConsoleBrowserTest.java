@@ -102,7 +102,8 @@ class ConsoleBrowserTest {
         browser.value("document.querySelector('.treemap').style.width = '90%'");
         browser.awaitRedraw();
         browser.releaseMouse(point);
-        browser.await(".crumbs [aria-current]", "only");
+        // The middle of the directory's tile belongs to the nested tile of its file.
+        browser.await(".crumbs [aria-current]", "file");
     }
 
     @Test
