@@ -54,6 +54,8 @@ final class PortablePostgresTest {
 
     PortablePostgresTest() {
         relay.rewrite("TABLESAMPLE", "NO SUCH CLAUSE");
+        relay.rewrite("current_setting('crdb_version', true)", "'CockroachDB'");
+        relay.rewrite("current_setting('enable_bitmapscan', true)", "current_setting('rejected_setting')");
         relay.rewrite(sql -> {
             List<String> changed = CHANGE.matcher(sql).results().map(match -> match.group(1)).toList();
             if (MISSING.matcher(sql).find() || changed.stream().distinct().count() < changed.size()

@@ -18,7 +18,7 @@ final class Query {
      * of a row. JIT compilation takes longer than these statements.
      */
     static final String PLANNING = setting("enable_seqscan", "on", "off") + ", "
-            + setting("enable_bitmapscan", "on", "off") + ", " + setting("jit", "on", "off");
+            + ofPostgresOnly(setting("enable_bitmapscan", "on", "off")) + ", " + setting("jit", "on", "off");
     /** An acknowledged commit must be durable. */
     static final String DURABILITY = setting("synchronous_commit", "off", "on");
 
@@ -66,6 +66,14 @@ final class Query {
     static String setting(String name, String usual, String wanted) {
         return "CASE WHEN current_setting('" + name + "', true) = '" + usual + "' THEN set_config('" + name + "', '"
                 + wanted + "', true) END";
+    }
+
+    /**
+     * Guards a setting that CockroachDB rejects even with {@code missing_ok}. The guard reads a setting of its own, which costs less than a scan of
+     * {@code pg_settings} before each statement.
+     */
+    private static String ofPostgresOnly(String setting) {
+        return "CASE WHEN current_setting('crdb_version', true) IS NULL THEN " + setting + " END";
     }
 
     /** Splits {@code keys} into arrays that each fit into one request. */
