@@ -44,6 +44,7 @@ import io.nokv.server.cluster.admin.ClusterTopology;
 import io.nokv.server.cluster.admin.CoordinatorMetrics;
 import io.nokv.server.cluster.admin.MembersPage;
 import io.nokv.server.cluster.admin.RootEventsService;
+import io.nokv.server.cluster.admin.SessionCalls;
 import io.nokv.server.cluster.namespace.NodeNamespace;
 import io.nokv.server.cluster.namespace.WholeDatabase;
 import io.nokv.server.cluster.transport.GrpcNodeCalls;
@@ -64,6 +65,7 @@ import io.nokv.server.supervisor.ClientAddresses;
 import io.nokv.server.supervisor.OpenDatabase;
 import io.nokv.server.supervisor.ServerSupervisor;
 import io.nokv.server.tls.ServerTls;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.error.SqlState;
@@ -132,9 +134,12 @@ final class NodeDatabase implements OpenDatabase {
                 runtime.format()::requiredProtocol);
         this.namespace = new NodeNamespace(runtime.kv(), config, runtime.membership(), nodes,
                 ports.withClock(runtime.checkedClock()), runtime.regions().gateways());
-        this.service = new ClusterService(runtime, namespace, this::describe, nodes, ports.scheduler(), directory);
+        SessionRegistry sessions = new SessionRegistry(runtime.membership()::id, ports.entropy(),
+                new SessionCalls(namespace::otherNodes, nodes));
+        this.service = new ClusterService(runtime, namespace, this::describe, nodes, ports.scheduler(), directory,
+                sessions);
         this.rootEvents = new RootEventsService(runtime, engine, nodes, ports);
-        this.topology = new ClusterTopology(service, rootEvents, runtime.membership()::addresses, nodes);
+        this.topology = new ClusterTopology(service, rootEvents, runtime.membership()::addresses, nodes, sessions);
         this.whole = openSql(namespace.forClients(), ports,
                 new NodeHints(runtime.kv(), namespace.executor(), runtime.membership(), nodes, ports));
         opened.register(whole);

@@ -26,7 +26,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,6 @@ final class NodeHints implements LeaderHints {
     private static final int MAX_OWN_RANGES = 4_096;
     private static final int DIGEST_BYTES = 16;
     private static final long ADDRESS_NANOS = 10_000_000_000L;
-    private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
     private static final InodeRange ALL = InodeRange.newBuilder().setLast(Long.MAX_VALUE).build();
 
     /** @param address empty if the node has no port for clients, or has not responded */
@@ -149,20 +147,11 @@ final class NodeHints implements LeaderHints {
             ports.scheduler().execute("client-address", () -> {
                 Node response = nodes.ask(peer);
                 if (response != null && response.getId() == node) {
-                    clientPorts.put(node, new ClientPort(advertised(peer, response.getGrpcAddress()), now));
+                    clientPorts.put(node,
+                            new ClientPort(ClusterSection.advertised(peer, response.getGrpcAddress()), now));
                 }
             });
         }
         return address;
-    }
-
-    /** Returns the address under which clients may reach a port. A node that listens on all interfaces gets the host that its certificate names. */
-    static String advertised(String peerAddress, String listening) {
-        if (listening.isEmpty()) {
-            return "";
-        }
-        String host = ClusterSection
-                .hostOf(WILDCARDS.contains(ClusterSection.hostOf(listening)) ? peerAddress : listening);
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + listening.substring(listening.lastIndexOf(':'));
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -162,6 +163,16 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
     /** The host of a HOST:PORT. */
     public static String hostOf(String address) {
         return parse("address", address).getHostString();
+    }
+
+    /** Returns the address under which clients may reach a port. A node that listens on all interfaces gets the host that its certificate names. */
+    public static String advertised(String peerAddress, String listening) {
+        if (listening.isEmpty()) {
+            return "";
+        }
+        String host = hostOf(
+                Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0").contains(hostOf(listening)) ? peerAddress : listening);
+        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + listening.substring(listening.lastIndexOf(':'));
     }
 
     /** {@code address} in its parts; ConfigException naming {@code field} when it is not HOST:PORT. */

@@ -8,11 +8,12 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.grpc.Admission;
 import io.nokv.server.access.UserQuotas;
 import io.nokv.server.console.Statements;
-import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SessionLocks;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -61,6 +62,11 @@ final class ObservedSqlEngine implements SqlEngine {
     @Override
     public Clock clock() {
         return engine.clock();
+    }
+
+    @Override
+    public SessionRegistry sessions() {
+        return engine.sessions();
     }
 
     @Override
@@ -262,8 +268,8 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
-        public void attach(Backend backend) {
-            executor.attach(backend);
+        public void attach(ClientSession client) {
+            executor.attach(client);
         }
 
         @Override

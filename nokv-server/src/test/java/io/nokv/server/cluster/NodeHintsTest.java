@@ -10,6 +10,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.runtime.KeyPosition;
 import io.nokv.proto.fsmeta.v1.InodeRange;
 import io.nokv.raft.region.KeyRange;
+import io.nokv.server.config.ClusterSection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,9 +40,9 @@ class NodeHintsTest {
 
     @Test
     void aNodeThatListensEverywhereIsNamedByItsClusterAddress() {
-        assertEquals("nokv-1.invalid:8090", NodeHints.advertised("nokv-1.invalid:7300", "0.0.0.0:8090"));
-        assertEquals("[::1]:8090", NodeHints.advertised("[::1]:7300", ":::8090"));
-        assertEquals("127.0.0.2:8090", NodeHints.advertised("nokv-1.invalid:7300", "127.0.0.2:8090"));
-        assertEquals("", NodeHints.advertised("nokv-1.invalid:7300", ""));
+        assertEquals("nokv-1.invalid:8090", ClusterSection.advertised("nokv-1.invalid:7300", "0.0.0.0:8090"));
+        assertEquals("[::1]:8090", ClusterSection.advertised("[::1]:7300", ":::8090"));
+        assertEquals("127.0.0.2:8090", ClusterSection.advertised("nokv-1.invalid:7300", "127.0.0.2:8090"));
+        assertEquals("", ClusterSection.advertised("nokv-1.invalid:7300", ""));
     }
 }

@@ -16,6 +16,9 @@ public interface SqlEngine extends AutoCloseable {
 
     Clock clock();
 
+    /** Returns the registry to which the protocols add the sessions of their clients. */
+    SessionRegistry sessions();
+
     /** Plans a few typical statements so that the first user does not pay for class loading. */
     void warmUp();
 

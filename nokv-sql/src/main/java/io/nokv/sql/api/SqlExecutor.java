@@ -13,7 +13,7 @@ public interface SqlExecutor extends AutoCloseable {
     void attach(SessionState state);
 
     /** Gives functions such as {@code pg_backend_pid} access to the client's connection. */
-    void attach(Backend backend);
+    void attach(ClientSession client);
 
     /** Like {@link SqlSession#prepare(String, List)}, for any statement but a session command. */
     PreparedSql prepare(String sql, List<Column.Type> declared);

@@ -63,6 +63,9 @@ public interface SqlSession extends AutoCloseable {
      */
     void cancelAll();
 
+    /** Sets the client that the session's statements see as their own. */
+    void attach(ClientSession client);
+
     /** Sets the receiver of the notices of statements. It is called by the thread that executes them. */
     void sendNoticesTo(Consumer<String> receiver);
 

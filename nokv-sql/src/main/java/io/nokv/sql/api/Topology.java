@@ -1,5 +1,6 @@
 package io.nokv.sql.api;
 
+import io.nokv.base.port.Entropy;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -74,9 +75,18 @@ public interface Topology {
     /** Of the nodes that answer. */
     List<Lock> locks();
 
+    /** Returns the registry of this node's sessions, which all of its SQL engines share. */
+    SessionRegistry sessions();
+
     /** Of a server that works alone. @param mounts the names of all */
-    static Topology alone(Supplier<List<String>> mounts) {
+    static Topology alone(Supplier<List<String>> mounts, Entropy entropy) {
+        SessionRegistry sessions = new SessionRegistry(() -> 1, entropy, null);
         return new Topology() {
+            @Override
+            public SessionRegistry sessions() {
+                return sessions;
+            }
+
             @Override
             public List<Node> nodes() {
                 return List.of(new Node(1, null, "LEADER", false, 0L, 0L, null));

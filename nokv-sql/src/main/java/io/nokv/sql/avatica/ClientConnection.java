@@ -10,12 +10,14 @@ import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SessionMemory;
+import io.nokv.sql.session.Executions;
 import io.nokv.sql.session.RecentTexts;
 import java.sql.Connection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -57,6 +59,8 @@ final class ClientConnection {
     boolean ranDefinition;
     /** Whether a statement has run since the client last ended a transaction. */
     boolean ranStatement;
+    /** Runs when the connection closes. */
+    Runnable onClose = () -> {};
     private final MetaOptions limits;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -78,6 +82,9 @@ final class ClientConnection {
     /** The statement that it is about; 0: none. */
     private volatile int servedStatement;
     private volatile long usedNanos;
+    private volatile Executions.Started lastStatement = new Executions.Started("", 0);
+    /** Whether the last request has left a transaction open. */
+    private volatile boolean isInTransaction;
     private volatile boolean closed;
 
     ClientConnection(String id, String principal, SqlSession session, OpenOptions options, MetaOptions limits,
@@ -127,10 +134,24 @@ final class ClientConnection {
     /** Records that a statement is about to run. */
     void noteExecution(PreparedSql plan) {
         ranStatement = true;
+        lastStatement = new Executions.Started(plan.sql(), clock.wallMillis());
         if (!plan.isDataStatement() && plan.kind() != PreparedSql.Kind.CONTROL) {
             ranCommand = true;
             ranDefinition |= plan.kind() == PreparedSql.Kind.CHANGE;
         }
+    }
+
+    /** Returns the running or last statement. Callable from any thread. */
+    Executions.Started lastStatement() {
+        return lastStatement;
+    }
+
+    /** Returns the state as {@code pg_stat_activity} names it. Callable from any thread. */
+    String state() {
+        if (served != null) {
+            return "active";
+        }
+        return isInTransaction ? "idle in transaction" : "idle";
     }
 
     /** Returns whether a change of the JDBC modes would neither fail nor end anything. */
@@ -296,6 +317,7 @@ final class ClientConnection {
         if (context != null && context.session() != null) {
             context.session().report(this);
         }
+        isInTransaction = !closed && session.inTransaction();
         served = null;
         servedStatement = 0;
         touch();
@@ -306,13 +328,29 @@ final class ClientConnection {
      * that is waited for.
      */
     boolean cancel(int statementId) {
-        for (long waited = 0; !session.cancel(statementId); waited += CANCEL_AGAIN_NANOS) {
+        return cancelWhile(statementId, () -> true);
+    }
+
+    private boolean cancelWhile(int statementId, BooleanSupplier isWanted) {
+        for (long waited = 0; isWanted.getAsBoolean(); waited += CANCEL_AGAIN_NANOS) {
+            if (session.cancel(statementId)) {
+                return true;
+            }
             if (servedStatement != statementId || waited > MOST_CANCEL_NANOS) {
                 return false;
             }
             scheduler.pause(CANCEL_AGAIN_NANOS);
         }
-        return true;
+        return false;
+    }
+
+    /** Cancels the statement of the current request, if there is one. Does not wait, and is callable from any thread. */
+    void cancelRunning() {
+        RequestContext request = served;
+        int statement = servedStatement;
+        if (request != null && statement != 0) {
+            scheduler.execute("jdbc-cancel", () -> cancelWhile(statement, () -> served == request));
+        }
     }
 
     /** Callable from any flow: cancels what runs for {@code context}, if it is this connection's turn. */
@@ -329,6 +367,7 @@ final class ClientConnection {
             return;
         }
         closed = true;
+        onClose.run();
         try {
             for (Integer id : statements.keySet()) {
                 closeStatement(id);

@@ -2,10 +2,13 @@ package io.nokv.sql.avatica;
 
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.limit.SharedLimit;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open connections by id, and what is known of the ones that are gone. A stock client with transparent reconnection opens
@@ -17,13 +20,15 @@ final class Connections {
     private static final long RECONNECT_NANOS = 2_000_000_000L;
 
     /**
-     * @param idleSeconds after which the connection was closed, or -1: it is of a life of the server before this one
+     * @param idleSeconds after which the connection was closed, or negative for the constants below
      * @param hadTransaction whether an open transaction was rolled back, or may have been
      */
     private record Tombstone(long idleSeconds, boolean hadTransaction) {
         static final Tombstone OF_ANOTHER_LIFE = new Tombstone(-1, true);
         /** The client has heard that its transaction is lost, or has given it up. */
         static final Tombstone TOLD = new Tombstone(-1, false);
+        /** A statement has ended the connection. */
+        static final Tombstone TERMINATED = new Tombstone(-2, true);
     }
 
     private final MetaOptions options;
@@ -31,12 +36,14 @@ final class Connections {
     private final Clock clock;
     private final ConcurrentHashMap<String, ClientConnection> open = new ConcurrentHashMap<>();
     private final SharedLimit sessions;
+    private final SessionRegistry registry;
     /** Guarded by itself. */
     private final LinkedHashMap<String, Tombstone> tombstones = new LinkedHashMap<>();
     private volatile Scheduler.Timer sweep;
     private volatile boolean stopped;
 
-    Connections(MetaOptions options, SharedLimit sessions, Scheduler scheduler, Clock clock) {
+    Connections(MetaOptions options, SharedLimit sessions, SessionRegistry registry, Scheduler scheduler, Clock clock) {
+        this.registry = registry;
         this.options = options;
         this.sessions = sessions;
         this.scheduler = scheduler;
@@ -64,8 +71,16 @@ final class Connections {
     }
 
     /** False when the id is in use. */
-    boolean add(ClientConnection connection) {
-        return open.putIfAbsent(connection.id, connection) == null;
+    boolean add(ClientConnection connection, String user, @Nullable InetSocketAddress clientAddress) {
+        JdbcSession session = new JdbcSession(this, connection, user, clientAddress, clock.wallMillis());
+        connection.session.attach(session);
+        connection.onClose = () -> registry.remove(session);
+        registry.add(session);
+        if (open.putIfAbsent(connection.id, connection) == null) {
+            return true;
+        }
+        registry.remove(session);
+        return false;
     }
 
     /** Null when unknown, or when it belongs to somebody else. */
@@ -91,6 +106,10 @@ final class Connections {
                 put(id, Tombstone.OF_ANOTHER_LIFE);
             }
         }
+        if (Tombstone.TERMINATED.equals(t)) {
+            return Failures.of("08003", "CONNECTION_TERMINATED",
+                    "this connection was terminated by pg_terminate_backend, and any open transaction was rolled back");
+        }
         if (t == null || t.idleSeconds < 0) {
             return Failures.unknownConnection("this connection is not open on the server");
         }
@@ -112,6 +131,17 @@ final class Connections {
                 release();
             }
         }
+    }
+
+    /** Closes a connection in the background, so that a statement can end its own session. */
+    void terminate(ClientConnection c) {
+        synchronized (tombstones) {
+            if (open.get(c.id) != c) {
+                return;
+            }
+            put(c.id, Tombstone.TERMINATED);
+        }
+        scheduler.execute("jdbc-terminate", () -> close(c));
     }
 
     private void scheduleSweep() {

@@ -72,7 +72,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         ServerMemory memory = engine.serverMemory();
         this.keptFrames = memory.responses().limitedTo(options.keptFrameBytes());
         this.sessionPool = memory.sessions();
-        connections = new Connections(options, sessions, scheduler, clock);
+        connections = new Connections(options, sessions, engine.sessions(), scheduler, clock);
     }
 
     /** Open connections. */
@@ -231,10 +231,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         boolean added = false;
         SqlSession session = null;
         try {
-            session = engine.open(new SqlEngine.SessionOptions(mount,
-                    context.principal().isEmpty() ? open.user() : Principals.name(context.principal()),
-                    context.principal(),
-                    open.zone(), open.likePostgres()).withMaxStalenessMillis(open.maxStalenessMillis())
+            String user = context.principal().isEmpty() ? open.user() : Principals.name(context.principal());
+            session = engine.open(new SqlEngine.SessionOptions(mount, user, context.principal(), open.zone(),
+                    open.likePostgres()).withMaxStalenessMillis(open.maxStalenessMillis())
                     .withDefaults(options.defaultSettings()).withSettings(open.settings()));
             if (open.instants()) {
                 // Avatica's own driver receives no warnings.
@@ -246,7 +245,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             }
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
                     open, options, connections.clock(), scheduler, keptFrames, sessionPool,
-                    connections.comesBack(ch.id)));
+                    connections.comesBack(ch.id)), user, context.client());
             if (!added) {
                 throw Failures.of("08001", "CONNECTION_ID_IN_USE", "this connection id is in use");
             }

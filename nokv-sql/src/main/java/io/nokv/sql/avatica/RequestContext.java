@@ -1,6 +1,7 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.base.memory.Reservation;
+import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -15,9 +16,11 @@ import java.util.function.Consumer;
  * @param cookie null if the request did not come over HTTP
  * @param notices receives the notices of the statements that this request executes
  * @param session null unless the client is NoKV's driver of release 0.8.0 or later, over HTTP
+ * @param client null unless the request came to the JDBC port
  */
 public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows,
-        Reservation responseMemory, TransactionCookie cookie, Consumer<String> notices, SessionHeaders session) {
+        Reservation responseMemory, TransactionCookie cookie, Consumer<String> notices, SessionHeaders session,
+        InetSocketAddress client) {
     /** No principal, no limits: what a plain call of the Java API means. */
     public static final RequestContext NONE = new RequestContext("", "", 0, 0);
 
@@ -31,7 +34,7 @@ public record RequestContext(String principal, String mount, long timeoutMillis,
     /** Creates the context of a request whose client defers no calls. */
     public RequestContext(String principal, String mount, long timeoutMillis, long maxRows, Reservation responseMemory,
             TransactionCookie cookie, Consumer<String> notices) {
-        this(principal, mount, timeoutMillis, maxRows, responseMemory, cookie, notices, null);
+        this(principal, mount, timeoutMillis, maxRows, responseMemory, cookie, notices, null, null);
     }
 
     /** Creates the context of a request whose client cannot receive notices. */

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlSession;
@@ -78,7 +79,7 @@ public final class NokvSqlEngine implements SqlEngine {
             Topology topology) {
         this.isOfCluster = topology != null;
         this.topology = topology == null
-                ? Topology.alone(() -> namespace.mounts().stream().map(Mount::name).toList())
+                ? Topology.alone(() -> namespace.mounts().stream().map(Mount::name).toList(), ports.entropy())
                 : topology;
         this.longScan = longScan;
         this.sharesPlans = !plain;
@@ -137,6 +138,11 @@ public final class NokvSqlEngine implements SqlEngine {
         return ports.clock();
     }
 
+    @Override
+    public SessionRegistry sessions() {
+        return topology.sessions();
+    }
+
     private SqlExecutor open(SessionOptions options, LocalNamespace seen, BooleanSupplier administers) {
         requireOpen();
         boolean usesRe2;
@@ -172,6 +178,11 @@ public final class NokvSqlEngine implements SqlEngine {
             @Override
             public Clock clock() {
                 return all.clock();
+            }
+
+            @Override
+            public SessionRegistry sessions() {
+                return all.sessions();
             }
 
             @Override

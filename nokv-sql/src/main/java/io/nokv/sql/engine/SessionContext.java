@@ -5,7 +5,8 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.ClientSession;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
 import io.nokv.sql.api.Topology;
@@ -48,7 +49,7 @@ final class SessionContext {
     private final SessionOptions options;
     private @Nullable SessionState state;
     /** Null unless the client uses PostgreSQL's protocol. */
-    private @Nullable Backend backend;
+    private @Nullable ClientSession client;
     private @Nullable ShortAttempt shortAttempt;
     /** The permanent tables of the running statement, or null. */
     private @Nullable TableUses uses;
@@ -101,8 +102,8 @@ final class SessionContext {
         state = ofSession;
     }
 
-    void attach(Backend connection) {
-        backend = connection;
+    void attach(ClientSession connection) {
+        client = connection;
     }
 
     /** Sets the attempt that limits the executions which start from now on. */
@@ -306,7 +307,8 @@ final class SessionContext {
         return new Execution.Terms(options.mount(), options.user(), state().zone(), options.ofPostgres(),
                 rules().isPostgresMode(), rules()::usesRe2,
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectScope, longScan(), this::topology,
-                state().values(), administers, state(), advisoryLocks, backend,
+                state().values(), administers, state(), advisoryLocks, client,
+                new SessionRegistry.Access(engine.sessions(), options.principal()),
                 new CatalogNames(StoredText::ofExpression, StoredText::ofQuery, this::hasHiddenRelations,
                         (query, view) -> new SessionPlans(this).withImpliedKeys(query, view)),
                 temporary.workspace());

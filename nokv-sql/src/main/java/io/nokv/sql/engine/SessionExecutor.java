@@ -8,7 +8,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.User;
-import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.Notifications;
@@ -122,8 +122,8 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
-    public void attach(Backend backend) {
-        context.attach(backend);
+    public void attach(ClientSession client) {
+        context.attach(client);
     }
 
     @Override

@@ -6,8 +6,9 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.SessionLocks;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.TableFunction;
@@ -41,15 +42,16 @@ public final class Execution implements Frame, AutoCloseable {
      * @param settings the session's settings by lower-case name
      * @param administers whether the user is a superuser
      * @param session null in a fragment of another node's statement, as are the locks
-     * @param backend the client's connection; null unless it uses PostgreSQL's protocol
+     * @param client the client's connection; null in a fragment, and for a caller within the server
+     * @param sessions null in a fragment
      */
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, boolean isPostgresMode,
             BooleanSupplier usesRe2, long timeoutNanos,
             MemoryPool memory,
             EffectScope effectScope, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
-            BooleanSupplier administers, SessionState session, SessionLocks locks, Backend backend,
-            ObjectNames objectNames,
+            BooleanSupplier administers, SessionState session, SessionLocks locks, ClientSession client,
+            SessionRegistry.Access sessions, ObjectNames objectNames,
             Workspace workspace) {}
 
     private final LocalNamespace namespace;

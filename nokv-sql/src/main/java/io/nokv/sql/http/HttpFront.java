@@ -360,7 +360,8 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         session = deferred == null ? null : new SessionHeaders(deferred);
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
                 number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory, cookie,
-                notices::add, session);
+                notices::add, session,
+                ctx.channel().remoteAddress() instanceof InetSocketAddress client ? client : null);
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;

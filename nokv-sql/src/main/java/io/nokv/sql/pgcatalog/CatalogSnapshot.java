@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.catalog.IndexDefinition;
 import io.nokv.sql.catalog.RelationShape;
 import io.nokv.sql.catalog.SearchPath;
@@ -374,17 +375,26 @@ final class CatalogSnapshot {
 
     /** Returns the client's connection. {@code feature} names what fails with 0A000 in a JDBC session. */
     Backend backend(String feature) {
-        Backend backend = execution.terms().backend();
-        if (backend == null) {
+        if (!(execution.terms().client() instanceof Backend backend)) {
             throw SqlState.NOT_SUPPORTED.failure(feature + " requires a connection over the PostgreSQL protocol");
         }
         return backend;
     }
 
+    SessionRegistry sessions() {
+        return execution.terms().sessions().sessions();
+    }
+
+    /** Returns the principal whose sessions the user may see and signal, or null for a superuser, who may see all. */
+    @Nullable
+    String sessionOwner() {
+        return isSuperuser() ? null : execution.terms().sessions().principal();
+    }
+
     /** Returns the connections that the user may see and signal: the user's own, or all for a superuser. */
     List<Backend> backends(String feature) {
         Backend own = backend(feature);
-        boolean all = isSuperuser();
-        return own.all().stream().filter(other -> all || other.principal().equals(own.principal())).toList();
+        String owner = sessionOwner();
+        return own.all().stream().filter(other -> owner == null || other.principal().equals(owner)).toList();
     }
 }

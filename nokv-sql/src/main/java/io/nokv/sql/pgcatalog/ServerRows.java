@@ -2,8 +2,11 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.ClientSession;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import io.nokv.sql.setting.SettingRegistry;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -32,6 +35,7 @@ final class ServerRows {
         tables.accept("pg_auth_members", ServerRows::members);
         tables.accept("pg_settings", ServerRows::settings);
         tables.accept("pg_stat_activity", ServerRows::activity);
+        tables.accept("pg_stat_sessions", ServerRows::sessions);
         tables.accept("pg_timezone_names", ServerRows::timeZones);
     }
 
@@ -107,21 +111,42 @@ final class ServerRows {
     }
 
     private static void activity(CatalogSnapshot catalog, SystemRows rows) {
-        if (catalog.execution().terms().backend() == null) {
+        if (!(catalog.execution().terms().client() instanceof Backend)) {
             return;
         }
         for (Backend backend : catalog.backends("pg_stat_activity")) {
             Backend.Activity activity = backend.activity();
             Role role = catalog.roles().get(activity.user());
-            rows.add().set("datid", catalog.databases().get(activity.mount())).set("datname", activity.mount())
+            addActivity(rows, activity).set("datid", catalog.databases().get(activity.mount()))
                     .set("pid", backend.processId()).set("usesysid", role == null ? null : role.oid())
-                    .set("usename", activity.user()).set("application_name", activity.application())
-                    .set("client_addr", activity.client().getAddress().getHostAddress())
-                    .set("client_port", activity.client().getPort()).set("backend_start", activity.connectedMillis())
-                    .set("query_start", activity.queryMillis() == 0 ? null : activity.queryMillis())
-                    .set("state", activity.state()).set("query", activity.query())
                     .set("backend_type", "client backend");
         }
+    }
+
+    private static void sessions(CatalogSnapshot catalog, SystemRows rows) {
+        SessionRegistry.Listing listing = catalog.sessions().list(catalog.sessionOwner());
+        for (long node : listing.silentNodes()) {
+            catalog.execution().terms().session().warn("the sessions of node " + node
+                    + " are missing, because it has not responded or runs an earlier release");
+        }
+        ClientSession client = catalog.execution().terms().client();
+        Long ownId = client == null ? null : catalog.sessions().idOf(client);
+        for (SessionRegistry.Row row : listing.rows()) {
+            addActivity(rows, row.activity()).set("session_id", row.id()).set("node", row.node())
+                    .set("protocol", row.processId() == null ? "jdbc" : "postgresql").set("pid", row.processId())
+                    .set("is_current", ownId != null && ownId == row.id());
+        }
+    }
+
+    private static SystemRows.Row addActivity(SystemRows rows, Backend.Activity activity) {
+        InetSocketAddress client = activity.client();
+        return rows.add().set("datname", activity.mount()).set("usename", activity.user())
+                .set("application_name", activity.application())
+                .set("client_addr", client == null ? null : client.getAddress().getHostAddress())
+                .set("client_port", client == null ? null : client.getPort())
+                .set("backend_start", activity.connectedMillis())
+                .set("query_start", activity.queryMillis() == 0 ? null : activity.queryMillis())
+                .set("state", activity.state()).set("query", activity.query());
     }
 
     private static void timeZones(CatalogSnapshot catalog, SystemRows rows) {

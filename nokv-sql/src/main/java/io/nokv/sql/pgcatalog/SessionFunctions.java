@@ -1,5 +1,6 @@
 package io.nokv.sql.pgcatalog;
 
+import static io.nokv.sql.api.Column.Type.BIGINT;
 import static io.nokv.sql.api.Column.Type.BOOLEAN;
 import static io.nokv.sql.api.Column.Type.DOUBLE;
 import static io.nokv.sql.api.Column.Type.INTEGER;
@@ -10,13 +11,15 @@ import static io.nokv.sql.api.Column.Type.TIMESTAMP;
 
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.CatalogQueries;
 import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
 import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.typing.Effect;
+import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +59,12 @@ final class SessionFunctions {
         AdvisoryLockFunctions.register(changing);
         connection(into);
         CatalogFunctions signals = into.declaring(Effect.VOLATILE, Effect.CHANGE);
-        signal(signals, "pg_cancel_backend", Backend::cancel);
-        signal(signals, "pg_terminate_backend", Backend::terminate);
+        signal(signals, "pg_cancel_backend", SessionRegistry.Signal.CANCEL);
+        signal(signals, "pg_terminate_backend", SessionRegistry.Signal.TERMINATE);
+    }
+
+    private static InetSocketAddress clientOf(Backend backend) {
+        return Objects.requireNonNull(backend.activity().client());
     }
 
     private static void connection(CatalogFunctions into) {
@@ -68,8 +75,8 @@ final class SessionFunctions {
                 backend -> backend.serverAddress().getAddress().getHostAddress());
         property(unprivileged, "inet_server_port", INTEGER, backend -> backend.serverAddress().getPort());
         property(unprivileged, "inet_client_addr", TEXT,
-                backend -> backend.activity().client().getAddress().getHostAddress());
-        property(unprivileged, "inet_client_port", INTEGER, backend -> backend.activity().client().getPort());
+                backend -> clientOf(backend).getAddress().getHostAddress());
+        property(unprivileged, "inet_client_port", INTEGER, backend -> clientOf(backend).getPort());
     }
 
     private static void property(CatalogFunctions into, String name, Column.Type type,
@@ -78,16 +85,30 @@ final class SessionFunctions {
     }
 
     /** The function returns false for a connection that the user cannot see, as for one that does not exist. */
-    private static void signal(CatalogFunctions into, String name, Consumer<Backend> action) {
-        into.addNullable(name, BOOLEAN, List.of(INTEGER), (catalog, a) -> {
-            if (a.isNull(0)) {
-                return null;
+    private static void signal(CatalogFunctions into, String name, SessionRegistry.Signal signal) {
+        CatalogFunctions.Body body = (catalog, a) -> a.number(0) >= SessionRegistry.MIN_ID
+                ? signalSession(catalog, a.number(0), signal)
+                : signalProcess(catalog.backends(name), a.number(0), signal);
+        // A parameter without a type stays an integer, as strictly typed drivers expect.
+        into.add(name, BOOLEAN, List.of(INTEGER), body);
+        into.add(name, BOOLEAN, List.of(BIGINT), body);
+    }
+
+    private static boolean signalProcess(List<Backend> visible, long processId, SessionRegistry.Signal signal) {
+        List<Backend> targets = visible.stream().filter(each -> each.processId() == processId).toList();
+        targets.forEach(target -> SessionRegistry.send(target, signal));
+        return !targets.isEmpty();
+    }
+
+    private static boolean signalSession(CatalogSnapshot catalog, long id, SessionRegistry.Signal signal) {
+        SessionRegistry.Delivery delivery = catalog.sessions().signal(id, signal, catalog.sessionOwner());
+        if (!delivery.isFound()) {
+            for (long node : delivery.silentNodes()) {
+                catalog.execution().terms().session().warn("session " + id + " may be on node " + node
+                        + ", which has not responded or runs an earlier release");
             }
-            List<Backend> targets = catalog.backends(name).stream().filter(each -> each.processId() == a.number(0))
-                    .toList();
-            targets.forEach(action);
-            return !targets.isEmpty();
-        });
+        }
+        return delivery.isFound();
     }
 
     private static @Nullable String setting(CatalogSnapshot catalog, Arguments a) {

@@ -511,6 +511,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         backend = new ConnectedClient(endpoint, this, opened, process, login.principal(), opened.mount(),
                 login.sessionUser(), clientAddress, serverAddress, endpoint.clock().wallMillis());
         opened.attach(backend);
+        endpoint.engine().sessions().add(backend);
         opened.transaction().listeners().attach(this, endpoint.scheduler());
         if (!ctx.channel().isActive()) {
             opened.cancelAll();
@@ -533,6 +534,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
                 known.close();
             }
         } finally {
+            if (backend != null) {
+                endpoint.engine().sessions().remove(backend);
+            }
             if (known != null) {
                 endpoint.limits().sessions().giveBack(1);
                 endpoint.counted(-1);

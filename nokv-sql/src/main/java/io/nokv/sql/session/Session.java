@@ -1,6 +1,7 @@
 package io.nokv.sql.session;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.sql.api.ClientSession;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -79,6 +80,11 @@ public final class Session implements SqlSession {
     @Override
     public void sendNoticesTo(Consumer<String> receiver) {
         settings.sendNoticesTo(receiver);
+    }
+
+    @Override
+    public void attach(ClientSession client) {
+        executor.attach(client);
     }
 
     public SqlExecutor executor() {

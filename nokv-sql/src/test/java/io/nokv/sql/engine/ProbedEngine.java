@@ -14,6 +14,7 @@ import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlExecutor;
 import io.nokv.sql.api.SqlResult;
@@ -163,6 +164,11 @@ public final class ProbedEngine implements SqlEngine {
             openResults.addAndGet(open ? -1 : 0);
             open = false;
         }
+    }
+
+    @Override
+    public SessionRegistry sessions() {
+        return engine.sessions();
     }
 
     @Override

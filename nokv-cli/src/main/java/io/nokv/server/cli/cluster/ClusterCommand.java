@@ -138,7 +138,7 @@ public final class ClusterCommand implements Runnable {
                     MemberCommands.OnMembers.ask(addresses, nodes, node -> node
                             .setScheduling(SetSchedulingRequest.newBuilder().setReplicas(replicas).build()));
                 }
-                boolean serves = ClusterStatus.print(terminal.out(), all, all.keySet(),
+                boolean serves = ClusterStatus.print(terminal.out(), all, section.members(), all.keySet(),
                         ClusterStatus.regions(addresses, nodes), List.of(), false);
                 for (int number : all.keySet()) {
                     String reason = cluster.reasonForEnd(number);

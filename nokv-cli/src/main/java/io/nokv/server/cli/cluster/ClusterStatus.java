@@ -14,6 +14,7 @@ import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.admin.BlobPlacement;
 import io.nokv.server.cluster.admin.ClusterSummary;
 import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.server.config.ClusterSection;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.PrintStream;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -81,7 +83,7 @@ final class ClusterStatus extends MemberCommands.OnMembers {
                 }
                 LockSupport.parkNanos(POLL_NANOS);
             }
-            print(terminal.out(), all, voters, regions, members.getMembersList(), json);
+            print(terminal.out(), all, addresses, voters, regions, members.getMembersList(), json);
             if (summary.isAvailable()) {
                 Map<Long, Node> answers = all;
                 addresses.keySet().removeIf(id -> answers.get(id) == null || !answers.get(id).getProblem().isEmpty());
@@ -114,23 +116,28 @@ final class ClusterStatus extends MemberCommands.OnMembers {
      * Prints a row for each node; returns whether one serves.
      *
      * @param nodes by id; null for one that does not answer
+     * @param addresses those of the ports for other nodes, by id
      * @param voters those of which a majority must run
      */
-    static <I extends Number> boolean print(PrintStream out, Map<I, Node> nodes, Set<I> voters,
+    static <I extends Number> boolean print(PrintStream out, Map<I, Node> nodes, Map<I, String> addresses,
+            Set<I> voters,
             ListRegionsResponse regions, List<Member> members, boolean json) {
         Table table = new Table("node", "state", "term", "applied", "jdbc", "grpc", "http", "reads", "zone", "regions",
-                "leaders", "used_bytes", "free_bytes");
+                "leaders", "used_bytes", "free_bytes", "address");
         nodes.forEach((id, node) -> {
             String state = ClusterSummary.stateOf(node);
             StoreUsage store = ClusterSummary.storeOf(regions, id.longValue());
             String zone = store.getZone().isEmpty() ? null : store.getZone();
+            String address = addresses.get(id);
+            UnaryOperator<String> reachable = port -> ClusterSection.advertised(address, port);
             if (node == null) {
                 table.row(id, state, null, null, null, null, null, null, zone, store.getRegions(), store.getLeaders(),
-                        store.getBytes(), null);
+                        store.getBytes(), null, address);
             } else {
-                table.row(id, state, node.getTerm(), node.getAppliedIndex(), node.getJdbcAddress(),
-                        node.getGrpcAddress(), node.getHttpAddress(), node.getReplicaJdbcAddress(), zone,
-                        store.getRegions(), store.getLeaders(), store.getBytes(), node.getDiskFreeBytes());
+                table.row(id, state, node.getTerm(), node.getAppliedIndex(), reachable.apply(node.getJdbcAddress()),
+                        reachable.apply(node.getGrpcAddress()), reachable.apply(node.getHttpAddress()),
+                        reachable.apply(node.getReplicaJdbcAddress()), zone,
+                        store.getRegions(), store.getLeaders(), store.getBytes(), node.getDiskFreeBytes(), address);
             }
         });
         table.print(out, json);

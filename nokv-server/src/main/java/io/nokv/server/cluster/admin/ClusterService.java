@@ -35,6 +35,8 @@ import io.nokv.proto.cluster.v1.ListOperatorsRequest;
 import io.nokv.proto.cluster.v1.ListOperatorsResponse;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
+import io.nokv.proto.cluster.v1.ListSqlSessionsRequest;
+import io.nokv.proto.cluster.v1.ListSqlSessionsResponse;
 import io.nokv.proto.cluster.v1.LookAtUsersRequest;
 import io.nokv.proto.cluster.v1.LookAtUsersResponse;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
@@ -44,6 +46,8 @@ import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.RemoveMemberResponse;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SetSchedulingResponse;
+import io.nokv.proto.cluster.v1.SignalSqlSessionRequest;
+import io.nokv.proto.cluster.v1.SignalSqlSessionResponse;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.proto.cluster.v1.SplitMountResponse;
 import io.nokv.proto.cluster.v1.TransactionLock;
@@ -51,6 +55,7 @@ import io.nokv.proto.cluster.v1.TransferLeaderRequest;
 import io.nokv.proto.cluster.v1.TransferLeaderResponse;
 import io.nokv.server.cluster.namespace.NodeNamespace;
 import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.sql.api.SessionRegistry;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -72,10 +77,12 @@ public final class ClusterService extends ClusterNodeImplBase {
     private final Scheduler scheduler;
     private final CoordinatorCalls calls;
     private final RangeCalls ranges;
+    private final SessionRegistry sessions;
 
     /** @param description returns null until the node's ports are open, and does not wait */
     public ClusterService(NodeRuntime host, NodeNamespace namespace, Supplier<Node> description, Nodes nodes,
-            Scheduler scheduler, Path directory) {
+            Scheduler scheduler, Path directory, SessionRegistry sessions) {
+        this.sessions = sessions;
         this.directory = directory;
         this.host = host;
         this.namespace = namespace;
@@ -164,6 +171,16 @@ public final class ClusterService extends ClusterNodeImplBase {
             // The leader may just have died, which is worth showing.
             return local.get();
         }
+    }
+
+    @Override
+    public void listSqlSessions(ListSqlSessionsRequest request, StreamObserver<ListSqlSessionsResponse> out) {
+        answer(out, () -> SessionCalls.serve(sessions, request));
+    }
+
+    @Override
+    public void signalSqlSession(SignalSqlSessionRequest request, StreamObserver<SignalSqlSessionResponse> out) {
+        answer(out, () -> SessionCalls.serve(sessions, request));
     }
 
     @Override

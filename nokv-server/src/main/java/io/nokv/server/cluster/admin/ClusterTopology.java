@@ -11,6 +11,8 @@ import io.nokv.proto.cluster.v1.RegionHealth;
 import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.proto.cluster.v1.TransactionLock;
 import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.server.config.ClusterSection;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.sql.api.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** What SQL lists of a cluster: its members and regions as the coordinator sees them, and its stores and locks as each node reports them. Thread-safe. */
 public final class ClusterTopology implements Topology {
@@ -27,14 +30,21 @@ public final class ClusterTopology implements Topology {
     private final RootEventsService rootEvents;
     private final Supplier<Map<Long, String>> addresses;
     private final Nodes nodes;
+    private final SessionRegistry sessions;
 
     /** @param addresses of all members, by id */
     public ClusterTopology(ClusterService service, RootEventsService rootEvents,
-            Supplier<Map<Long, String>> addresses, Nodes nodes) {
+            Supplier<Map<Long, String>> addresses, Nodes nodes, SessionRegistry sessions) {
+        this.sessions = sessions;
         this.service = service;
         this.rootEvents = rootEvents;
         this.addresses = addresses;
         this.nodes = nodes;
+    }
+
+    @Override
+    public SessionRegistry sessions() {
+        return sessions;
     }
 
     @Override
@@ -78,14 +88,17 @@ public final class ClusterTopology implements Topology {
     public List<Store> stores() {
         ListRegionsResponse all = service.regions(false, false);
         List<Store> stores = new ArrayList<>();
-        nodes.askAll(addresses.get()).forEach((id, said) -> {
+        Map<Long, String> members = addresses.get();
+        nodes.askAll(members).forEach((id, said) -> {
+            UnaryOperator<String> reachable = port -> orNull(ClusterSection.advertised(members.get(id), port));
             StoreUsage usage = ClusterSummary.storeOf(all, id);
             stores.add(said == null || said.getId() != id
                     ? new Store(id, usage.getRegions(), usage.getLeaders(), null, null, null, null, null, null,
                             "it does not answer", orNull(usage.getZone()), usage.getBytes(), usage.getIncoming())
                     : new Store(id, usage.getRegions(), usage.getLeaders(), version(said.getVersion()),
-                            said.getDiskSizeBytes(), said.getDiskFreeBytes(), orNull(said.getJdbcAddress()),
-                            orNull(said.getGrpcAddress()), orNull(said.getHttpAddress()), orNull(said.getProblem()),
+                            said.getDiskSizeBytes(), said.getDiskFreeBytes(), reachable.apply(said.getJdbcAddress()),
+                            reachable.apply(said.getGrpcAddress()), reachable.apply(said.getHttpAddress()),
+                            orNull(said.getProblem()),
                             orNull(usage.getZone()), usage.getBytes(), usage.getIncoming()));
         });
         return stores;

@@ -194,13 +194,29 @@ public final class NodeNamespace implements AutoCloseable {
     /** Returns whether every gateway that the root's leader knows has reloaded the users. Any other gateway cannot renew its cache. */
     private boolean notifyGateways() {
         try {
-            long root = kv.router().locate(Bytes.EMPTY, Patience.ofClient(ports, nodes::isIsolated)).leader();
-            Map<Long, String> all = root == membership.id() ? gateways.live() : gateways.liveAt(root);
-            all.remove(membership.id());
-            return nodes.lookAtUsersOfGateways(all);
+            return nodes.lookAtUsersOfGateways(otherGateways());
         } catch (NokvException _) {
             return false;
         }
+    }
+
+    private Map<Long, String> otherGateways() {
+        long root = kv.router().locate(Bytes.EMPTY, Patience.ofClient(ports, nodes::isIsolated)).leader();
+        Map<Long, String> all = root == membership.id() ? gateways.live() : gateways.liveAt(root);
+        all.remove(membership.id());
+        return all;
+    }
+
+    /**
+     * Returns the addresses of the other members and gateways, by id.
+     *
+     * @throws NokvException if the root region has no leader, because only that leader knows the gateways
+     */
+    public Map<Long, String> otherNodes() {
+        Map<Long, String> all = membership.addresses();
+        all.remove(membership.id());
+        all.putAll(otherGateways());
+        return all;
     }
 
     private boolean lookAtOwnUsers() {

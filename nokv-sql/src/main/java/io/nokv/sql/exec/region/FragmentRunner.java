@@ -150,7 +150,7 @@ public final class FragmentRunner implements RegionScans.Program {
                 ZoneId.of((String) session[2]), (Boolean) session[3], (Boolean) session[6],
                 () -> (Boolean) session[7],
                 TIMEOUT_NANOS, memory, EffectScope.AUTOCOMMIT, Integer.MAX_VALUE, FragmentRunner::needsSession,
-                NO_SETTINGS, FragmentRunner::needsSession, null, null, null, NO_NAMES, null);
+                NO_SETTINGS, FragmentRunner::needsSession, null, null, null, null, NO_NAMES, null);
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, call.parameters,
                 OuterSlots.NONE)) {
             x.adopt((Long) session[4], (Long) session[5]);

@@ -1,0 +1,135 @@
+package io.nokv.sql.api;
+
+import io.nokv.base.port.Entropy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry of a server's client sessions, and its access to those of the other nodes. Thread-safe.
+ *
+ * <p>
+ * A server counts its ids up from a random 61-bit number, so an id names one session among all nodes and restarts without coordination. Gateways have
+ * random node ids of their own, which leave no room for a number per session.
+ */
+public final class SessionRegistry {
+    /** All ids are at least this large, which tells them from process ids. */
+    public static final long MIN_ID = 1L << 61;
+    /** Limits the size of a node's response, as {@code track_activity_query_size} does in PostgreSQL. */
+    private static final int MAX_QUERY_CHARACTERS = 1024;
+
+    public enum Signal {
+        CANCEL, TERMINATE
+    }
+
+    /** @param processId null unless the client uses PostgreSQL's protocol */
+    public record Row(long id, long node, @Nullable Integer processId, Backend.Activity activity) {}
+
+    /** @param silentNodes the nodes that have not responded, whose sessions are missing */
+    public record Listing(List<Row> rows, List<Long> silentNodes) {}
+
+    /** @param silentNodes the nodes that have not responded, and may have the session */
+    public record Delivery(boolean isFound, List<Long> silentNodes) {}
+
+    /** The other nodes of a cluster. A principal limits a request to the sessions of that principal, and null allows all. */
+    public interface Peers {
+        Listing list(@Nullable String principal);
+
+        Delivery signal(long id, Signal signal, @Nullable String principal);
+    }
+
+    /** The sessions of a database, and the principal who reads or signals them. */
+    public record Access(SessionRegistry sessions, String principal) {}
+
+    private final LongSupplier node;
+    private final Entropy entropy;
+    private final @Nullable Peers peers;
+    private final Map<ClientSession, Long> ids = new ConcurrentHashMap<>();
+    /** Zero before the first session. Guarded by this. */
+    private long lastId;
+
+    /** @param peers null outside a cluster */
+    public SessionRegistry(LongSupplier node, Entropy entropy, @Nullable Peers peers) {
+        this.node = node;
+        this.entropy = entropy;
+        this.peers = peers;
+    }
+
+    public synchronized void add(ClientSession session) {
+        lastId = lastId == 0 ? MIN_ID + (entropy.nextLong() >>> 3) : lastId + 1;
+        ids.put(session, lastId);
+    }
+
+    public void remove(ClientSession session) {
+        ids.remove(session);
+    }
+
+    /** Returns the id of a session of this server, or null if the session is closed. */
+    public @Nullable Long idOf(ClientSession session) {
+        return ids.get(session);
+    }
+
+    /** Lists the sessions of this server, ordered by id. A principal limits the list to the sessions of that principal. */
+    public List<Row> listLocal(@Nullable String principal) {
+        List<Row> rows = new ArrayList<>();
+        ids.forEach((session, id) -> {
+            if (isVisible(session, principal)) {
+                rows.add(new Row(id, node.getAsLong(), session instanceof Backend backend ? backend.processId() : null,
+                        truncate(session.activity())));
+            }
+        });
+        rows.sort(Comparator.comparingLong(Row::id));
+        return rows;
+    }
+
+    /** Lists the sessions of all nodes, ordered by node and id. */
+    public Listing list(@Nullable String principal) {
+        Listing remote = peers == null ? new Listing(List.of(), List.of()) : peers.list(principal);
+        List<Row> rows = new ArrayList<>(listLocal(principal));
+        rows.addAll(remote.rows());
+        rows.sort(Comparator.comparingLong(Row::node));
+        return new Listing(rows, remote.silentNodes());
+    }
+
+    /** Signals a session of this server, and returns false if the principal has no such session here. */
+    public boolean signalLocal(long id, Signal signal, @Nullable String principal) {
+        for (Map.Entry<ClientSession, Long> entry : ids.entrySet()) {
+            if (entry.getValue() == id && isVisible(entry.getKey(), principal)) {
+                send(entry.getKey(), signal);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Signals a session on any node. */
+    public Delivery signal(long id, Signal signal, @Nullable String principal) {
+        boolean isLocal = signalLocal(id, signal, principal);
+        return isLocal || peers == null ? new Delivery(isLocal, List.of()) : peers.signal(id, signal, principal);
+    }
+
+    public static void send(ClientSession session, Signal signal) {
+        switch (signal) {
+            case CANCEL -> session.cancel();
+            case TERMINATE -> session.terminate();
+        }
+    }
+
+    private static boolean isVisible(ClientSession session, @Nullable String principal) {
+        return principal == null || principal.equals(session.principal());
+    }
+
+    private static Backend.Activity truncate(Backend.Activity a) {
+        String query = a.query();
+        if (query.length() <= MAX_QUERY_CHARACTERS) {
+            return a;
+        }
+        int end = MAX_QUERY_CHARACTERS - (Character.isLowSurrogate(query.charAt(MAX_QUERY_CHARACTERS)) ? 1 : 0);
+        return new Backend.Activity(a.mount(), a.user(), a.application(), a.client(), a.connectedMillis(), a.state(),
+                query.substring(0, end), a.queryMillis());
+    }
+}

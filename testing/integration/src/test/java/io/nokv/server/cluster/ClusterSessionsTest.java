@@ -1,0 +1,152 @@
+package io.nokv.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.testing.Await;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code pg_stat_sessions}, and the signals to the sessions of other nodes. */
+@Tag(Tier.CLUSTER)
+class ClusterSessionsTest {
+    private static final String SLEEP = "SELECT pg_sleep(100000)";
+
+    @TempDir
+    private static Path directory;
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start() throws IOException, SQLException {
+        Path password = Files.writeString(directory.resolve("password"), "admin");
+        cluster = TestCluster.withGateway(
+                new TestCluster(directory, config -> config.withAdminPasswordFile(password.toString())), 3);
+        try (Connection admin = connect("jdbc", cluster.node(1), "admin")) {
+            for (String user : List.of("ada", "bob")) {
+                text(admin, "CREATE USER " + user + " PASSWORD '" + user + "'");
+                text(admin, "GRANT ALL ON MOUNT \"default\" TO " + user);
+            }
+            text(admin, "CREATE TABLE t (id int PRIMARY KEY)");
+            text(admin, "GRANT ALL ON t TO PUBLIC");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Connection connect(String protocol, ClusterNode node, String user) throws SQLException {
+        return DriverManager.getConnection((protocol.equals("jdbc")
+                ? "jdbc:nokv://" + node.jdbcAddress()
+                : "jdbc:postgresql://" + node.postgresAddress()) + "/default", user, user);
+    }
+
+    private static String text(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            List<String> values = new ArrayList<>();
+            if (statement.execute(sql)) {
+                try (ResultSet rows = statement.getResultSet()) {
+                    while (rows.next()) {
+                        values.add(String.valueOf(rows.getObject(1)));
+                    }
+                }
+            }
+            return String.join(", ", values);
+        }
+    }
+
+    private static String idOf(Connection connection) throws SQLException {
+        return text(connection, "SELECT session_id FROM pg_stat_sessions WHERE is_current");
+    }
+
+    private static String row(Connection observer, String id) throws SQLException {
+        return text(observer, "SELECT concat_ws('|', node, protocol, usename, client_addr, state, query)"
+                + " FROM pg_stat_sessions WHERE session_id = " + id);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "postgresql"})
+    void anyNodeListsCancelsAndTerminatesASessionOfAGateway(String protocol) throws Exception {
+        ClusterNode gateway = cluster.gateway();
+        try (Connection ada = connect(protocol, gateway, "ada");
+                Connection adaElsewhere = connect("jdbc", cluster.node(2), "ada");
+                Connection bob = connect(protocol, cluster.node(2), "bob");
+                Connection admin = connect("postgresql", cluster.node(3), "admin")) {
+            String id = idOf(ada);
+            String prefix = gateway.id() + "|" + protocol + "|ada|127.0.0.1|";
+            FutureTask<String> sleep = new FutureTask<>(
+                    () -> assertThrows(SQLException.class, () -> text(ada, SLEEP)).getSQLState());
+            Thread.ofVirtual().start(sleep);
+            Await.until("the statement to run", () -> row(admin, id).equals(prefix + "active|" + SLEEP));
+            assertEquals("", row(bob, id));
+            assertEquals("false",
+                    text(bob, "SELECT pg_cancel_backend(" + id + ") OR pg_terminate_backend(" + id + ")"));
+            assertEquals("true", text(adaElsewhere, "SELECT pg_cancel_backend(" + id + ")"));
+            assertEquals("57014", sleep.get());
+
+            ada.setAutoCommit(false);
+            text(ada, "INSERT INTO t VALUES (1)");
+            Await.until("the session to be idle",
+                    () -> row(admin, id).equals(prefix + "idle in transaction|INSERT INTO t VALUES (1)"));
+            assertEquals("true", text(admin, "SELECT pg_terminate_backend(" + id + ")"));
+            Await.until("the session to end", () -> row(admin, id).isEmpty());
+            String state = assertThrows(SQLException.class, ada::commit).getSQLState();
+            assertTrue(state.startsWith("08") || state.equals("57P01"), state);
+            assertEquals("0", text(admin, "SELECT count(*) FROM t"));
+            assertEquals("false", text(admin, "SELECT pg_terminate_backend(" + id + ")"));
+        }
+    }
+
+    @Test
+    void aTerminatedJdbcSessionNamesTheCauseAndHidesPasswords() throws Exception {
+        try (Connection bob = connect("jdbc", cluster.node(1), "bob");
+                Connection admin = connect("jdbc", cluster.gateway(), "admin")) {
+            String id = idOf(bob);
+            text(bob, "ALTER USER bob PASSWORD 'bob'");
+            assertFalse(row(admin, id).contains("PASSWORD"), row(admin, id));
+            assertEquals("true", text(admin, "SELECT pg_terminate_backend(session_id) FROM pg_stat_sessions"
+                    + " WHERE session_id = " + id));
+            Await.until("the session to end", () -> row(admin, id).isEmpty());
+            SQLException failure = assertThrows(SQLException.class, () -> text(bob, "SELECT 1"));
+            assertEquals("08003", failure.getSQLState());
+            assertTrue(failure.getMessage().contains("pg_terminate_backend"), failure.getMessage());
+        }
+    }
+
+    /** Released scripts terminate all rows of {@code pg_stat_activity}, and pass process ids as integers. */
+    @Test
+    void theActivityViewAndProcessIdsStayLocal() throws SQLException {
+        try (Connection jdbc = connect("jdbc", cluster.node(1), "admin");
+                Connection remote = connect("postgresql", cluster.node(2), "admin");
+                Connection admin = connect("postgresql", cluster.node(1), "admin");
+                PreparedStatement cancel = admin.prepareStatement("SELECT pg_cancel_backend(?)")) {
+            assertEquals("", text(jdbc, "SELECT pid FROM pg_stat_activity"));
+            assertEquals(text(admin, "SELECT pg_backend_pid()"), text(admin, "SELECT pid FROM pg_stat_activity"));
+            assertEquals("false",
+                    text(admin, "SELECT pg_terminate_backend(" + text(remote, "SELECT pg_backend_pid()") + ")"));
+            assertEquals("int4", cancel.getParameterMetaData().getParameterTypeName(1));
+        }
+    }
+}
