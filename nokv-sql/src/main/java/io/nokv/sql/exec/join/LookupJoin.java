@@ -45,6 +45,7 @@ public final class LookupJoin {
     private final Expr condition;
     private final Expr asOf;
     private final boolean withXattrs;
+    private final boolean isLeftRepeatable;
     /** Null for another table. */
     private final FileColumns fileColumns;
 
@@ -54,10 +55,11 @@ public final class LookupJoin {
      * @param byInode whether the table is files, and the bounds have an inode in place of the path
      * @param columns of the right side
      * @param condition over left and right fields; null: none
+     * @param isLeftRepeatable false if reading a left row locks it or has another effect, so the first batch must stay small
      */
     public LookupJoin(NamespaceTable table, KeyBounds bounds, boolean byInode, int[] columns, JoinKind kind,
-            Expr condition, Expr asOf) {
-
+            Expr condition, Expr asOf, boolean isLeftRepeatable) {
+        this.isLeftRepeatable = isLeftRepeatable;
         this.table = table;
         this.bounds = bounds;
         this.byInode = byInode;
@@ -98,7 +100,7 @@ public final class LookupJoin {
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();
             private final ArrayDeque<Fetched> fetched = new ArrayDeque<>();
-            private int batch = view.hasRegions() ? LEFT_ROWS_PER_BATCH : FIRST_BATCH;
+            private int batch = view.hasRegions() && isLeftRepeatable ? LEFT_ROWS_PER_BATCH : FIRST_BATCH;
             private boolean ended;
 
             @Override

@@ -168,7 +168,8 @@ final class LookupLowering {
                 .mapToInt(each -> each instanceof RexInputRef ref ? ref.getIndex() - width : -1).toArray());
         boolean byInode = access.way() == TableScan.Way.INODE;
         LookupJoin join = new LookupJoin(leaf.table(), access.bounds(), byInode, columns, kind,
-                residual.isEmpty() ? null : LeafShape.conjunction(residual, compiler), LeafLowering.asOf(query));
+                residual.isEmpty() ? null : LeafShape.conjunction(residual, compiler), LeafLowering.asOf(query),
+                isLeftRepeatable);
         List<Expr> projects = isAsFetched ? List.of() : projection(compiler.compileAll(shown), width);
         String detail = " " + leaf.table().tableName() + LeafLowering.shown(access) + " columns("
                 + String.join(", ", IntStream.of(columns).mapToObj(leaf.rowType().getFieldNames()::get).toList()) + ")"
