@@ -43,13 +43,15 @@ class Mount:
     storage: Storage
     serve_blobs: bool = False
     posix_defaults: bool = False
+    private_files: bool = False
 
     @staticmethod
     def parse(message: pb.MountInfo) -> Mount:
         storage = message.storage
         return Mount(message.name, message.state == pb.MountInfo.STATE_RETIRED, message.registered_at_ms,
                      Storage(storage.blob_store, tuple(storage.location_prefixes), storage.s3_endpoint, storage.s3_region, storage.inline_bytes),
-                     pb.MountInfo.OPTION_SERVE_BLOBS in message.options, pb.MountInfo.OPTION_POSIX_DEFAULTS in message.options)
+                     pb.MountInfo.OPTION_SERVE_BLOBS in message.options, pb.MountInfo.OPTION_POSIX_DEFAULTS in message.options,
+                     pb.MountInfo.OPTION_PRIVATE_FILES in message.options)
 
 
 @dataclass(frozen=True)
@@ -192,7 +194,7 @@ class AdminCalls(Calls):
             raise NokvError("UNSUPPORTED", "inline_bytes needs a server of release 0.6.0; the other settings were stored")
         return changed
 
-    def set_option(self, option: Literal["serve_blobs", "posix_defaults"], enabled: bool) -> Mount:
+    def set_option(self, option: Literal["serve_blobs", "posix_defaults", "private_files"], enabled: bool) -> Mount:
         """Turns an option of the mount on or off. Only an administrator may call it."""
         request = pb.SetMountOptionRequest(mount=self.mount, option=f"OPTION_{option.upper()}", enabled=enabled)
         return self._cache(self._call("SetMountOption", request, pb.MountInfo, Repeat.NEVER))

@@ -759,6 +759,16 @@ class CreateSessionRequest(_message.Message):
     ttl_ms: int
     def __init__(self, mount: _Optional[str] = ..., client: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., directory: _Optional[int] = ...) -> None: ...
 
+class CreatorSpec(_message.Message):
+    __slots__ = ["name", "shared", "user_id"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    SHARED_FIELD_NUMBER: _ClassVar[int]
+    USER_ID_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    shared: bool
+    user_id: int
+    def __init__(self, user_id: _Optional[int] = ..., name: _Optional[str] = ..., shared: bool = ...) -> None: ...
+
 class DestroySessionRequest(_message.Message):
     __slots__ = ["mount", "session"]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
@@ -1976,6 +1986,7 @@ class MountInfo(_message.Message):
     NAME_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
     OPTION_POSIX_DEFAULTS: MountInfo.Option
+    OPTION_PRIVATE_FILES: MountInfo.Option
     OPTION_SERVE_BLOBS: MountInfo.Option
     OPTION_UNSPECIFIED: MountInfo.Option
     REGISTERED_AT_MS_FIELD_NUMBER: _ClassVar[int]
@@ -2058,7 +2069,8 @@ class NarrowSnapshotRequest(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ...) -> None: ...
 
 class NewInodeSpec(_message.Message):
-    __slots__ = ["facts", "gid", "inherit_group", "mode", "omitted", "rdev", "restored_inode", "size", "target", "times", "type", "uid"]
+    __slots__ = ["creator", "facts", "gid", "inherit_group", "mode", "omitted", "rdev", "restored_inode", "size", "target", "times", "type", "uid"]
+    CREATOR_FIELD_NUMBER: _ClassVar[int]
     FACTS_FIELD_NUMBER: _ClassVar[int]
     GID_FIELD_NUMBER: _ClassVar[int]
     INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
@@ -2071,6 +2083,7 @@ class NewInodeSpec(_message.Message):
     TIMES_FIELD_NUMBER: _ClassVar[int]
     TYPE_FIELD_NUMBER: _ClassVar[int]
     UID_FIELD_NUMBER: _ClassVar[int]
+    creator: CreatorSpec
     facts: SourceFactsInfo
     gid: int
     inherit_group: bool
@@ -2083,7 +2096,7 @@ class NewInodeSpec(_message.Message):
     times: InodeTimes
     type: InodeType
     uid: int
-    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., restored_inode: _Optional[int] = ..., omitted: _Optional[_Union[OmittedValues, _Mapping]] = ...) -> None: ...
+    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ..., facts: _Optional[_Union[SourceFactsInfo, _Mapping]] = ..., restored_inode: _Optional[int] = ..., omitted: _Optional[_Union[OmittedValues, _Mapping]] = ..., creator: _Optional[_Union[CreatorSpec, _Mapping]] = ...) -> None: ...
 
 class OmittedValues(_message.Message):
     __slots__ = ["gid", "masked_mode", "uid"]

@@ -122,6 +122,7 @@ final class SubtreeCopy implements AutoCloseable {
         entry.set(EntryField.MTIME, attributes.mtimeNs());
         entry.set(EntryField.CTIME, attributes.ctimeNs());
         entry.set(EntryField.KEPT_INODE, attributes.inode());
+        entry.creator = attributes.creator();
         // Two zeros would remove the quota of the target's root.
         if (quota != null) {
             entry.set(EntryField.LIMIT_BYTES, quota.limitBytes());

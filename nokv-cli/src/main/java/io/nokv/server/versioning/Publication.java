@@ -4,6 +4,8 @@ import io.nokv.base.error.WarningCode;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Creator;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -55,6 +57,7 @@ final class Publication {
             PushLimits.checkQuotas(dataset, plan);
         }
         warnOfWiderModes();
+        warnOfPrivateFiles();
     }
 
     Report report() {
@@ -130,6 +133,18 @@ final class Publication {
         }
     }
 
+    /** Names the files that a private mode would protect outside a dataset. */
+    private void warnOfPrivateFiles() {
+        Set<String> files = plan.writes.stream()
+                .filter(path -> plan.folder.item(path).isFile() && Creator.isPrivateMode(plan.folder.item(path).mode()))
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (!files.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
+            transfers.listener.warn(WarningCode.EXPOSED_DATA,
+                    "everybody who may read the dataset can read these files, despite their private mode: "
+                            + Report.sample(files) + "; to keep a file private, list it in .nokvignore");
+        }
+    }
+
     /** A stored file keeps its mode, which can let others read bytes that are private in the folder. */
     private void warnOfWiderModes() {
         plan.writes.stream().filter(path -> {
@@ -148,7 +163,9 @@ final class Publication {
             // A mark needs the same format as a patch, so a server that cannot publish fails before the dataset exists.
             namespace.drafts().markHistory(dataset.mount());
             MutationResult created = namespace.apply(Change
-                    .create(dataset.mount(), dataset.top(), NewInode.directory(plan.folder.topMode).omittingOwner())
+                    .create(dataset.mount(), dataset.top(),
+                            NewInode.directory(plan.folder.topMode).omittingOwner()
+                                    .withCreator(Creator.CALLER.shared()))
                     .creatingParents(NewInode.directory(0755).omittingAll()).when(Condition.absent()), null);
             directory = created.entry().inode();
             version = created.version();

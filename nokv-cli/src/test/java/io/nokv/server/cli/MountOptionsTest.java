@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The mounts that get options, and those that must not. */
 final class MountOptionsTest {
-    private static final List<String> ALL = List.of("serve_blobs", "posix_defaults");
+    private static final List<String> ALL = List.of("serve_blobs", "posix_defaults", "private_files");
 
     private final UserShell home;
 
@@ -38,7 +38,7 @@ final class MountOptionsTest {
         assertEquals(ALL, options(project, "other"));
         project.ok("mount set-storage default --serve-blobs=false");
         project.ok("init --convert");
-        assertEquals(List.of("posix_defaults"), options(project, "default"));
+        assertEquals(List.of("posix_defaults", "private_files"), options(project, "default"));
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:file:" + project.file("nokv-data"));
                 Statement sql = connection.createStatement();
                 ResultSet row = sql
@@ -63,7 +63,7 @@ final class MountOptionsTest {
         project.ok("restore ./backups --mount new --to-mount copy --data other");
         assertEquals(ALL, options(project, "copy --data other"));
 
-        project.ok("mount set-storage old --serve-blobs --posix-defaults=true");
+        project.ok("mount set-storage old --serve-blobs --posix-defaults=true --private-files");
         assertEquals(ALL, options(project, "old"));
     }
 

@@ -10,9 +10,17 @@ package io.nokv.fsmeta.api;
  * @param version the version that last changed this inode; 0 for a change of the reading transaction itself
  * @param target the target of a symlink, else null
  * @param facts {@link SourceFacts#NONE} unless an import or a listing has stored some
+ * @param creator {@link Creator#NONE} in the results of a remote client, and in those of a scan of columns
  */
 public record Attributes(long inode, FileType type, int mode, int uid, int gid, long linkCount, long size, long rdev,
-        long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target, SourceFacts facts) {
+        long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target, SourceFacts facts,
+        Creator creator) {
+    public Attributes(long inode, FileType type, int mode, int uid, int gid, long linkCount, long size, long rdev,
+            long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target, SourceFacts facts) {
+        this(inode, type, mode, uid, gid, linkCount, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, version, target,
+                facts, Creator.NONE);
+    }
+
     public Attributes(long inode, FileType type, int mode, int uid, int gid, long linkCount, long size, long rdev,
             long atimeNs, long mtimeNs, long ctimeNs, long createdNs, long version, byte[] target) {
         this(inode, type, mode, uid, gid, linkCount, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, version, target,
@@ -21,5 +29,10 @@ public record Attributes(long inode, FileType type, int mode, int uid, int gid, 
 
     public boolean isDirectory() {
         return type == FileType.DIRECTORY;
+    }
+
+    /** Returns whether the inode is private to another login than {@code login}, on a mount with {@link MountOption#PRIVATE_FILES}. */
+    public boolean excludes(long login) {
+        return creator.excludes(login, mode);
     }
 }

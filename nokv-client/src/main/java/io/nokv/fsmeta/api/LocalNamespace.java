@@ -108,4 +108,9 @@ public interface LocalNamespace extends Namespace {
     default NamespaceView viewOfOneRegion() {
         return null;
     }
+
+    /** Returns the kinds of private entries that a mount may have at any version that this server has read. It rarely reads a row. */
+    default PrivateEntries privateEntries(String mount) {
+        return PrivateEntries.NONE;
+    }
 }

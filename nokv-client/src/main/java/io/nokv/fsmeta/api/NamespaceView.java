@@ -462,4 +462,15 @@ public interface NamespaceView extends AutoCloseable {
 
     /** @param path relative to where the walk began, without a leading '/' */
     record TreeEntry(byte[] path, int depth, Entry entry) {}
+
+    /** Returns those of some existing directories that are not private to another login. Only access control calls it. */
+    default long[] openTo(String mount, long[] directories, long login) {
+        throw NamespaceException.notImplemented(this, "openTo");
+    }
+
+    /** Works like {@link Namespace#listSubtree}, but shows the private directories of other logins as empty. Only access control calls it. */
+    default TreePage listSubtreeAs(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long login) {
+        throw NamespaceException.notImplemented(this, "listSubtreeAs");
+    }
 }

@@ -9,9 +9,10 @@ package io.nokv.fsmeta.api;
  *        parent then applies too
  * @param number 0, or the number that a restored inode keeps; see {@link MountRestore.Begin}
  * @param omitted the values that a mount with {@link MountOption#POSIX_DEFAULTS} supplies. Other mounts and earlier servers store the given ones
+ * @param creator {@link Creator#CALLER} by default. Only a superuser may name another login
  */
 public record NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,
-        boolean inheritsGroup, SourceFacts facts, long number, Omitted omitted) {
+        boolean inheritsGroup, SourceFacts facts, long number, Omitted omitted, Creator creator) {
     /**
      * The values that the client has not chosen. If there are any, the default ACL of the parent applies.
      *
@@ -51,8 +52,19 @@ public record NewInode(FileType type, int mode, int uid, int gid, long size, lon
         this(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, number, Omitted.NONE);
     }
 
+    public NewInode(FileType type, int mode, int uid, int gid, long size, long rdev, Times times, byte[] target,
+            boolean inheritsGroup, SourceFacts facts, long number, Omitted omitted) {
+        this(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, number, omitted, Creator.CALLER);
+    }
+
+    public NewInode withCreator(Creator given) {
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, number, omitted,
+                given);
+    }
+
     public NewInode omitting(Omitted values) {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, number, values);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, number, values,
+                creator);
     }
 
     /** Returns a copy that leaves the owner and the group to the server, and keeps its mode as an upper limit. */
@@ -66,11 +78,13 @@ public record NewInode(FileType type, int mode, int uid, int gid, long size, lon
     }
 
     public NewInode withNumber(long kept) {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, kept, omitted);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, facts, kept, omitted,
+                creator);
     }
 
     public NewInode withFacts(SourceFacts given) {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, given, number, omitted);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, inheritsGroup, given, number, omitted,
+                creator);
     }
 
     public static NewInode file(int mode) {
@@ -87,6 +101,6 @@ public record NewInode(FileType type, int mode, int uid, int gid, long size, lon
 
     /** The same with the group of its parent, when that has the setgid bit. */
     public NewInode inheritingGroup() {
-        return new NewInode(type, mode, uid, gid, size, rdev, times, target, true, facts, number, omitted);
+        return new NewInode(type, mode, uid, gid, size, rdev, times, target, true, facts, number, omitted, creator);
     }
 }

@@ -26,6 +26,8 @@ public enum FormatFeature {
     NODE_BATCHES(9, "a call for several regions of a node"),
     /** An earlier release would take the entry for that of another source. */
     UNCONFIRMED_ENTRIES(9, "the mark of an indexed entry that was moved"),
+    /** An earlier release would take the row of the entry for damaged, and would let every user read a private file. */
+    CREATORS(9, "the option private_files"),
     ;
 
     private final int format;

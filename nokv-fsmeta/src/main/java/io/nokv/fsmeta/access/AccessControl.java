@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.User;
 import java.util.function.Supplier;
 
@@ -27,6 +28,10 @@ public final class AccessControl {
 
     ListableHistory listableHistory(ListableHistory.Key key, Runnable tick) {
         return listableHistories.latest(all, key, tick);
+    }
+
+    PrivateEntries privateEntries(String mount) {
+        return all.privateEntries(mount);
     }
 
     GrantHistory grantHistory(String mount) {

@@ -3,9 +3,11 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import java.util.Collection;
 import java.util.Set;
@@ -33,7 +35,12 @@ final class CallGuard {
     <T> T read(String mount, long version, Supplier<T> whole, Function<SubtreeView, T> ofPart) {
         Set<Long> directories = rights.requireRead(mount);
         if (directories == null) {
-            return whole.get();
+            T result = whole.get();
+            // The read may have brought the first private directory of the mount to this node.
+            directories = rights.privateEntries(mount) == PrivateEntries.DIRECTORIES ? rights.requireRead(mount) : null;
+            if (directories == null) {
+                return result;
+            }
         }
         try (NamespaceView view = all.view(version)) {
             return ofPart.apply(new SubtreeView(view, mount, directories, rights));
@@ -141,11 +148,35 @@ final class CallGuard {
         return seen;
     }
 
+    /** Requires that a tree has no private directory of another login at a version. The executor checks each copied or changed inode. */
+    void requireNoPrivateDirectories(String mount, long directory, long version) {
+        if (rights.privateEntries(mount) == PrivateEntries.DIRECTORIES) {
+            try (NamespaceView view = version == 0 ? latest(all) : all.view(version)) {
+                PrivateFilter filter = rights.privateDirectories(view, mount);
+                if (filter != null) {
+                    filter.requireTree(directory);
+                }
+            }
+        }
+    }
+
+    /** Works like {@link #requireSeen} for a call that compares all entries of the tree. */
+    long requireComparable(String mount, long directory, long version) {
+        long seen = requireSeen(mount, directory, version);
+        requireNoPrivateDirectories(mount, directory, seen);
+        return seen;
+    }
+
     /** Requires that a directory, and so its whole tree, is visible at {@code version}. Returns the version that was checked. */
     long requireSeen(String mount, long directory, long version) {
-        return read(mount, version, () -> version, part -> {
-            part.require(directory);
-            return part.version();
-        });
+        // The version must be fixed before the check, or the first private directory could come after it.
+        return read(mount, version,
+                () -> version == 0 && !rights.isUnrestricted() && all.mount(mount).has(MountOption.PRIVATE_FILES)
+                        ? all.readVersion()
+                        : version,
+                part -> {
+                    part.require(directory);
+                    return part.version();
+                });
     }
 }

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.UploadHeaders;
@@ -85,10 +86,12 @@ record GatewayUploads(Users users, Rights rights) {
         }
     }
 
-    private static void removePart(NamespaceView latest, String mount, Attributes upload, Entry part,
+    private void removePart(NamespaceView latest, String mount, Attributes upload, Entry part,
             BlobRanges wanted) {
         // A user who moves another's file into a directory of that shape does not own both.
-        if (part.attributes().type() == FileType.FILE && upload.uid() == part.attributes().uid()) {
+        if (part.attributes().type() == FileType.FILE && upload.uid() == part.attributes().uid()
+                && (!part.attributes().excludes(upload.creator().id())
+                        || rights.privateEntries(mount) == PrivateEntries.NONE)) {
             ReadableFiles.visitUnchecked(latest, mount, part.inode(), 0, Long.MAX_VALUE, extent -> {
                 wanted.remove(extent);
                 return true;

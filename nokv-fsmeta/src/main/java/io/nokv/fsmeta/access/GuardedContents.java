@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.Uploads;
@@ -38,12 +39,20 @@ final class GuardedContents implements Contents {
 
     @Override
     public ContentPage read(String mount, long inode, long offset, long length, int limit, long version) {
-        if (rights.requireRead(mount) == null && needsNoLabelCheck(version)) {
-            return all.contents().read(mount, inode, offset, length, limit, version);
+        if (rights.requireRead(mount) == null && needsNoLabelCheck(version) && hasNoPrivateFiles(mount)) {
+            ContentPage page = all.contents().read(mount, inode, offset, length, limit, version);
+            if (hasNoPrivateFiles(mount)) {
+                return page;
+            }
         }
         try (NamespaceView view = guarded.view(version)) {
             return view.content(mount, inode, offset, length, limit);
         }
+    }
+
+    /** Callers check again after a read, which may have brought the first private entry of the mount to this node. */
+    private boolean hasNoPrivateFiles(String mount) {
+        return rights.privateEntries(mount) == PrivateEntries.NONE;
     }
 
     private boolean needsNoLabelCheck(long version) {
@@ -52,13 +61,17 @@ final class GuardedContents implements Contents {
 
     @Override
     public List<@Nullable ContentPage> readAll(String mount, List<Long> inodes, long version) {
-        Set<Long> directories = rights.requireRead(mount);
-        if (directories == null && needsNoLabelCheck(version)) {
-            return all.contents().readAll(mount, inodes, version);
+        if (rights.requireRead(mount) == null && needsNoLabelCheck(version) && hasNoPrivateFiles(mount)) {
+            List<@Nullable ContentPage> pages = all.contents().readAll(mount, inodes, version);
+            if (hasNoPrivateFiles(mount)) {
+                return pages;
+            }
         }
         try (NamespaceView view = all.view(version)) {
+            Set<Long> directories = rights.requireRead(mount);
+            PrivateFilter privacy = rights.privateFiles(view, mount);
             SubtreeView part = directories == null ? null : new SubtreeView(view, mount, directories, rights);
-            List<Long> visible = inodes.stream()
+            List<Long> visible = (privacy == null ? inodes : privacy.withoutPrivate(inodes)).stream()
                     .map(inode -> part == null || part.has(inode) ? inode : Long.valueOf(0)).toList();
             List<@Nullable ContentPage> pages = new ArrayList<>(
                     rights.asUser(() -> all.contents().readAll(mount, visible, view.version())));
@@ -186,7 +199,8 @@ final class GuardedContents implements Contents {
     }
 
     private void requireWholeMount(String mount) {
-        if (rights.changeable(mount) != null) {
+        rights.requireRead(mount);
+        if (!rights.hasWholeMount(mount)) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
                     "cannot access the blob release queue of mount " + mount
                             + "; log in as a user who has write access to the whole mount and no POSIX uid");

@@ -66,6 +66,7 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
             throw new NamespaceException(Reason.NOT_FOUND, "cannot merge draft " + draft + " of mount " + mount
                     + ": its origin was removed, or the user may not read it. " + DraftInfo.ATTACH_HINT);
         }
+        requireMergeable(mount, draft, seen.version(), origin);
         if (options.dryRun()) {
             guard.requireSeen(mount, origin, 0);
             if (options.label() != null) {
@@ -81,6 +82,12 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
     public DraftInfo drop(String mount, long draft, boolean keepFiles) {
         requireDrop(mount, draft, keepFiles);
         return guard.change(List.of(mount), () -> all.drafts().drop(mount, draft, keepFiles));
+    }
+
+    /** Requires that a merge, or its conflicts, cannot reveal the entries of a private directory. */
+    void requireMergeable(String mount, long draft, long version, long origin) {
+        guard.requireNoPrivateDirectories(mount, draft, version);
+        guard.requireNoPrivateDirectories(mount, origin, 0);
     }
 
     void requireDrop(String mount, long draft, boolean keepFiles) {
@@ -118,9 +125,10 @@ record GuardedDrafts(LocalNamespace all, Rights rights, CallGuard guard) impleme
         rights.requireWrite(mount);
         LongConsumer checked = guard.whileWritableInOneCommit(mount, patch.directory(), progress);
         guard.requireSeen(mount, patch.directory(), patch.baseVersion());
+        guard.requireNoPrivateDirectories(mount, patch.directory(), 0);
         Lineage lineage = patch.lineage();
         if (lineage != null && !lineage.parents().isEmpty()) {
-            guard.requireSeen(mount, lineage.parentDirectory(), lineage.parents().getFirst());
+            guard.requireComparable(mount, lineage.parentDirectory(), lineage.parents().getFirst());
         }
         return guard.change(List.of(mount), () -> all.drafts().publishPatch(mount, patch, checked));
     }

@@ -75,7 +75,7 @@ final class GuardedJournalView implements JournalView {
             @Override
             public @Nullable JournalEntry next() {
                 for (JournalEntry change = rows.next(); change != null; change = rows.next()) {
-                    JournalEntry shown = shown(parts.apply(mount), change, commits);
+                    JournalEntry shown = shown(mount, parts.apply(mount), change, commits);
                     // The query may have matched a hidden path.
                     if (shown != null && query.matches(shown)) {
                         return shown;
@@ -97,14 +97,33 @@ final class GuardedJournalView implements JournalView {
         SubtreeView part = parts.apply(mount);
         long last = changes.stream().mapToLong(JournalEntry::version).max().orElse(0);
         try (JournalCommits commits = new JournalCommits(all, mount, last, () -> {}, rights.largeCommits())) {
-            return changes.stream().map(change -> Objects.requireNonNullElseGet(shown(part, change, commits),
+            return changes.stream().map(change -> Objects.requireNonNullElseGet(shown(mount, part, change, commits),
                     () -> new JournalEntry(change.id(), change.version(), change.kind(), JournalEntry.Cause.NONE, "", 0,
                             null, null, null, null, Map.of()).asClaimed(change.attempts(), change.requeued())))
                     .toList();
         }
     }
 
-    private @Nullable JournalEntry shown(@Nullable SubtreeView part, JournalEntry e, JournalCommits commits) {
+    private @Nullable JournalEntry shown(String mount, @Nullable SubtreeView part, JournalEntry change,
+            JournalCommits commits) {
+        JournalEntry e = visible(part, change, commits);
+        return e == null || (!isPrivate(mount, e.before()) && !isPrivate(mount, e.after()))
+                ? e
+                : new JournalEntry(e.id(), e.version(), e.kind(), e.cause(), e.user(), e.inode(), e.place(),
+                        e.oldPlace(),
+                        withoutContent(e.before()), withoutContent(e.after()), e.details(), e.principal(), null,
+                        e.treeBytes(), e.attempts(), e.requeued());
+    }
+
+    private boolean isPrivate(String mount, @Nullable State state) {
+        return state != null && rights.isExcludedFrom(mount, state.attributes());
+    }
+
+    private static @Nullable State withoutContent(@Nullable State state) {
+        return state == null ? null : new State(state.attributes(), state.xattrs(), "", "", "", "");
+    }
+
+    private @Nullable JournalEntry visible(@Nullable SubtreeView part, JournalEntry e, JournalCommits commits) {
         if (!e.kind().isOfFiles()) {
             boolean isVisible = switch (e.kind()) {
                 case GAP -> true;
@@ -129,16 +148,19 @@ final class GuardedJournalView implements JournalView {
         boolean showsBefore = source != null && isVisible(part, lists, moves.directoriesBefore(e, source), e.inode());
         boolean showsAfter = place != null && isVisible(part, lists, moves.directoriesAfter(e, place), e.inode());
         // The delta can depend on hidden names of the inode, and on hidden changes of the same commit.
-        boolean showsTree = showsBefore && (part.showsWholeTrees() || !Inodes.mayBeDirectory(e.inode()));
+        boolean showsTree = showsBefore && (part.identity() == null || !Inodes.mayBeDirectory(e.inode()));
         return new JournalEntry(e.id(), e.version(), e.kind(), e.cause(), e.user(), e.inode(),
                 withKnownPath(part, lists, place, e), withKnownPath(part, lists, oldPlace, e),
                 showsBefore ? shown(part, e.before()) : null, showsAfter ? shown(part, e.after()) : null,
-                part.showsWholeTrees() ? e.details() : Map.of(), e.principal(), null,
+                part.identity() == null ? e.details() : Map.of(), e.principal(), null,
                 showsTree ? e.treeBytes() : null, e.attempts(), e.requeued());
     }
 
     /** Returns the first version whose changes in a directory a user with a uid may see. */
     private long listableSince(SubtreeView part, long directory, Runnable tick) {
+        if (part.identity() == null && part.exists(directory)) {
+            return part.isPrivate(directory) ? ListableHistory.NEVER : 0;
+        }
         // A directory that has moved counts only if it was removed in a visible place. Otherwise its rows would reveal a hidden removal.
         Set<Long> reached = new HashSet<>(Set.of(directory));
         Queue<Long> pending = new ArrayDeque<>(reached);
@@ -157,7 +179,7 @@ final class GuardedJournalView implements JournalView {
     /** Returns the first version from which a visible or removed directory's own permissions allow listing it. */
     private long permittedSince(SubtreeView part, long directory, Runnable tick) {
         if (part.exists(directory)) {
-            if (part.lists(directory)) {
+            if (part.lists(directory) || (part.identity() == null && !part.isPrivate(directory))) {
                 return 0;
             }
             return part.isListable(directory) && part.isInTrash(directory)
@@ -175,7 +197,9 @@ final class GuardedJournalView implements JournalView {
     }
 
     private ListableHistory history(SubtreeView part, boolean recordsAll, Runnable tick) {
-        return histories.computeIfAbsent(new ListableHistory.Key(part.mount(), part.identity(), recordsAll),
+        return histories.computeIfAbsent(
+                new ListableHistory.Key(part.mount(), part.identity(),
+                        part.privacy == null ? Principals.NO_ID : part.privacy.login(), recordsAll),
                 key -> rights.listableHistory(key, tick));
     }
 
@@ -270,7 +294,7 @@ final class GuardedJournalView implements JournalView {
             @Override
             public @Nullable SetAsideChange next() {
                 for (SetAsideChange copy = isVisible ? rows.next() : null; copy != null; copy = rows.next()) {
-                    JournalEntry change = shown(parts.apply(mount), copy.change(), commits);
+                    JournalEntry change = shown(mount, parts.apply(mount), copy.change(), commits);
                     if (change != null) {
                         return new SetAsideChange(consumer, change, shown(copy.failures()), copy.setAsideAtMillis(),
                                 copy.requeued());
@@ -298,6 +322,7 @@ final class GuardedJournalView implements JournalView {
     private boolean isVisible(@Nullable SubtreeView part, JournalConsumer consumer) {
         return consumer.audit()
                 ? rights.isUnrestricted()
-                : part == null || (part.showsWholeTrees() && part.has(consumer.directory()));
+                : part == null || (part.identity() == null && part.has(consumer.directory())
+                        && !part.isPrivate(consumer.directory()));
     }
 }

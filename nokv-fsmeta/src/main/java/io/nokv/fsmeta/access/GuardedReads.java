@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -161,7 +162,11 @@ interface GuardedReads extends GuardedCalls {
                 part -> {
                     part.require(directory);
                     rights().requireWholeTrees("listing a whole tree");
-                    return all().listSubtree(mount, directory, range, xattrs, limit, part.version());
+                    part.requireOpen(directory);
+                    return part.privacy == null
+                            ? all().listSubtree(mount, directory, range, xattrs, limit, part.version())
+                            : part.all.listSubtreeAs(mount, directory, range, xattrs, limit,
+                                    part.privacy.login());
                 });
     }
 
@@ -169,7 +174,7 @@ interface GuardedReads extends GuardedCalls {
     default DiskUsage du(String mount, long directory, long version) {
         return guard().read(mount, version, () -> all().du(mount, directory, version), part -> {
             part.requireList(directory);
-            return rights().identity() == null
+            return part.showsWholeTrees()
                     ? all().du(mount, directory, part.version())
                     : part.du(directory, () -> {});
         });
@@ -229,5 +234,11 @@ interface GuardedReads extends GuardedCalls {
         });
         check.run();
         return new GuardedWatch(subscribe.get(), all(), rights(), mount, check);
+    }
+
+    @Override
+    default PrivateEntries privateEntries(String mount) {
+        rights().requireRead(mount);
+        return all().privateEntries(mount);
     }
 }

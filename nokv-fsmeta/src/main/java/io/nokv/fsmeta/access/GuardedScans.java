@@ -38,7 +38,7 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             List<Import> shown = new ArrayList<>();
             for (Import source : all.sources().imports(mount, view.version())) {
                 if (part.has(source.directory())) {
-                    shown.add(part.showsWholeTrees()
+                    shown.add(part.identity() == null
                             ? source
                             : part(List.of(source), source.directory(), source.address(), view, part));
                 } else {
@@ -174,7 +174,8 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
             SubtreeView part = new SubtreeView(view, mount, directories, rights);
             List<KeptAttributes> rows = new ArrayList<>();
             for (KeptAttributes row : page.rows()) {
-                if (who == null && row.ancestors().stream().anyMatch(directories::contains)) {
+                if (who == null && row.ancestors().stream().anyMatch(part::isGranted)
+                        && row.ancestors().stream().noneMatch(part::isPrivate)) {
                     rows.add(row);
                 } else if (who != null && part.exists(row.ancestors().getFirst())
                         && part.lists(row.ancestors().getFirst())) {

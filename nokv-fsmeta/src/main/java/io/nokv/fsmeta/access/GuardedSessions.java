@@ -41,7 +41,8 @@ interface GuardedSessions extends GuardedCalls {
     /** A user who may see only a part of the mount sees only the user's own sessions. */
     @Override
     default List<Session> sessions(String mount) {
-        return guard().read(mount, 0, () -> all().sessions(mount), part -> part.sessions(rights()));
+        return guard().read(mount, 0, () -> all().sessions(mount),
+                part -> new OwnSessions(part.all, part, rights()).sessions());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LabelResolver;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.ResolvedPath;
 import io.nokv.fsmeta.api.ResolvedVersion;
 import io.nokv.fsmeta.api.RestoreResult;
@@ -16,17 +17,18 @@ import io.nokv.fsmeta.api.SnapshotSchedule;
 import io.nokv.fsmeta.api.TreeRef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that keep, compare and restore versions of a tree of a {@link GuardedNamespace}. */
 interface GuardedSnapshots extends GuardedCalls {
-    /** Checks only the directory: if it is visible at both versions, so is its whole tree. */
+    /** Requires that the whole tree is visible at both versions. */
     @Override
     default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
         rights().requireWholeTrees("comparing trees");
-        return all().diff(mount, directory, guard().requireSeen(mount, directory, from),
-                guard().requireSeen(mount, directory, to),
+        return all().diff(mount, directory, guard().requireComparable(mount, directory, from),
+                guard().requireComparable(mount, directory, to),
                 progress);
     }
 
@@ -38,7 +40,7 @@ interface GuardedSnapshots extends GuardedCalls {
 
     private TreeRef seen(TreeRef tree) {
         return new TreeRef(tree.mount(), tree.directory(),
-                guard().requireSeen(tree.mount(), tree.directory(), tree.version()));
+                guard().requireComparable(tree.mount(), tree.directory(), tree.version()));
     }
 
     @Override
@@ -47,6 +49,11 @@ interface GuardedSnapshots extends GuardedCalls {
         rights().requireWholeTrees("rolling back a path");
         long from = guard().requireCopyable(mount, inode, version);
         LongConsumer checked = guard().whileWritableInOneCommit(mount, directory, progress);
+        guard().requireNoPrivateDirectories(mount, inode, from);
+        if (rights().privateEntries(mount) == PrivateEntries.DIRECTORIES) {
+            all().batchLookup(mount, directory, List.of(name), 0).stream().filter(Objects::nonNull)
+                    .forEach(target -> guard().requireNoPrivateDirectories(mount, target.inode(), 0));
+        }
         return guard().change(List.of(mount), () -> all().rollback(mount, inode, from, directory, name, checked));
     }
 
@@ -183,6 +190,8 @@ interface GuardedSnapshots extends GuardedCalls {
         rights().requireWholeTrees("restoring a tree");
         long from = guard().requireCopyable(mount, directory, version);
         LongConsumer checked = guard().whileWritable(mount, directory, progress);
+        guard().requireNoPrivateDirectories(mount, directory, from);
+        guard().requireNoPrivateDirectories(mount, directory, 0);
         return guard().change(List.of(mount),
                 () -> all().restoreSubtree(mount, directory, from, missing, part || fromItself, checked));
     }

@@ -86,7 +86,12 @@ record GuardedSources(LocalNamespace all, Rights rights) implements Sources {
             requireVisible(view, mount, directories, directory);
         }
         rights.requireWholeTrees("searching the identities of a source");
-        return all.sources().find(mount, directory, identities);
+        List<List<Sources.Match>> found = all.sources().find(mount, directory, identities);
+        return new CallGuard(all, rights).read(mount, 0, () -> found, part -> part.privacy == null
+                ? found
+                : found.stream()
+                        .map(matches -> matches.stream().filter(match -> part.lists(match.entry().parent())).toList())
+                        .toList());
     }
 
     @Override

@@ -94,7 +94,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     private List<MutationResult> applyPermitted(List<Mutation> mutations, Supplier<List<MutationResult>> apply) {
         mutations.forEach(mutation -> changes(mutation.mount()));
         try {
-            List<MutationResult> results = new ArrayList<>(rights.asUser(apply));
+            List<MutationResult> results = new ArrayList<>(rights.asActor(() -> rights.asUser(apply)));
             for (int i = 0; i < results.size(); i++) {
                 results.set(i, steps.shown(all, mutations.get(i), results.get(i)));
             }
@@ -112,7 +112,9 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         rights.requireWholeTrees("merging a draft");
         rights.requireWrite(mount);
         drafts.guard().requireCopyable(mount, draft, options.version() == 0 ? all.version() : options.version());
-        return changeTree(mount, drafts.get(mount, draft).origin(),
+        long origin = drafts.get(mount, draft).origin();
+        drafts.requireMergeable(mount, draft, options.version() == 0 ? all.version() : options.version(), origin);
+        return changeTree(mount, origin,
                 () -> all.mergeDraft(mount, draft, options, progress));
     }
 
@@ -149,7 +151,10 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         inodes.forEach(inode -> steps.requireLock(all, mount, inode));
         changes(mount);
         try {
-            all.rewrite(mount, inodes, notifies);
+            rights.asActor(() -> {
+                all.rewrite(mount, inodes, notifies);
+                return mount;
+            });
         } catch (NamespaceException e) {
             throw StepRights.shown(rights, changed, e);
         }
@@ -322,7 +327,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
 
     private void requireRights() {
         for (String mount : changed) {
-            if (rights.requireWrite(mount) != null && changedAsWhole.contains(mount)) {
+            if (rights.requireWrite(mount) != null && !rights.hasWholeMount(mount) && changedAsWhole.contains(mount)) {
                 throw rights.readOnly("mount " + mount);
             }
         }

@@ -28,6 +28,8 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -40,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /** Reads at one version for one user, by his rights of now and not of then. Safe for one thread at a time. */
@@ -85,13 +88,13 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     private SubtreeView part(User user, String mount) {
-        Set<Long> directories = Rights.requireRead(user, mount);
+        Set<Long> directories = rights.visible(user, mount);
         if (directories == null) {
             return null;
         }
         SubtreeView part = parts.get(mount);
-        if (part == null || !part.isOf(directories, Rights.identity(user))) {
-            part = new SubtreeView(all, mount, directories, Rights.identity(user), rights::owns);
+        if (part == null || !part.isOf(directories, rights)) {
+            part = new SubtreeView(all, mount, directories, rights);
             parts.put(mount, part);
         }
         return part;
@@ -99,6 +102,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     /** Drops what is cached about directories, after a transaction has changed or rolled back. */
     void invalidate() {
+        lastMount = null;
         parts.values().forEach(SubtreeView::invalidate);
     }
 
@@ -138,7 +142,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public Set<Long> grantedDirectories(String mount) {
-        return Rights.requireRead(kept.user(), mount);
+        return rights.visible(kept.user(), mount);
     }
 
     @Override
@@ -304,6 +308,21 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public long[] openTo(String mount, long[] directories, long login) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("read as another login");
+        return all.openTo(mount, directories, login);
+    }
+
+    @Override
+    public TreePage listSubtreeAs(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long login) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("read as another login");
+        return all.listSubtreeAs(mount, directory, range, xattrs, limit, login);
+    }
+
+    @Override
     public Rows<EntryBlock> scanBlocksWithTrash(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
         return part(mount) == null ? all.scanBlocksWithTrash(mount, range, fields) : scanBlocks(mount, range, fields);
     }
@@ -345,7 +364,8 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public boolean checksModes(String mount) {
-        return part(mount) != null && rights.identity() != null;
+        SubtreeView part = part(mount);
+        return part != null && !part.showsWholeTrees();
     }
 
     @Override
@@ -379,7 +399,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Rows<DirectoryCount> countBelow(String mount, long directory, int maxDepth) {
         SubtreeView part = part(mount);
-        if (rights.identity() != null) {
+        if (checksModes(mount)) {
             return NamespaceView.super.countBelow(mount, directory, maxDepth);
         }
         return part == null ? all.countBelow(mount, directory, maxDepth) : part.countBelow(directory, maxDepth);
@@ -400,7 +420,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Rows<DirectoryCount> totalsBelow(String mount, long directory, boolean bytes, Runnable tick) {
         SubtreeView part = part(mount);
-        if (rights.identity() != null) {
+        if (checksModes(mount)) {
             return null;
         }
         if (part != null) {
@@ -455,6 +475,10 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         if (part != null) {
             part.require(inode);
         }
+        PrivateFilter privacy = rights.privateFiles(all, mount);
+        if (privacy != null) {
+            privacy.require(inode);
+        }
         ContentPage page = rights.asUser(() -> all.content(mount, inode, offset, length, limit));
         LabelledContents labelled = labelled(mount);
         if (labelled == null) {
@@ -470,6 +494,11 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         return page;
     }
 
+    private <T> Rows<T> ofOpenFiles(String mount, Rows<T> rows, ToLongFunction<T> inodeOf) {
+        PrivateFilter privacy = rights.privateFiles(all, mount);
+        return privacy == null ? rows : privacy.ofOpenFiles(rows, inodeOf);
+    }
+
     private LabelledContents labelled(String mount) {
         if (rights.isUnrestricted()) {
             return null;
@@ -481,7 +510,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Rows<FileContent> scanContents(String mount, long from, long to) {
         SubtreeView part = part(mount);
-        Rows<FileContent> found = all.scanContents(mount, from, to);
+        Rows<FileContent> found = ofOpenFiles(mount, all.scanContents(mount, from, to), FileContent::inode);
         Rows<FileContent> readable = part == null ? found : part.ofReadableFiles(found, FileContent::inode);
         LabelledContents labelled = labelled(mount);
         return labelled == null
@@ -492,7 +521,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Rows<FileExtent> scanExtents(String mount, long from, long to) {
         SubtreeView part = part(mount);
-        Rows<FileExtent> found = all.scanExtents(mount, from, to);
+        Rows<FileExtent> found = ofOpenFiles(mount, all.scanExtents(mount, from, to), FileExtent::inode);
         return part == null ? found : part.ofReadableFiles(found, FileExtent::inode);
     }
 
@@ -547,7 +576,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public List<Session> sessions(String mount) {
         SubtreeView part = part(mount);
-        return part == null ? all.sessions(mount) : part.sessions(rights);
+        return part == null ? all.sessions(mount) : new OwnSessions(all, part, rights).sessions();
     }
 
     @Override
@@ -565,13 +594,13 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public List<OpenFile> openFiles(String mount) {
         SubtreeView part = part(mount);
-        return part == null ? all.openFiles(mount) : part.openFiles(rights);
+        return part == null ? all.openFiles(mount) : new OwnSessions(all, part, rights).openFiles();
     }
 
     @Override
     public List<FileLock> locks(String mount) {
         SubtreeView part = part(mount);
-        return part == null ? all.locks(mount) : part.locks(rights);
+        return part == null ? all.locks(mount) : new OwnSessions(all, part, rights).locks();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import java.util.HashMap;
@@ -62,7 +63,8 @@ final class GuardedWatch implements Watch {
     }
 
     private boolean isVisible(Set<Long> granted, long directory, long commit) {
-        if (granted.contains(directory) && rights.identity() == null) {
+        if (granted.contains(directory) && rights.identity() == null
+                && rights.privateEntries(mount) != PrivateEntries.DIRECTORIES) {
             return true;
         }
         if (commit != version) {

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.JournalQuery;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Xattr;
@@ -33,8 +34,12 @@ final class ListableHistory {
     private static final long MAX_BYTES = 64 << 20;
     private static final long DIRECTORY_BYTES = 72;
 
-    /** @param recordsAll whether to record every changed directory, instead of only those that were deleted or became listable */
-    record Key(String mount, Identity who, boolean recordsAll) {}
+    /**
+     * @param who null if modes do not count
+     * @param login the login that private directories exclude; {@link Principals#NO_ID} if they exclude nobody
+     * @param recordsAll whether to record every changed directory, instead of only those that were deleted or became listable
+     */
+    record Key(String mount, @Nullable Identity who, long login, boolean recordsAll) {}
 
     /** The histories of a server. Each call reads only the changes since the last one. Thread-safe. */
     static final class Cache {
@@ -119,7 +124,9 @@ final class ListableHistory {
     }
 
     private boolean isListable(JournalEntry.State state) {
-        return permits(key.who, state, Permissions.READ | Permissions.SEARCH);
+        Identity who = key.who;
+        return (key.login == Principals.NO_ID || !state.attributes().excludes(key.login))
+                && (who == null || permits(who, state, Permissions.READ | Permissions.SEARCH));
     }
 
     /** Returns whether a state grants permissions. One whose extended attributes were not recorded grants none, because it may have an ACL. */

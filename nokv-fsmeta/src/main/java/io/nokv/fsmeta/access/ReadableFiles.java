@@ -79,7 +79,8 @@ final class ReadableFiles {
     }
 
     private boolean isVisible(long inode) {
-        return inode > 0
+        PrivateFilter privacy = rights.privateFiles(view, mount);
+        return inode > 0 && (privacy == null || !privacy.excludes(inode))
                 && (part == null || part.has(inode) || view.parentsOf(mount, inode).stream().anyMatch(part::searches));
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.AccessKey;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BoundGrant;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
@@ -8,6 +9,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.User;
@@ -223,10 +225,52 @@ final class Rights {
                 }
             }
         }
-        return requireRead(user, mount);
+        return visible(user, mount);
     }
 
-    /** Like {@link #requireRead(String)}, for a result of {@link #user}. */
+    /** Works like {@link #requireRead(String)}, for a result of {@link #user}. */
+    Set<Long> visible(User user, String mount) {
+        return limited(user, mount, requireRead(user, mount));
+    }
+
+    /** Makes a grant on the whole mount one on its root if private directories may hide parts of the mount. */
+    private Set<Long> limited(User user, String mount, Set<Long> granted) {
+        return granted == null && privateEntries(user, mount) == PrivateEntries.DIRECTORIES
+                ? Set.of(Namespace.ROOT_INODE)
+                : granted;
+    }
+
+    private PrivateEntries privateEntries(User user, String mount) {
+        return user == null || user.administrator() ? PrivateEntries.NONE : access.privateEntries(mount);
+    }
+
+    /** Returns the kinds of private entries that limit the user. The result holds for the versions that were read before this call. */
+    PrivateEntries privateEntries(String mount) {
+        return privateEntries(user(), mount);
+    }
+
+    /** Returns the filter for the contents of a view without access control, or null if no private file limits the user. */
+    PrivateFilter privateFiles(NamespaceView view, String mount) {
+        return privateEntries(mount) == PrivateEntries.NONE ? null : new PrivateFilter(view, mount, id);
+    }
+
+    /** Works like {@link #privateFiles}, for the entries of directories. */
+    PrivateFilter privateDirectories(NamespaceView view, String mount) {
+        return privateEntries(mount) == PrivateEntries.DIRECTORIES ? new PrivateFilter(view, mount, id) : null;
+    }
+
+    /** Returns whether an inode with these attributes is private to another login, and the user must not read it. */
+    boolean isExcludedFrom(String mount, Attributes inode) {
+        return inode.excludes(id) && privateEntries(mount) != PrivateEntries.NONE;
+    }
+
+    /** Returns whether the grants and the uid let the user change the whole mount. Private entries do not count. */
+    boolean hasWholeMount(String mount) {
+        User user = user();
+        return user == null || (user.privilege(mount) == Privilege.WRITE && identity(user) == null);
+    }
+
+    /** Works like {@link #visible}, but ignores private directories. */
     static Set<Long> requireRead(User user, String mount) {
         if (user == null || user.privilege(mount) != null) {
             return whole(user, mount, Privilege.READ);
@@ -245,7 +289,7 @@ final class Rights {
     Set<Long> changeable(String mount) {
         User user = user();
         if (user == null || user.privilege(mount) == Privilege.WRITE) {
-            return whole(user, mount, Privilege.WRITE);
+            return limited(user, mount, whole(user, mount, Privilege.WRITE));
         }
         requireRead(mount);
         return user.directories(mount, Privilege.WRITE);

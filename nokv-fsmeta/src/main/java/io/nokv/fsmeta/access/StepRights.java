@@ -140,6 +140,10 @@ final class StepRights implements StepGuard {
                 rights.requireRead(mount);
                 rights.requireAdministrator("choose an inode number");
             }
+            case Mutation.Create create when create.inode() != null && create.inode().creator().id() > 0 -> {
+                rights.requireRead(mount);
+                rights.requireAdministrator("choose the creator of an entry");
+            }
             case Mutation.WriteContent write -> {
                 long file = resolve.applyAsLong(write.inode());
                 requireWrite(view, mount, file);
@@ -209,6 +213,7 @@ final class StepRights implements StepGuard {
             requireRead(view, mount, inode);
             throw rights.readOnly(directories.isEmpty() ? "mount " + mount : describe(view, mount, inode));
         }
+        Objects.requireNonNull(changeable.get(mount)).requireOpen(inode);
         inside.computeIfAbsent(mount, _ -> new InodeSet()).add(inode);
     }
 
@@ -236,7 +241,7 @@ final class StepRights implements StepGuard {
             return null;
         }
         SubtreeView part = parts.get(mount);
-        if (part == null || !part.isOf(directories, rights.identity())) {
+        if (part == null || !part.isOf(directories, rights)) {
             part = new SubtreeView(view, mount, directories, rights);
             parts.put(mount, part);
         }

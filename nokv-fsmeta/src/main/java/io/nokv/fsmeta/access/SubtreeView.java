@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
-import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NameEscapes;
@@ -23,7 +22,7 @@ import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.NamespaceView.PathFilter;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.NamespaceView.UnlinkedFile;
-import io.nokv.fsmeta.api.OpenFile;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RegionScans;
@@ -51,7 +50,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -65,9 +63,14 @@ import java.util.stream.LongStream;
 final class SubtreeView {
     private static final long MAX_LISTABLE_BYTES = 5 << 20;
 
-    private final NamespaceView all;
+    /** The view without checks. */
+    final NamespaceView all;
     private final String mount;
+    private final Set<Long> grants;
+    /** The directories of {@link #grants} that are not below a private directory. */
     private final Set<Long> granted;
+    /** Null unless the private directories of other logins may hide entries. */
+    final PrivateFilter privacy;
     private final LongPredicate isUser;
     /** Null when modes do not count. */
     private final ModeBits modes;
@@ -88,19 +91,14 @@ final class SubtreeView {
     private long lastSearched;
 
     SubtreeView(NamespaceView all, String mount, Set<Long> granted, Rights rights) {
-        this(all, mount, granted, rights.identity(), rights::owns);
-    }
-
-    /**
-     * @param who null: modes do not count
-     * @param isUser tests whether the owner of a session is the user
-     */
-    SubtreeView(NamespaceView all, String mount, Set<Long> granted, Identity who, LongPredicate isUser) {
-        this.isUser = isUser;
+        Identity who = rights.identity();
+        this.isUser = rights::owns;
         this.modes = who == null ? null : new ModeBits(all, mount, who);
+        this.privacy = rights.privateDirectories(all, mount);
         this.all = all;
         this.mount = mount;
-        this.granted = granted;
+        this.grants = granted;
+        this.granted = privacy == null ? granted : privacy.reachable(granted);
         this.visible = new GrantedDirectories(all, mount, this::isRoot, this::isExistingListable, who == null);
         this.reachable = who == null
                 ? visible
@@ -136,8 +134,9 @@ final class SubtreeView {
         return onPath != null && onPath.contains(directory);
     }
 
-    boolean isOf(Set<Long> directories, Identity who) {
-        return granted.equals(directories) && Objects.equals(who, modes == null ? null : modes.who());
+    boolean isOf(Set<Long> directories, Rights rights) {
+        return grants.equals(directories) && Objects.equals(rights.identity(), identity())
+                && (privacy != null) == (rights.privateEntries(mount) == PrivateEntries.DIRECTORIES);
     }
 
     long version() {
@@ -201,7 +200,7 @@ final class SubtreeView {
 
     /** Reads the permissions of some existing directories and their ancestors in one batch, in a cluster. */
     private void preparePermissions(Collection<Long> directories) {
-        if (modes == null || !all.hasRegions()) {
+        if (showsWholeTrees() || !all.hasRegions()) {
             return;
         }
         Set<Long> needed = new HashSet<>();
@@ -221,7 +220,7 @@ final class SubtreeView {
     /** Implements {@link NamespaceView#resolveDirectories}. A path must start at a visible directory, and lead only through listable ones. */
     List<DirectoryPath.Resolved> resolveDirectories(List<DirectoryPath> paths, boolean verifies,
             UnaryOperator<long[]> filter) {
-        UnaryOperator<long[]> mayEnter = modes == null
+        UnaryOperator<long[]> mayEnter = showsWholeTrees()
                 ? filter
                 : level -> filter == null ? retainListable(level) : filter.apply(retainListable(level));
         List<DirectoryPath.Resolved> found = all.resolveDirectories(mount,
@@ -231,7 +230,7 @@ final class SubtreeView {
             // The lookups in it then need no further check.
             if (directory.inode() != 0) {
                 listed(directory.inode());
-                if (modes != null) {
+                if (!showsWholeTrees()) {
                     listable.put(directory.inode(), true);
                 }
             }
@@ -256,10 +255,14 @@ final class SubtreeView {
 
     /** Returns whether the directory's own permissions allow listing it, wherever it is. */
     boolean isListable(long directory) {
-        if (modes == null) {
+        if (showsWholeTrees()) {
             return true;
         }
         return listable.get(directory, _ -> {
+            boolean isPrivate = isPrivate(directory);
+            if (isPrivate || modes == null) {
+                return !isPrivate;
+            }
             if (isOnPath(directory)) {
                 return onPath.permits(directory, modes.who(), Permissions.READ | Permissions.SEARCH);
             }
@@ -271,19 +274,34 @@ final class SubtreeView {
 
     /** Works like {@link #isListable} for a directory that is known to exist, whose permissions may come from the server's cache. */
     private boolean isExistingListable(long directory) {
-        return (modes == null || isOnPath(directory))
+        return (showsWholeTrees() || isOnPath(directory))
                 ? isListable(directory)
                 : listable.get(directory, _ -> retainListable(new long[]{directory}).length > 0);
     }
 
     /** Returns those of some existing directories whose own permissions allow listing them. */
     long[] retainListable(long[] directories) {
-        return modes == null ? directories : all.listableBy(mount, directories, modes.who());
+        long[] open = privacy == null ? directories : privacy.retainOpen(directories);
+        return modes == null ? open : all.listableBy(mount, open, modes.who());
+    }
+
+    /** Returns whether a directory is itself private to another login. */
+    boolean isPrivate(long directory) {
+        return privacy != null && Inodes.mayBeDirectory(directory) && privacy.excludes(directory);
+    }
+
+    /** Fails with PERMISSION_DENIED if a visible directory is private to another login. */
+    void requireOpen(long directory) {
+        if (privacy != null && Inodes.mayBeDirectory(directory) && !isListable(directory) && has(directory)) {
+            privacy.require(directory);
+        }
     }
 
     private boolean isSearchable(long directory) {
         if (isListable(directory)) {
             return true;
+        } else if (modes == null || isPrivate(directory)) {
+            return false;
         }
         return isOnPath(directory)
                 ? onPath.permits(directory, modes.who(), Permissions.SEARCH)
@@ -301,7 +319,8 @@ final class SubtreeView {
     /** NOT_FOUND, PERMISSION_DENIED. */
     void requireList(long directory) {
         require(directory);
-        if (!lists(directory)) {
+        requireOpen(directory);
+        if (modes != null && !lists(directory)) {
             throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + Integer.toUnsignedString(modes.who().uid())
                     + " may not list directory " + directory + " of mount " + mount
                     + ": the POSIX permissions do not allow it for this uid");
@@ -313,9 +332,9 @@ final class SubtreeView {
         return modes == null || !exists(inode) || modes.mayChange(inode, this::has);
     }
 
-    /** Returns the identity whose modes count. The view must have one. */
+    /** Returns the identity whose modes count. It is null for a user without a uid. */
     Identity identity() {
-        return modes.who();
+        return modes == null ? null : modes.who();
     }
 
     String mount() {
@@ -366,6 +385,7 @@ final class SubtreeView {
     void requireLookup(long parent, FileName name) {
         if (modes == null) {
             require(parent);
+            requireOpen(parent);
             return;
         }
         requireSearch(parent);
@@ -380,6 +400,7 @@ final class SubtreeView {
 
     /** Fails with PERMISSION_DENIED if a directory is visible and its mode forbids lookups in it. */
     void requireSearch(long directory) {
+        requireOpen(directory);
         if (modes != null && has(directory) && !searches(directory)) {
             throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + Integer.toUnsignedString(modes.who().uid())
                     + " may not search inode " + directory + " of mount " + mount
@@ -558,9 +579,9 @@ final class SubtreeView {
                 .mapToObj(directory -> new RegionScans.Range(directory, directory)).toList();
     }
 
-    /** Returns whether modes hide nothing, so that everything below a granted directory is visible. */
+    /** Returns whether neither modes nor private directories hide anything, so that everything below a granted directory is visible. */
     boolean showsWholeTrees() {
-        return modes == null;
+        return modes == null && privacy == null;
     }
 
     Rows<Attributes> scanInodes(long from, long to) {
@@ -605,7 +626,7 @@ final class SubtreeView {
 
     DiskUsage du(long directory, Runnable tick) {
         requireList(directory);
-        return modes == null
+        return showsWholeTrees()
                 ? all.du(mount, directory, tick)
                 : VisibleUsage.sum(all, mount, directory, this::retainListable, tick);
     }
@@ -619,7 +640,7 @@ final class SubtreeView {
     Rows<TreeEntry> walk(long directory, int maxDepth) {
         require(directory);
         Rows<TreeEntry> tree = all.walk(mount, directory, maxDepth);
-        if (modes == null) {
+        if (showsWholeTrees()) {
             return tree;
         }
         return new FilteredRows<>(tree, new Predicate<>() {
@@ -632,7 +653,8 @@ final class SubtreeView {
                     return false;
                 }
                 Attributes found = next.entry().attributes();
-                deepest = found.isDirectory() && !modes.mayList(found) ? next.depth() : Integer.MAX_VALUE;
+                deepest = found.isDirectory() && ((privacy != null && found.excludes(privacy.login()))
+                        || (modes != null && !modes.mayList(found))) ? next.depth() : Integer.MAX_VALUE;
                 return true;
             }
         });
@@ -669,23 +691,6 @@ final class SubtreeView {
     boolean isOwnSession(long id) {
         Session session = all.session(mount, id);
         return session != null && isUser.test(session.owner());
-    }
-
-    /** Returns the user's own sessions. */
-    List<Session> sessions(Rights rights) {
-        return all.sessions(mount).stream().filter(session -> rights.owns(session.owner())).toList();
-    }
-
-    /** Returns the visible files that the user's own sessions have open. */
-    List<OpenFile> openFiles(Rights rights) {
-        Set<Long> own = sessions(rights).stream().map(Session::id).collect(Collectors.toSet());
-        return all.openFiles(mount).stream().filter(file -> own.contains(file.session()) && has(file.inode())).toList();
-    }
-
-    /** Returns the locks that the user's own sessions hold on visible files. */
-    List<FileLock> locks(Rights rights) {
-        Set<Long> own = sessions(rights).stream().map(Session::id).collect(Collectors.toSet());
-        return all.locks(mount).stream().filter(lock -> own.contains(lock.session()) && has(lock.inode())).toList();
     }
 
     List<SubtreeAuthority> authorities() {

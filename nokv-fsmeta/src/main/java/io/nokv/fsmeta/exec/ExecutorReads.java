@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
@@ -11,6 +12,8 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreePage;
@@ -139,7 +142,8 @@ interface ExecutorReads extends ExecutorCalls {
     default TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
             long version) {
         Permissions.notForIdentities("listing a whole tree");
-        return gate().read(mount, version, reads -> TreeListing.page(reads, directory, range, xattrs, limit));
+        return gate().read(mount, version,
+                reads -> TreeListing.page(reads, directory, range, xattrs, limit, Principals.NO_ID));
     }
 
     @Override
@@ -198,6 +202,15 @@ interface ExecutorReads extends ExecutorCalls {
         if (size > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.TOO_LARGE,
                     "batch of " + size + " items exceeds the limit of " + Namespace.MAX_PAGE + "; split the batch");
+        }
+    }
+
+    @Override
+    default PrivateEntries privateEntries(String mount) {
+        try {
+            return parts().mounts.privateEntries(mount);
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
         }
     }
 }

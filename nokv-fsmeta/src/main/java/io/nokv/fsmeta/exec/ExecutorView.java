@@ -33,6 +33,8 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrPage;
@@ -60,6 +62,7 @@ import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.RowSamples;
 import io.nokv.fsmeta.exec.read.SubtreeEntries;
+import io.nokv.fsmeta.exec.read.TreeListing;
 import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.read.TreeUsage;
 import io.nokv.fsmeta.exec.read.XattrScan;
@@ -561,5 +564,18 @@ class ExecutorView implements NamespaceView {
 
     boolean isClosed() {
         return closed;
+    }
+
+    @Override
+    public final long[] openTo(String mount, long[] directories, long login) {
+        return call(() -> sources.directories().retainOpen(reads(mount), directories, login));
+    }
+
+    @Override
+    public final TreePage listSubtreeAs(String mount, long directory, TreeRange range, List<XattrName> xattrs,
+            int limit,
+            long login) {
+        Permissions.notForIdentities("listing a whole tree");
+        return call(() -> TreeListing.page(reads(mount), directory, range, xattrs, limit, login));
     }
 }

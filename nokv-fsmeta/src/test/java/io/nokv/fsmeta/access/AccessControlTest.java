@@ -220,6 +220,9 @@ class AccessControlTest {
                         "retention.keepsHistory", "retention.setKeepsHistory", "retention.narrow",
                         "retention.estimateSpace", "view.blobUses", "view.versionsWithBlob", "txn.blobUses",
                         "txn.versionsWithBlob", "txn.frozenView.blobUses", "txn.frozenView.versionsWithBlob",
+                        "view.openTo", "txn.openTo", "txn.frozenView.openTo", "view.withoutTrash.openTo",
+                        "view.listSubtreeAs", "txn.listSubtreeAs", "txn.frozenView.listSubtreeAs",
+                        "view.withoutTrash.listSubtreeAs",
                         "view.withoutTrash.blobUses", "view.withoutTrash.versionsWithBlob", "view.labelledInodes",
                         "txn.labelledInodes", "txn.frozenView.labelledInodes", "view.withoutTrash.labelledInodes"),
                 refusals.keySet());

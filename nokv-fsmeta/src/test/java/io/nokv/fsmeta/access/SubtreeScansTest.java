@@ -88,7 +88,8 @@ class SubtreeScansTest {
         for (Set<Long> granted : List.of(Set.of(directories.get(1)), Set.of(directories.get(3), gone),
                 Set.of(directories.get(2), directories.get(5), directories.get(13)), Set.of(gone), Set.<Long>of())) {
             try (NamespaceView view = t.namespace().view(0)) {
-                SubtreeView part = new SubtreeView(view, MOUNT, granted, null, _ -> false);
+                SubtreeView part = new SubtreeView(view, MOUNT, granted,
+                        new Rights(new AccessControl(t.namespace(), true), t.namespace().users(), ""));
                 List<Long> ends = new ArrayList<>(directories);
                 ends.add(0L);
                 for (long from : ends) {

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentDirPage;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -52,7 +53,8 @@ final class Uploads {
     /** The parts that one transaction removes. */
     private static final int BATCH = 5_000;
     private static final Pattern PART = Pattern.compile("\\d{5}");
-    private static final NewInode PRIVATE_DIRECTORY = NewInode.directory(0700);
+    /** Gateways with different logins share these directories. Each part is private to the login that has stored it. */
+    private static final NewInode PRIVATE_DIRECTORY = NewInode.directory(0700).withCreator(Creator.CALLER.shared());
     /** The path of the object. Removing this attribute ends the upload. */
     static final XattrName TARGET = UploadHeaders.MULTIPART_TARGET;
     private static final String ALGORITHM = "s3.checksum-algorithm";

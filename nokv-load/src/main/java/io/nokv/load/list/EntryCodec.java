@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -44,6 +45,11 @@ final class EntryCodec {
         out.bytes(Objects.requireNonNullElse(entry.target, new byte[0]));
         out.bytes(Objects.requireNonNullElse(entry.linkTo, new byte[0]));
         out.bytes(entry.ownerName.getBytes(UTF_8)).bytes(entry.groupName.getBytes(UTF_8));
+        boolean hasCreator = !entry.creator.equals(Creator.NONE);
+        out.u8(hasCreator ? 1 : 0);
+        if (hasCreator) {
+            entry.creator.write(out);
+        }
         out.varint(entry.xattrs.size());
         entry.xattrs.forEach(xattr -> out.bytes(xattr.name().bytes()).bytes(xattr.value()));
         ContentValues.encode(entry.content, out);
@@ -69,6 +75,7 @@ final class EntryCodec {
         entry.linkTo = nullIfEmpty(in.bytes());
         entry.ownerName = new String(in.bytes(), UTF_8);
         entry.groupName = new String(in.bytes(), UTF_8);
+        entry.creator = in.u8() == 0 ? Creator.NONE : Creator.read(in);
         for (long count = in.varint(); count > 0; count--) {
             entry.xattrs = entry.xattrs.isEmpty() ? new ArrayList<>((int) count) : entry.xattrs;
             entry.xattrs.add(new Xattr(XattrName.of(in.bytes()), in.bytes()));

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Plans the mutations that create or update one entry, for {@link TreeWriter} and {@link TreeInserter}. It belongs to one thread. */
 final class EntryPlanner {
     /** The attributes of a directory that the source only implies by the paths below it. */
-    static final NewInode IMPLIED_DIRECTORY = NewInode.directory(0755);
+    static final NewInode IMPLIED_DIRECTORY = NewInode.directory(0755).withCreator(Creator.NONE);
 
     final StepBatch batch;
     private final String mount;

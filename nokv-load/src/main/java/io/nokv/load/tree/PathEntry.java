@@ -12,6 +12,7 @@ import static io.nokv.load.tree.EntryField.UID;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
@@ -41,6 +42,8 @@ public final class PathEntry {
     public byte @Nullable [] target;
     /** The names of the owner and of the group; empty if the source gives none. */
     public String ownerName = "";
+    /** The creator that a restored entry keeps. An imported entry has none. */
+    public Creator creator = Creator.NONE;
     public String groupName = "";
     public List<Xattr> xattrs = List.of();
     /** Whether {@link #xattrs} is complete, so that the writer removes all other extended attributes. */
@@ -182,7 +185,7 @@ public final class PathEntry {
                 : null;
         return new NewInode(actual, (int) get(MODE, mode), (int) get(UID, 0), (int) get(GID, 0),
                 target == null ? initialSize() : target.length, get(RDEV, 0), times, target, false,
-                factsOver(SourceFacts.NONE), get(EntryField.KEPT_INODE, 0));
+                factsOver(SourceFacts.NONE), get(EntryField.KEPT_INODE, 0)).withCreator(creator);
     }
 
     /** Returns the facts that the entry gives, completed with the stored ones that remain true. */
@@ -310,6 +313,7 @@ public final class PathEntry {
         // The names of a hard-linked file may imply different locations; any of them will do.
         content = content == null ? other.content : content;
         target = target == null ? other.target : target;
+        creator = creator.equals(Creator.NONE) ? other.creator : creator;
         ownerName = ownerName.isEmpty() ? other.ownerName : ownerName;
         groupName = groupName.isEmpty() ? other.groupName : groupName;
         xattrs = xattrs.isEmpty() ? other.xattrs : xattrs;

@@ -3,6 +3,7 @@ package io.nokv.load.tree;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
@@ -119,7 +120,10 @@ public final class TargetDirectory {
             }
             discard();
         }
-        inode = namespace.apply(new Mutation.Create(mount, parent, hidden, NewInode.directory(0700)), null).entry()
+        inode = namespace
+                .apply(new Mutation.Create(mount, parent, hidden, NewInode.directory(0700).withCreator(Creator.NONE)),
+                        null)
+                .entry()
                 .inode();
     }
 
@@ -151,7 +155,8 @@ public final class TargetDirectory {
         }
         long above = makeDirectories(path.subList(0, path.size() - 1));
         try {
-            return namespace.apply(new Mutation.Create(mount, above, path.getLast(), NewInode.directory(0755)), null)
+            return namespace
+                    .apply(new Mutation.Create(mount, above, path.getLast(), EntryPlanner.IMPLIED_DIRECTORY), null)
                     .entry().inode();
         } catch (NamespaceException e) {
             // Another client may be creating the same parents.

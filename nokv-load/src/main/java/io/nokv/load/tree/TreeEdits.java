@@ -2,6 +2,7 @@ package io.nokv.load.tree;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
@@ -302,7 +303,8 @@ public final class TreeEdits {
             return 0;
         }
         found.put(path, context.transact(
-                List.of(new Mutation.Create(mount(), parent, BytePaths.name(path), NewInode.directory(0700))))
+                List.of(new Mutation.Create(mount(), parent, BytePaths.name(path),
+                        NewInode.directory(0700).withCreator(Creator.NONE))))
                 .getFirst().entry());
         return directory(found, path);
     }

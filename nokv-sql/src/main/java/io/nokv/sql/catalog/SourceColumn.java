@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A system column of the table {@code files} that is derived from the recorded source of an entry. It resolves like a {@link ContentColumn}. */
+/** A system column of the table {@code files} that says where an entry comes from. It resolves like a {@link ContentColumn}. */
 public enum SourceColumn {
     /** The entry's real path, or the URL of an object. */
     SOURCE_PATH,
     /** The machine on which that path is valid. */
-    SOURCE_HOST;
+    SOURCE_HOST,
+    /** The name of the login that has created the entry. */
+    CREATOR;
 
     public static final List<TableColumn> ALL = Arrays.stream(values())
             .map(column -> TableColumn.of(column.name().toLowerCase(Locale.ROOT), Column.Type.VARCHAR, 0, 0, true))

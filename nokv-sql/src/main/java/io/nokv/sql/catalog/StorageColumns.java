@@ -30,7 +30,9 @@ final class StorageColumns {
     static final List<TableColumn> ALL = Stream.concat(SETTINGS.stream(), Stream.of(
             option(MountOption.SERVE_BLOBS, "Whether clients can read and write blobs through the server"),
             option(MountOption.POSIX_DEFAULTS,
-                    "Whether the server supplies the omitted owner, mode and ACL of new entries")))
+                    "Whether the server supplies the omitted owner, mode and ACL of new entries"),
+            option(MountOption.PRIVATE_FILES,
+                    "Whether an entry with a private mode is private to the login that created it")))
             .toList();
     /** The parameters of SET_MOUNT_STORAGE. */
     static final List<String> NAMES = SETTINGS.stream().map(TableColumn::name).toList();

@@ -86,7 +86,8 @@ final class Portions {
             if (mutation instanceof Mutation.Create(String mount, long parent, FileName name, NewInode n)
                     && !parents.getOrDefault(mount, Set.of()).contains(parent)) {
                 return new Mutation.Create(mount, parent, name, new NewInode(n.type(), n.mode(), n.uid(), n.gid(),
-                        n.size(), n.rdev(), n.times(), n.target(), false, n.facts(), n.number(), n.omitted()));
+                        n.size(), n.rdev(), n.times(), n.target(), false, n.facts(), n.number(), n.omitted(),
+                        n.creator()));
             }
             return mutation;
         }).toList();

@@ -1,6 +1,7 @@
 package io.nokv.sql.exec;
 
 import com.google.common.base.Strings;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -42,7 +43,10 @@ record StatementPaths(Execution x) implements PathFunctions {
         x.tick();
         int slash = column.indexOf('/');
         SourceColumn ofSource = slash < 0 ? null : SourceColumn.named(column.substring(0, slash));
-        if (ofSource != null) {
+        if (ofSource == SourceColumn.CREATOR) {
+            Attributes found = x.views().at(version).batchGetAttr(mount, List.of(inode)).getFirst();
+            return found == null ? null : Strings.emptyToNull(found.creator().name());
+        } else if (ofSource != null) {
             SourcePaths.Place place = sourcePaths(x.views().at(version), mount).of(inode, column.substring(slash));
             return place == null
                     ? null

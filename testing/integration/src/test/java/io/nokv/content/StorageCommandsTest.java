@@ -146,7 +146,7 @@ class StorageCommandsTest {
         }
         assertTrue(CapturedRun.of("mount", "storage", MOUNT, "--data", data.toString()).expect(0).out()
                 .matches(
-                        "(?s).*location_prefix +s3://e/\ns3_region +r\ninline_bytes +4096\nserve_blobs +true\nposix_defaults +true\n"));
+                        "(?s).*location_prefix +s3://e/\ns3_region +r\ninline_bytes +4096\nserve_blobs +true\nposix_defaults +true\nprivate_files +true\n"));
         assertTrue(
                 CapturedRun.of("mount", "set-storage", MOUNT, "--blob-store", store + "-2", "--data", data.toString())
                         .expect(0).err().contains("files whose bytes are only in " + store + " cannot be read"));

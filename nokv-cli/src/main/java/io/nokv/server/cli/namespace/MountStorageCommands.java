@@ -98,6 +98,10 @@ final class MountStorageCommands {
                 + "client omits from a new entry. Existing entries do not change.")
         private @Nullable Boolean posixDefaults;
 
+        @Option(names = "--private-files", arity = "0..1", paramLabel = "BOOL", description = "Whether an entry without permissions for the group "
+                + "and others is private to the login that created it.")
+        private @Nullable Boolean privateFiles;
+
         private final Terminal terminal;
 
         Change(Terminal terminal) {
@@ -109,9 +113,9 @@ final class MountStorageCommands {
         protected Table ask(Namespace namespace) {
             boolean setsStorage = blobStore != null || prefixes != null || endpoint != null || region != null
                     || inlineBytes != null;
-            if (!setsStorage && serveBlobs == null && posixDefaults == null) {
+            if (!setsStorage && serveBlobs == null && posixDefaults == null && privateFiles == null) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "nothing to set; pass --blob-store, --location-prefix, --endpoint, --region, --inline-bytes, --serve-blobs or --posix-defaults");
+                        "nothing to set; pass --blob-store, --location-prefix, --endpoint, --region, --inline-bytes, --serve-blobs, --posix-defaults or --private-files");
             }
             if (setsStorage) {
                 setStorage(namespace);
@@ -121,6 +125,9 @@ final class MountStorageCommands {
             }
             if (posixDefaults != null) {
                 namespace.contents().setOption(name, MountOption.POSIX_DEFAULTS, posixDefaults);
+            }
+            if (privateFiles != null) {
+                namespace.contents().setOption(name, MountOption.PRIVATE_FILES, privateFiles);
             }
             return table(namespace.mount(name));
         }

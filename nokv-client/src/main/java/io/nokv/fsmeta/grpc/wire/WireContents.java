@@ -198,6 +198,7 @@ public final class WireContents {
         return switch (option) {
             case SERVE_BLOBS -> MountInfo.Option.OPTION_SERVE_BLOBS;
             case POSIX_DEFAULTS -> MountInfo.Option.OPTION_POSIX_DEFAULTS;
+            case PRIVATE_FILES -> MountInfo.Option.OPTION_PRIVATE_FILES;
         };
     }
 

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc.wire;
 
 import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.FinishChanges;
@@ -247,6 +248,10 @@ public final class WireRequests {
         NewInodeSpec.Builder out = NewInodeSpec.newBuilder().setType(WireValues.type(n.type())).setMode(n.mode())
                 .setUid(n.uid()).setGid(n.gid()).setSize(n.size()).setRdev(n.rdev())
                 .setInheritGroup(n.inheritsGroup()).setRestoredInode(n.number());
+        if (!n.creator().equals(Creator.CALLER)) {
+            out.getCreatorBuilder().setUserId(n.creator().id()).setName(n.creator().name())
+                    .setShared(n.creator().isShared());
+        }
         if (!n.omitted().isEmpty()) {
             out.setOmitted(OmittedValues.newBuilder().setUid(n.omitted().uid()).setGid(n.omitted().gid())
                     .setMaskedMode(n.omitted().maskedMode()));
@@ -442,7 +447,10 @@ public final class WireRequests {
         return new NewInode(type, n.getMode(), n.getUid(), n.getGid(), n.getSize(), n.getRdev(),
                 n.hasTimes() ? times(n.getTimes()) : null, n.hasTarget() ? n.getTarget().toByteArray() : null,
                 n.getInheritGroup(), n.hasFacts() ? WireValues.facts(n.getFacts()) : SourceFacts.NONE,
-                n.getRestoredInode(), n.hasOmitted() ? omitted(n.getOmitted()) : NewInode.Omitted.NONE);
+                n.getRestoredInode(), n.hasOmitted() ? omitted(n.getOmitted()) : NewInode.Omitted.NONE,
+                n.hasCreator()
+                        ? new Creator(n.getCreator().getUserId(), n.getCreator().getName(), n.getCreator().getShared())
+                        : Creator.CALLER);
     }
 
     private static NewInode.Omitted omitted(OmittedValues values) {

@@ -115,6 +115,7 @@ public final class ChangeSet {
         try {
             MountChanges m = on(mutation.mount());
             new AuthorityFence(m, CallContext.current().era()).admit(mutation);
+            PrivateChanges.before(m, mutation);
             MutationResult result = switch (mutation) {
                 case Mutation.Create create -> CreatePrimitive.apply(m, create);
                 case Mutation.SetAttr setAttr -> SetAttrPrimitive.apply(m, setAttr);
@@ -129,6 +130,7 @@ public final class ChangeSet {
                 case Mutation.RemoveSubtree remove -> RemoveSubtreePrimitive.apply(m, remove);
                 case Mutation.Rename rename -> RenamePrimitive.apply(m, rename, subtree);
             };
+            PrivateChanges.after(m, mutation, result);
             requireNotTooLarge();
             m.parents.applied(mutation, result);
             if (addsData(mutation)) {
@@ -320,6 +322,7 @@ public final class ChangeSet {
         requireNoTrashRecord(unchanged);
         MountChanges m = on(unchanged.mount());
         new AuthorityFence(m, CallContext.current().era()).admit(unchanged);
+        PrivateChanges.before(m, unchanged);
         SetAttrPrimitive.rewrite(m, unchanged.inode(), notifies);
         m.parents.changed(unchanged.inode());
         txn.addsData();

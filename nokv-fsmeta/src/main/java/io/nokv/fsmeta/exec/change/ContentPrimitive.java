@@ -59,7 +59,7 @@ public final class ContentPrimitive {
         InodeBody after = new InodeBody(b.type(), b.mode(), b.uid(), b.gid(), content.size, b.rdev(), b.atimeNs(),
                 mtime, ctime,
                 b.createdNs(), b.target(), b.hasXattrs(), hasContent,
-                b.facts().after(content.size != b.size(), false, false), 0);
+                b.facts().after(content.size != b.size(), false, false), 0, b.creator());
         return w.change().changesBytes() ? content.withoutStaleXattrs(b, after) : after;
     }
 

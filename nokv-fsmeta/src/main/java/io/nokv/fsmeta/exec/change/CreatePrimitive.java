@@ -132,7 +132,8 @@ public final class CreatePrimitive {
         long kept = c.inode().number();
         MountRestoreRecord restore = kept == 0 ? null : m.keepInode(directory, kept);
         long inode = restore == null ? m.newInode(directory, c.parent(), parent.state()) : kept;
-        InodeBody body = body(n, m.nowNs(), n.facts());
+        InodeBody body = body(n, m.nowNs(), n.facts()).withCreator(PrivateChanges.creatorOf(m, c));
+        PrivateChanges.admit(m, body.type(), body.mode(), body.creator());
         IndexEntries.factsChanged(m, inode, SourceFacts.NONE, body.facts());
         if (content != null) {
             body = body.withContent(ContentPrimitive.create(m, inode, content));
@@ -206,7 +207,7 @@ public final class CreatePrimitive {
         }
         int mode = n.type() == FileType.DIRECTORY ? n.mode() | SETGID : n.mode();
         return new NewInode(n.type(), mode, n.uid(), from.gid(), n.size(), n.rdev(), n.times(), n.target())
-                .withFacts(n.facts().after(false, false, from.gid() != n.gid()));
+                .withFacts(n.facts().after(false, false, from.gid() != n.gid())).withCreator(n.creator());
     }
 
     public static NamespaceException exists(MountChanges m, long parent, io.nokv.fsmeta.api.FileName name) {

@@ -51,7 +51,8 @@ record Creation(NewInode inode, List<Xattr> acls) {
         int gid = n.omitted().gid() ? parent.gid() : n.gid();
         int setgid = n.omitted().gid() && n.type() == FileType.DIRECTORY ? parent.mode() & Permissions.SETGID : 0;
         return new NewInode(n.type(), n.mode() | setgid, uid, gid, n.size(), n.rdev(), n.times(), n.target(),
-                n.inheritsGroup(), n.facts().after(false, uid != n.uid(), gid != n.gid()), n.number(), n.omitted());
+                n.inheritsGroup(), n.facts().after(false, uid != n.uid(), gid != n.gid()), n.number(), n.omitted(),
+                n.creator());
     }
 
     /** Applies the default ACL of a directory to a new inode, or the umask if there is none. */
@@ -73,7 +74,7 @@ record Creation(NewInode inode, List<Xattr> acls) {
             }
         }
         return new Creation(new NewInode(n.type(), mode, n.uid(), n.gid(), n.size(), n.rdev(), n.times(), n.target(),
-                n.inheritsGroup(), n.facts(), n.number()), acls);
+                n.inheritsGroup(), n.facts(), n.number()).withCreator(n.creator()), acls);
     }
 
     static @Nullable PosixAcl defaultAcl(MountChanges m, long directory) {

@@ -33,6 +33,7 @@ public final class FileReplacement {
             changes.applyOfClient(unlink, false);
             return changes.applyOfClient(create, false);
         }
+        PrivateChanges.requireAccess(m, old.inode());
         PosixAcl acl = PosixAcl.stored(Permissions.acl(m.reads, old));
         NewInode inode = protectedLike(m, old, acl, create.inode());
         changes.requireOutsideTrash(create.mount(), create.parent());
@@ -62,7 +63,7 @@ public final class FileReplacement {
             }
         }
         return new NewInode(FileType.FILE, mode, uid, gid, given.size(), 0, given.times(), null)
-                .withNumber(given.number())
+                .withCreator(given.creator()).withNumber(given.number())
                 .withFacts(given.facts().after(false, uid != given.uid(), gid != given.gid()));
     }
 }

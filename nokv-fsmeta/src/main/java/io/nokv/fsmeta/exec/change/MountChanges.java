@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.OwnedKind;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
@@ -175,7 +176,9 @@ public final class MountChanges {
             txn.check(Keys.dentry(mount, at.parent(), at.name()));
             if (attributes.isDirectory() && changes.isRetriedOnConflict()) {
                 txn.put(Keys.inode(mount, inode), new InodeRecord.Located(at.parent(), at.name(),
-                        new InodeRecord.Access(attributes.mode(), attributes.uid(), attributes.gid())).encode());
+                        new InodeRecord.Access(attributes.mode(), attributes.uid(), attributes.gid(),
+                                attributes.creator()))
+                        .encode());
             }
         } else {
             txn.check(Keys.inode(mount, inode));
@@ -322,6 +325,24 @@ public final class MountChanges {
     boolean hasPosixDefaults() {
         admit();
         return state.record().has(MountOption.POSIX_DEFAULTS);
+    }
+
+    /** Returns whether the mount has the option for private files. */
+    boolean hasPrivateFiles() {
+        admit();
+        return state.record().has(MountOption.PRIVATE_FILES);
+    }
+
+    PrivateEntries privateEntries() {
+        admit();
+        return state.record().privateEntries();
+    }
+
+    /** Makes readers check for private entries from this commit on. */
+    void expectPrivateEntries(PrivateEntries kinds) {
+        if (privateEntries().compareTo(kinds) < 0) {
+            putMountRow(state.record().withPrivateEntries(kinds));
+        }
     }
 
     /** Whether files may be open. */

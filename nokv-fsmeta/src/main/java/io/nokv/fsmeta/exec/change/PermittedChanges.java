@@ -184,7 +184,8 @@ final class PermittedChanges {
         }
         return new Creation(new NewInode(n.type(), mode,
                 may.who.uid(), group, n.size(), n.rdev(), n.times(), n.target())
-                .withNumber(n.number()).withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())),
+                .withCreator(n.creator()).withNumber(n.number())
+                .withFacts(n.facts().after(false, may.who.uid() != n.uid(), group != n.gid())),
                 masked.acls());
     }
 

@@ -182,7 +182,7 @@ final class SetAttrPrimitive {
                 s.uid() != null ? s.uid() : b.uid(),
                 s.gid() != null ? s.gid() : b.gid(), size, b.rdev(),
                 time(m, s.has(SetAttrOption.ATIME_NOW), s.atimeNs(), b.atimeNs()), mtime, ctime, b.createdNs(),
-                b.target(), b.hasXattrs(), b.hasContent(), facts, 0);
+                b.target(), b.hasXattrs(), b.hasContent(), facts, 0, b.creator());
         return ContentPrimitive.resize(m, s.inode(), b, after);
     }
 

@@ -119,6 +119,7 @@ final class SettingsDependencies {
 
     private void requireSameApartFromQuotas(MountRecord then, MountRecord now) {
         if (then.withScopes(now.scopes()).withOwners(now.owners()).withRetiredIndexes(now.retiredIndexes())
+                .withPrivateEntries(now.privateEntries())
                 .equals(now)) {
             return;
         }

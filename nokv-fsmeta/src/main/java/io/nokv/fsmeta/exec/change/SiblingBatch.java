@@ -180,6 +180,7 @@ public final class SiblingBatch {
         sets.forEach(MutationChecks::check);
         MountChanges m = changes.on(sets.getFirst().mount());
         sets.forEach(new AuthorityFence(m, CallContext.current().era())::admit);
+        sets.forEach(set -> PrivateChanges.before(m, set));
         return XattrPrimitive.setAll(m, sets);
     }
 }

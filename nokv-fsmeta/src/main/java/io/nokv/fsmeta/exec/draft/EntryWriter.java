@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.NewFile;
+import io.nokv.fsmeta.exec.change.PrivateChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.content.BlobReferences;
@@ -109,6 +110,7 @@ final class EntryWriter {
         }
         Attributes is = target.attributes();
         Attributes a = source.attributes();
+        PrivateChanges.adopt(changes.on(mount), is.inode(), a);
         apply(new Mutation.SetAttr(mount, is.inode(), ifChanged(a.mode(), is.mode()), ifChanged(a.uid(), is.uid()),
                 ifChanged(a.gid(), is.gid()), ifChanged(a.size(), is.size()), null,
                 a.isDirectory() ? null : a.mtimeNs(), null).withFacts(a.facts()));

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identity;
@@ -22,6 +23,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ContentPrimitive;
 import io.nokv.fsmeta.exec.change.NewFile;
+import io.nokv.fsmeta.exec.change.PrivateChanges;
 import io.nokv.fsmeta.exec.change.SiblingBatch;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.StoredContent;
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PatchWriter {
     private static final int PERMISSION_BITS = 0777;
+    /** A dataset is for sharing, so no entry of a patch is private. */
+    private static final Creator AUTHOR = Creator.CALLER.shared();
 
     private final ChangeSet changes;
     private final String mount;
@@ -132,6 +136,9 @@ final class PatchWriter {
             case MAKE_SYMLINK -> checked(creation(at, edit, FileType.SYMLINK));
             case SET_MODE -> {
                 Attributes old = attributes(at);
+                if (Creator.isPrivateMode(modeFor(old, edit))) {
+                    PrivateChanges.share(changes.on(mount), old);
+                }
                 checked(setMode(old.inode(), modeFor(old, edit)));
             }
             case SET_XATTR -> checked(new Mutation.SetXattr(mount, attributes(at).inode(),
@@ -230,7 +237,8 @@ final class PatchWriter {
                 new NewInode(type, edit.mode(), Objects.requireNonNullElse(edit.uid(), top.uid()), top.gid(),
                         edit.content().size(), 0,
                         type == FileType.FILE ? new NewInode.Times(changes.nowNs, edit.mtimeNs(), changes.nowNs) : null,
-                        type == FileType.SYMLINK ? edit.target().getBytes(UTF_8) : null).inheritingGroup());
+                        type == FileType.SYMLINK ? edit.target().getBytes(UTF_8) : null).inheritingGroup()
+                        .withCreator(AUTHOR));
     }
 
     /** Removes a tree. An identity cannot use the trash, and removes it entry by entry. */
@@ -268,6 +276,7 @@ final class PatchWriter {
             throw new NamespaceException(Reason.ALREADY_EXISTS,
                     "cannot replace an entry of type " + old.type() + " by a file");
         }
+        PrivateChanges.requireAccess(changes.on(mount), old.inode());
         if (permissions != null && !permissions.owns(old)) {
             permissions.require(old, Permissions.WRITE);
             if (modeFor(old, edit) != old.mode()) {
@@ -284,7 +293,8 @@ final class PatchWriter {
             changes.apply(new Mutation.Unlink(mount, at.parent(), at.name()));
         }
         long inode = changes.apply(new Mutation.Create(mount, at.parent(), at.name(),
-                new NewInode(FileType.FILE, mode, old.uid(), old.gid(), 0, 0, null, null))).entry().inode();
+                new NewInode(FileType.FILE, mode, old.uid(), old.gid(), 0, 0, null, null).withCreator(AUTHOR))).entry()
+                .inode();
         write(inode, new ContentChange.Replace(edit.content()), edit);
         xattrs.forEach(xattr -> changes
                 .apply(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY)));

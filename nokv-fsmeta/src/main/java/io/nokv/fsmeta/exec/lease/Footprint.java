@@ -1,12 +1,15 @@
 package io.nokv.fsmeta.exec.lease;
 
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.KeyHead;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.inode.DentryRecord;
 import io.nokv.fsmeta.record.inode.InodeRecord;
+import io.nokv.fsmeta.record.settings.MountRecord;
 import io.nokv.fsmeta.record.settings.UserRecord;
 import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.View;
@@ -50,7 +53,9 @@ final class Footprint implements CommitGate.Rows {
         if (head == null) {
             return;
         } else if (head.mount() == Keys.SYSTEM_MOUNT) {
-            concernsAll = head.kind() == RowKind.USER && changesRights(before.get(key), value);
+            concernsAll = (head.kind() == RowKind.USER && changesRights(before.get(key), value))
+                    || (head.kind() == RowKind.MOUNT && head.group() != Keys.MOUNT_GROUP
+                            && privateEntriesIn(before.get(key)) != privateEntriesIn(value));
             return;
         }
         Directory directory = new Directory(head.mount(), Inodes.directory(head.group()));
@@ -65,6 +70,11 @@ final class Footprint implements CommitGate.Rows {
             }
         } else if (value != null && head.kind() == RowKind.INODE && head.isOfDirectory()) {
             byte[] old = before.get(key);
+            if (old != null && privateTo(value) != Principals.NO_ID && privateTo(value) != privateTo(old)) {
+                // Other logins lose all directories below this one.
+                concernsAll = true;
+                return;
+            }
             if (old != null && parentIn(old) != parentIn(value)) {
                 moves.put(directory, parentIn(value));
             }
@@ -81,6 +91,17 @@ final class Footprint implements CommitGate.Rows {
         UserRecord user = UserRecord.decode(userRow);
         return new UserRecord(user.login(), user.administrator(), "", user.createdAtMillis(), user.grants(),
                 user.memberOf(), user.identity(), Map.of(), user.accessKeys()).encode();
+    }
+
+    private static PrivateEntries privateEntriesIn(byte @Nullable [] mountRow) {
+        return mountRow == null ? PrivateEntries.NONE : MountRecord.decode(mountRow).privateEntries();
+    }
+
+    private static long privateTo(byte[] inodeRow) {
+        return InodeRecord.decode(inodeRow) instanceof InodeRecord.Located(_, _, InodeRecord.Access access)
+                && access != null
+                        ? access.creator().privateTo(access.mode())
+                        : Principals.NO_ID;
     }
 
     private static long parentIn(byte[] inodeRow) {

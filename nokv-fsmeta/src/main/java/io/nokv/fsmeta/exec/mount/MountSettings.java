@@ -85,4 +85,16 @@ public final class MountSettings {
         View later = runner.viewAt(since);
         return state(later, mount, name).version() <= txn.version() || adopts.test(later);
     }
+
+    /** Returns a row of a mount that is at least as new as every version that this server has read. It reads only after a change. */
+    Mounts.State newest(long mount, String name) {
+        TopicCache<Mounts.State> cache = caches.get(mount);
+        Mounts.State cached = cache == null ? null : cache.at(Long.MAX_VALUE);
+        if (cached != null) {
+            return cached;
+        }
+        long changed = runner.commitLog().lastChange(Topic.SETTINGS.of(mount));
+        View latest = runner.latest();
+        return state(latest.version() >= changed ? latest : runner.viewAt(changed), mount, name);
+    }
 }

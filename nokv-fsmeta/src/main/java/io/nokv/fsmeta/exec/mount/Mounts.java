@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.mount;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.format.FormatFeature;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
@@ -10,6 +11,7 @@ import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Restores;
@@ -39,6 +41,7 @@ import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -170,6 +173,19 @@ public final class Mounts {
         return settings.state(reads.view, reads.mount, reads.mountName).record.has(option);
     }
 
+    /** Implements {@link io.nokv.fsmeta.api.LocalNamespace#privateEntries}. A missing mount has none. */
+    public PrivateEntries privateEntries(String name) {
+        try {
+            long cached = cachedNumber(name);
+            return settings.newest(cached != 0 ? cached : number(runner.latest(), name), name).record.privateEntries();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.MOUNT_NOT_FOUND) {
+                throw e;
+            }
+            return PrivateEntries.NONE;
+        }
+    }
+
     private State active(State state, String name) {
         if (state.record.state() == Mount.State.RETIRED) {
             counters.mountRejects.increment();
@@ -276,7 +292,12 @@ public final class Mounts {
                 Math.floorDiv(nowNs, 1_000_000), 0, 0, false);
         MountDefaultsRecord defaults = defaults(txn);
         MountStorage storage = defaults.storage();
-        record = record.withOptions(defaults.options()).withStorage(
+        Set<MountOption> options = new HashSet<>(defaults.options());
+        // With POSIX defaults, a file system shows each entry as its user's own, so a private mode must protect it.
+        if (options.contains(MountOption.POSIX_DEFAULTS) && runner.isActive(FormatFeature.CREATORS)) {
+            options.add(MountOption.PRIVATE_FILES);
+        }
+        record = record.withOptions(options).withStorage(
                 storage.withBlobStore(blobStores.apply(storage.blobStore(), name + "-" + record.registeredAtMillis())));
         txn.insert(Keys.mount(number), record.encode());
         Topic.REGISTRY.announce(txn, Keys.SYSTEM_MOUNT);
@@ -339,12 +360,19 @@ public final class Mounts {
     }
 
     public Mount setOption(String name, MountOption option, boolean enabled) {
+        if (option == MountOption.PRIVATE_FILES && enabled) {
+            runner.require(FormatFeature.CREATORS);
+        }
         return change(name, txn -> {
             long number = number(txn, name);
             MountRecord before = state(txn, number, name).record;
             Set<MountOption> options = EnumSet.allOf(MountOption.class);
             options.removeIf(one -> !(one == option ? enabled : before.has(one)));
             MountRecord after = before.withOptions(options);
+            if (option == MountOption.PRIVATE_FILES && enabled != before.has(option)) {
+                // Changes without the option have not recorded which entries are private.
+                after = after.withPrivateEntries(enabled ? PrivateEntries.DIRECTORIES : PrivateEntries.NONE);
+            }
             txn.put(Keys.mount(number), after.encode());
             return describe(name, after);
         }).value();

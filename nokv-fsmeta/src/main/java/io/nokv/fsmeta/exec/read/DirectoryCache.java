@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,12 +59,13 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
         public boolean equals(Object other) {
             return other instanceof Access that && attributes.mode() == that.attributes.mode()
                     && attributes.uid() == that.attributes.uid() && attributes.gid() == that.attributes.gid()
-                    && Arrays.equals(acl, that.acl);
+                    && attributes.creator().equals(that.attributes.creator()) && Arrays.equals(acl, that.acl);
         }
 
         @Override
         public int hashCode() {
-            return Objects.hash(attributes.mode(), attributes.uid(), attributes.gid(), Arrays.hashCode(acl));
+            return Objects.hash(attributes.mode(), attributes.uid(), attributes.gid(), attributes.creator(),
+                    Arrays.hashCode(acl));
         }
     }
 
@@ -227,8 +229,17 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
     }
 
     /** Returns those of some directories on which an identity has {@linkplain Permissions permissions}. It may keep one that has been removed. */
-    @SuppressWarnings("ReferenceEquality") // Equal permissions are mostly the same cached object.
     public final long[] retainPermitted(NamespaceReads reads, long[] directories, Identity who, int wanted) {
+        return retain(reads, directories, access -> access.permits(who, wanted));
+    }
+
+    /** Returns those of some directories that are not private to another login. It may keep one that has been removed. */
+    public final long[] retainOpen(NamespaceReads reads, long[] directories, long login) {
+        return retain(reads, directories, access -> !access.attributes.excludes(login));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Equal permissions are mostly the same cached object.
+    private long[] retain(NamespaceReads reads, long[] directories, Predicate<Access> isKept) {
         long[] kept = new long[directories.length];
         int count = 0;
         Access last = null;
@@ -239,7 +250,7 @@ public abstract sealed class DirectoryCache permits ExclusiveDirectoryCache, Sha
             for (int i = 0; i < batch.length; i++) {
                 if (batch[i] != last) {
                     last = batch[i];
-                    permits = last != null && last.permits(who, wanted);
+                    permits = last != null && isKept.test(last);
                 }
                 kept[count] = directories[from + i];
                 count += permits ? 1 : 0;

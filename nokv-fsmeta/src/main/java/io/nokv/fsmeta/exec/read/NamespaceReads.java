@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.support.InodeSet;
@@ -286,7 +287,7 @@ public class NamespaceReads {
 
     public static Attributes fileAttributes(long inode, InodeBody b, long links, long version) {
         return new Attributes(inode, b.type(), b.mode(), b.uid(), b.gid(), links, b.size(), b.rdev(), b.atimeNs(),
-                b.mtimeNs(), b.ctimeNs(), b.createdNs(), b.version(version), b.target(), b.facts());
+                b.mtimeNs(), b.ctimeNs(), b.createdNs(), b.version(version), b.target(), b.facts(), b.creator());
     }
 
     public static Attributes directoryAttributes(long inode, InodeBody b, long rowVersion, FoundDirectory found) {
@@ -294,7 +295,7 @@ public class NamespaceReads {
         DirectoryState s = found.state;
         long version = bodyVersion == 0 || found.version == 0 ? 0 : Math.max(bodyVersion, found.version);
         return new Attributes(inode, b.type(), b.mode(), b.uid(), b.gid(), 2 + s.subdirectories(), b.size(), b.rdev(),
-                b.atimeNs(), s.mtimeNs(), s.ctimeNs(), b.createdNs(), version, null, b.facts());
+                b.atimeNs(), s.mtimeNs(), s.ctimeNs(), b.createdNs(), version, null, b.facts(), b.creator());
     }
 
     /** One name of the inode with its attributes; the root's has its own inode as parent and no name, an orphan's neither. */
@@ -349,11 +350,12 @@ public class NamespaceReads {
         return entryOf(inode).attributes();
     }
 
-    /** Returns attributes for a permission check: only the inode, type, mode, owner and group are meaningful. A directory's come from its I row. */
+    /** Returns attributes for a permission check: only the inode, type, mode, owner, group and privacy are meaningful. A directory's come from its I row. */
     public Attributes accessAttributes(long inode, FoundInode found) {
         return switch (found.record) {
             case InodeRecord.Located(_, _, InodeRecord.Access access) when access != null -> new Attributes(inode,
-                    FileType.DIRECTORY, access.mode(), access.uid(), access.gid(), 0, 0, 0, 0, 0, 0, 0, 0, null);
+                    FileType.DIRECTORY, access.mode(), access.uid(), access.gid(), 0, 0, 0, 0, 0, 0, 0, 0, null,
+                    SourceFacts.NONE, access.creator());
             case InodeRecord.Located _ -> getAttr(inode);
             case InodeRecord.Whole _ -> wholeAttributes(inode, found);
         };

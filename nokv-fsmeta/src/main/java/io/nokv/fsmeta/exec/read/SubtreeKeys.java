@@ -3,9 +3,11 @@ package io.nokv.fsmeta.exec.read;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.tree.PathOrderWalk;
 import io.nokv.base.tree.TreeWalk.Step;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRange.Directories;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
+import io.nokv.fsmeta.record.inode.DentryRecord;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +19,16 @@ final class SubtreeKeys {
 
     private final NamespaceReads reads;
     private final TreeRange range;
+    /** The login to which the private directories of others look empty, or {@link Principals#NO_ID}. */
+    private final long login;
     /** The first key that is not wanted; null for none. */
     private final byte @Nullable [] end;
     private final PathOrderWalk<DentryListing> walk;
 
     /** Fails with NOT_FOUND or NOT_A_DIRECTORY for {@code directory}. */
-    SubtreeKeys(NamespaceReads reads, long directory, TreeRange range) {
+    SubtreeKeys(NamespaceReads reads, long directory, TreeRange range, long login) {
         reads.requireDirectory(directory);
+        this.login = login;
         this.reads = range.directories() == Directories.GROUPS ? reads : TreeReadAhead.of(reads, 0);
         this.range = range;
         byte[] prefixEnd = range.prefix().length == 0 ? null : Bytes.prefixEnd(range.prefix());
@@ -43,11 +48,22 @@ final class SubtreeKeys {
             Leaf leaf = leafOf(step, listing);
             if (leaf != null && end != null && Arrays.compareUnsigned(leaf.key, end) >= 0) {
                 walk.close();
+            } else if (leaf != null && step == Step.ENTER && isHidden(leaf.found)) {
+                walk.prune();
+                if (listing.bounds().from().length == 0) {
+                    return leaf;
+                }
             } else if (leaf != null && (step != Step.ENTER || isReportedOnEntering(leaf, listing.bounds().from()))) {
                 return leaf;
             }
         }
         return null;
+    }
+
+    private boolean isHidden(@Nullable Found directory) {
+        return login != Principals.NO_ID && directory != null
+                && directory.record() instanceof DentryRecord.Embedded embedded
+                && embedded.body().creator().excludes(login, embedded.body().mode());
     }
 
     /** Returns the key that a step may report, or null. */
@@ -56,7 +72,8 @@ final class SubtreeKeys {
             return listing.dentry().isDirectory() ? null : new Leaf(listing.entryPath(), listing.dentry());
         }
         Found self = listing.self();
-        boolean mayReport = step == Step.ENTER || (listing.wasEmpty() && range.directories() != Directories.ALL);
+        boolean mayReport = step == Step.ENTER
+                || (listing.wasEmpty() && !isHidden(self) && range.directories() != Directories.ALL);
         return self != null && mayReport ? new Leaf(listing.path(), self) : null;
     }
 
@@ -82,7 +99,8 @@ final class SubtreeKeys {
             return true;
         }
         long inode = directory.found.inode();
-        return new SubtreeKeys(reads, inode, new TreeRange(Bytes.EMPTY, start, last, Directories.EMPTY)).next() != null
+        return new SubtreeKeys(reads, inode, new TreeRange(Bytes.EMPTY, start, last, Directories.EMPTY), login)
+                .next() != null
                 || (start.length == 0 && reads.requireDirectory(inode).state().entries() == 0);
     }
 }

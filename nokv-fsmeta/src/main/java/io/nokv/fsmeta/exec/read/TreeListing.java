@@ -21,8 +21,9 @@ public final class TreeListing {
 
     private TreeListing() {}
 
+    /** @param login the login from which the entries of private directories are hidden; {@link io.nokv.fsmeta.api.Principals#NO_ID} hides nothing */
     public static TreePage page(NamespaceReads reads, long directory, TreeRange range, List<XattrName> xattrs,
-            int limit) {
+            int limit, long login) {
         if (limit < 1 || limit > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "page size must be between 1 and " + Namespace.MAX_PAGE + " keys, not " + limit);
@@ -32,7 +33,7 @@ public final class TreeListing {
                     "a listing can request at most " + TreePage.MAX_XATTRS + " extended attributes, not "
                             + xattrs.size());
         }
-        SubtreeKeys walk = new SubtreeKeys(reads, directory, range);
+        SubtreeKeys walk = new SubtreeKeys(reads, directory, range, login);
         List<TreePage.Item> items = new ArrayList<>();
         List<SubtreeKeys.Leaf> piece = new ArrayList<>();
         long bytes = 0;

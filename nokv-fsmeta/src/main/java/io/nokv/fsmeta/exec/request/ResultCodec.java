@@ -5,6 +5,7 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -29,6 +30,7 @@ final class ResultCodec {
     private static final int REFUSED = 8;
     /** A bit beside the code of the type. */
     private static final int HAS_FACTS = 64;
+    private static final int HAS_CREATOR = 128;
     private static final int MAX_REFUSAL_BYTES = 1 << 16;
 
     private ResultCodec() {}
@@ -82,8 +84,11 @@ final class ResultCodec {
 
     private static void entry(ByteWriter out, Entry e) {
         Attributes a = e.attributes();
+        boolean hasCreator = !a.creator().equals(Creator.NONE);
         out.varint(e.parent()).bytes(e.name() == null ? new byte[0] : e.name().bytes());
-        out.varint(a.inode()).u8(a.type().code() | (a.facts().isEmpty() ? 0 : HAS_FACTS)).varint(a.mode()).u32(a.uid())
+        out.varint(a.inode())
+                .u8(a.type().code() | (a.facts().isEmpty() ? 0 : HAS_FACTS) | (hasCreator ? HAS_CREATOR : 0))
+                .varint(a.mode()).u32(a.uid())
                 .u32(a.gid()).varint(a.linkCount())
                 .varint(a.size()).varint(a.rdev()).u64(a.atimeNs()).u64(a.mtimeNs()).u64(a.ctimeNs()).u64(a.createdNs())
                 .varint(a.version());
@@ -92,6 +97,9 @@ final class ResultCodec {
         }
         if (!a.facts().isEmpty()) {
             a.facts().write(out, 0);
+        }
+        if (hasCreator) {
+            a.creator().write(out);
         }
     }
 
@@ -121,7 +129,7 @@ final class ResultCodec {
         byte[] name = in.raw(in.varint(FileName.MAX_BYTES));
         long inode = in.varint();
         int code = in.u8();
-        FileType type = FileType.ofCode(code & ~HAS_FACTS);
+        FileType type = FileType.ofCode(code & ~(HAS_FACTS | HAS_CREATOR));
         if (type == null) {
             throw new NokvException(FailureCode.CORRUPTION,
                     "cannot repeat the response to a retried request: its stored result is damaged or from a "
@@ -130,7 +138,8 @@ final class ResultCodec {
         Attributes attributes = new Attributes(inode, type, in.varint(Limits.MAX_MODE), in.u32(), in.u32(), in.varint(),
                 in.varint(), in.varint(), in.u64(), in.u64(), in.u64(), in.u64(), in.varint(),
                 type == FileType.SYMLINK ? in.raw(in.varint(NamespaceLimits.MAX_TARGET_BYTES)) : null,
-                (code & HAS_FACTS) == 0 ? SourceFacts.NONE : SourceFacts.read(in, 0));
+                (code & HAS_FACTS) == 0 ? SourceFacts.NONE : SourceFacts.read(in, 0),
+                (code & HAS_CREATOR) == 0 ? Creator.NONE : Creator.read(in));
         return new Entry(parent, name.length == 0 ? null : FileName.of(name), attributes);
     }
 
@@ -151,6 +160,7 @@ final class ResultCodec {
         Attributes a = e.attributes();
         return new Entry(e.parent(), e.name(),
                 new Attributes(a.inode(), a.type(), a.mode(), a.uid(), a.gid(), a.linkCount(), a.size(), a.rdev(),
-                        a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), version, a.target(), a.facts()));
+                        a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), version, a.target(), a.facts(),
+                        a.creator()));
     }
 }

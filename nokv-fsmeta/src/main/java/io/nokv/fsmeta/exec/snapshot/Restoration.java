@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
+import io.nokv.fsmeta.exec.change.PrivateChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.content.StoredContent;
@@ -263,7 +264,7 @@ final class Restoration {
         standIn(row.inode(), apply(new Mutation.Create(mount, parent, row.after().name(),
                 new NewInode(was.type(), was.mode(), was.uid(), was.gid(), was.target() == null ? was.size() : 0,
                         was.rdev(), new NewInode.Times(was.atimeNs(), was.mtimeNs(), changes.nowNs), was.target())
-                        .withFacts(was.facts())))
+                        .withFacts(was.facts()).withCreator(was.creator())))
                 .inode());
     }
 
@@ -361,6 +362,7 @@ final class Restoration {
             return;
         }
         Attributes was = then.reads.getAttr(row.inode());
+        PrivateChanges.adopt(changes.on(mount), inode, was);
         Attributes is = reads.getAttr(inode);
         Mutation.SetAttr set = new Mutation.SetAttr(mount, inode, different(was.mode(), is.mode()),
                 different(was.uid(), is.uid()), different(was.gid(), is.gid()), different(was.size(), is.size()), null,

@@ -418,7 +418,8 @@ public final class SubtreeClone {
     /** Returns a new inode with the attributes of {@code a}. */
     public static NewInode copyOf(Attributes a, long nowNs) {
         return new NewInode(a.type(), a.mode(), a.uid(), a.gid(), a.target() == null ? a.size() : 0, a.rdev(),
-                new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts().unmapped());
+                new NewInode.Times(a.atimeNs(), a.mtimeNs(), nowNs), a.target()).withFacts(a.facts().unmapped())
+                .withCreator(a.creator());
     }
 
     private long create(ChangeSet changes, long in, FileName as, Attributes a, boolean mayHaveXattrs) {

@@ -44,6 +44,7 @@ public sealed interface DentryRecord {
             case Embedded embedded -> {
                 out.u8(flags).varint(number);
                 embedded.body.write(out);
+                InodeBody.writeCreator(out, embedded.body.creator());
             }
             case Remote remote -> out.u8(flags | REMOTE).varint(number).u8(remote.type.code());
         }
@@ -66,7 +67,7 @@ public sealed interface DentryRecord {
         long inode = (flags & LOCAL_NUMBER) != 0 ? Inodes.of(Inodes.group(parent), number) : number;
         DentryRecord record;
         if ((flags & REMOTE) == 0) {
-            record = new Embedded(inode, InodeBody.read(in));
+            record = new Embedded(inode, InodeBody.read(in).withCreator(InodeBody.readCreator(in, version)));
         } else {
             FileType type = FileType.ofCode(in.u8());
             if (type == null || type == FileType.DIRECTORY) {

@@ -4,9 +4,12 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.fsmeta.record.ValueHeader;
 
 /**
  * The attributes of an inode that are stored as such. A directory's mtime and ctime are in its {@link DirectoryState}
@@ -20,10 +23,11 @@ import io.nokv.fsmeta.api.SourceFacts;
  * @param target not null exactly for a symlink; not copied
  * @param hasXattrs whether there are X rows of the inode
  * @param keptVersion the version of the last change, if only {@linkplain #refreshed refreshes} have written the row since; otherwise 0
+ * @param creator follows the body at the end of a row, since format 9
  */
 public record InodeBody(FileType type, int mode, int uid, int gid, long size, long rdev, long atimeNs, long mtimeNs,
         long ctimeNs, long createdNs, byte[] target, boolean hasXattrs, boolean hasContent,
-        SourceFacts facts, long keptVersion) {
+        SourceFacts facts, long keptVersion, Creator creator) {
     /** The flag of a file with a {@link ContentRecord}. */
     static final int CONTENT = 32;
     static final int KEPT_VERSION = 128;
@@ -39,6 +43,33 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
                 SourceFacts.NONE, 0);
     }
 
+    /** Creates the body of an inode without a creator. */
+    public InodeBody(FileType type, int mode, int uid, int gid, long size, long rdev, long atimeNs, long mtimeNs,
+            long ctimeNs, long createdNs, byte[] target, boolean hasXattrs, boolean hasContent, SourceFacts facts,
+            long keptVersion) {
+        this(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, hasXattrs, hasContent,
+                facts, keptVersion, Creator.NONE);
+    }
+
+    public InodeBody withCreator(Creator newCreator) {
+        return newCreator.equals(creator)
+                ? this
+                : new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target,
+                        hasXattrs, hasContent, facts, keptVersion, newCreator);
+    }
+
+    /** Ends a row with a creator, if there is one. */
+    static void writeCreator(ByteWriter out, Creator creator) {
+        if (creator.id() != Principals.NO_ID) {
+            creator.write(out);
+        }
+    }
+
+    /** Reads the creator at the end of a row. The further bytes of a later version of the row have another meaning. */
+    static Creator readCreator(ByteReader in, int version) {
+        return version == ValueHeader.VERSION && in.remaining() > 0 ? Creator.read(in) : Creator.NONE;
+    }
+
     /** Returns the version of the last change, given the version of the row. */
     public long version(long rowVersion) {
         return keptVersion == 0 ? rowVersion : keptVersion;
@@ -47,7 +78,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
     /** Returns the body with a new atime and new facts, for a row that keeps showing {@code version}. Each other copy of a body drops that version. */
     public InodeBody refreshed(long newAtimeNs, SourceFacts newFacts, long version) {
         return new InodeBody(type, mode, uid, gid, size, rdev, newAtimeNs, mtimeNs, ctimeNs, createdNs, target,
-                hasXattrs, hasContent, newFacts, version);
+                hasXattrs, hasContent, newFacts, version, creator);
     }
 
     public InodeBody withFacts(SourceFacts newFacts) {
@@ -65,22 +96,22 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
 
     public InodeBody withCtime(long newCtimeNs) {
         return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, newCtimeNs, createdNs, target,
-                hasXattrs, hasContent, facts, 0);
+                hasXattrs, hasContent, facts, 0, creator);
     }
 
     public InodeBody withMode(int newMode) {
         return new InodeBody(type, newMode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target,
-                hasXattrs, hasContent, facts, 0);
+                hasXattrs, hasContent, facts, 0, creator);
     }
 
     public InodeBody withXattrs(boolean has) {
         return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, has,
-                hasContent, facts, 0);
+                hasContent, facts, 0, creator);
     }
 
     public InodeBody withContent(boolean has) {
         return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, hasXattrs,
-                has, facts, 0);
+                has, facts, 0, creator);
     }
 
     public void write(ByteWriter out) {

@@ -4,8 +4,10 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.ValueHeader;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +33,21 @@ public sealed interface InodeRecord {
         /** Returns the row of an inode whose dentry has {@code body}. */
         public static Located of(long parent, FileName name, InodeBody body) {
             return new Located(parent, name,
-                    body.isDirectory() ? new Access(body.mode(), body.uid(), body.gid()) : null);
+                    body.isDirectory() ? new Access(body.mode(), body.uid(), body.gid(), body.creator()) : null);
         }
     }
 
     /** A copy of a directory's mode, owner and group. With it, a permission check reads only the directory's own group. */
-    record Access(int mode, int uid, int gid) {}
+    record Access(int mode, int uid, int gid, Creator creator) {
+        /** Drops the creator of a directory that is not private. */
+        public Access {
+            creator = creator.privateTo(mode) == Principals.NO_ID ? Creator.NONE : creator;
+        }
+
+        public Access(int mode, int uid, int gid) {
+            this(mode, uid, gid, Creator.NONE);
+        }
+    }
 
     /**
      * The attributes themselves: of the root (no name, home 0) and of inodes that have or had several names, which are
@@ -58,11 +69,13 @@ public sealed interface InodeRecord {
                 if (access != null) {
                     out.varint(access.mode).varint(Integer.toUnsignedLong(access.uid))
                             .varint(Integer.toUnsignedLong(access.gid));
+                    InodeBody.writeCreator(out, access.creator);
                 }
             }
             case Whole whole -> {
                 out.u8(WHOLE).varint(whole.links).varint(whole.home);
                 whole.body.write(out);
+                InodeBody.writeCreator(out, whole.body.creator());
             }
         }
         return out.toBytes();
@@ -77,11 +90,12 @@ public sealed interface InodeRecord {
             record = new Located(in.varint(), name(in));
         } else if (form == LOCATED_WITH_ACCESS) {
             record = new Located(in.varint(), name(in),
-                    new Access(in.varint(07777), InodeBody.unsignedInt(in), InodeBody.unsignedInt(in)));
+                    new Access(in.varint(07777), InodeBody.unsignedInt(in), InodeBody.unsignedInt(in),
+                            InodeBody.readCreator(in, version)));
         } else if (form == WHOLE) {
             long links = in.varint();
             long home = in.varint();
-            record = new Whole(InodeBody.read(in), links, home);
+            record = new Whole(InodeBody.read(in).withCreator(InodeBody.readCreator(in, version)), links, home);
         } else {
             throw new NokvException(FailureCode.CORRUPTION, "a stored inode record has the unknown format " + form
                     + "; it is damaged or was written by a newer release");

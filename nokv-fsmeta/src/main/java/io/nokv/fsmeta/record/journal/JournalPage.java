@@ -6,6 +6,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.JournalEntry;
 import io.nokv.fsmeta.api.JournalEntry.Cause;
 import io.nokv.fsmeta.api.JournalEntry.Kind;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class JournalPage {
+    /** The value of a state's kept version, which is otherwise unused, if the creator follows the body. */
+    private static final long CREATOR_FOLLOWS = 1;
     /** The positions in these lists are stored. */
     private static final List<Kind> KINDS = List.of(Kind.CREATE, Kind.UPDATE, Kind.RENAME, Kind.DELETE,
             Kind.CREATE_USER, Kind.ALTER_USER, Kind.DROP_USER, Kind.GRANT, Kind.REVOKE, Kind.SET_QUOTA, Kind.DROP_QUOTA,
@@ -138,10 +141,15 @@ public final class JournalPage {
         }
         Attributes a = state.attributes();
         List<Xattr> xattrs = state.xattrs();
+        boolean hasCreator = !a.creator().equals(Creator.NONE);
         boolean hasXattrs = xattrs == null || !xattrs.isEmpty();
         boolean hasContent = !state.location().isEmpty() || !state.checksum().isEmpty();
         new InodeBody(a.type(), a.mode(), a.uid(), a.gid(), a.size(), a.rdev(), a.atimeNs(), a.mtimeNs(), a.ctimeNs(),
-                a.createdNs(), a.target(), hasXattrs, hasContent, SourceFacts.NONE, 0).write(out);
+                a.createdNs(), a.target(), hasXattrs, hasContent, SourceFacts.NONE, hasCreator ? CREATOR_FOLLOWS : 0)
+                .write(out);
+        if (hasCreator) {
+            a.creator().write(out);
+        }
         out.varint(a.linkCount()).signedVarint(version - a.version());
         if (a.isDirectory()) {
             out.signedVarint(a.mtimeNs() - a.createdNs()).signedVarint(a.ctimeNs() - a.createdNs());
@@ -208,12 +216,13 @@ public final class JournalPage {
 
     private State readState(ByteReader in, long inode) {
         InodeBody b = InodeBody.read(in);
+        Creator creator = b.keptVersion() == CREATOR_FOLLOWS ? Creator.read(in) : Creator.NONE;
         long links = in.varint();
         long changedAt = version - in.signedVarint();
         Attributes attributes = new Attributes(inode, b.type(), b.mode(), b.uid(), b.gid(), links, b.size(), b.rdev(),
                 b.atimeNs(), b.isDirectory() ? b.createdNs() + in.signedVarint() : b.mtimeNs(),
-                b.isDirectory() ? b.createdNs() + in.signedVarint() : b.ctimeNs(), b.createdNs(), changedAt,
-                b.target());
+                b.isDirectory() ? b.createdNs() + in.signedVarint() : b.ctimeNs(), b.createdNs(), changedAt, b.target(),
+                SourceFacts.NONE, creator);
         List<Xattr> xattrs = b.hasXattrs() ? readXattrs(in) : List.of();
         return b.hasContent()
                 ? new State(attributes, xattrs, in.utf8(), in.utf8(), in.utf8(), in.utf8())

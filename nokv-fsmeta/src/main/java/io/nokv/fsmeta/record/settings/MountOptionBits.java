@@ -12,6 +12,7 @@ final class MountOptionBits {
         return switch (option) {
             case SERVE_BLOBS -> 1;
             case POSIX_DEFAULTS -> 2;
+            case PRIVATE_FILES -> 4;
         };
     }
 

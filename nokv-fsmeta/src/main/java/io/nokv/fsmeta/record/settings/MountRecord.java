@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.record.RowKind;
@@ -31,10 +32,12 @@ import java.util.stream.Stream;
  * @param authorities by directory, which every change is checked against; programs that do not know them refuse the mount
  * @param purged whether the entries of this retired mount are to go
  * @param retiredIndexes no new index takes a number up to this one, because a delayed request may still erase its range
+ * @param privateEntries is NONE without the option for private files. With the option, it only grows
  */
 public record MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis,
         int scopes, boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities,
-        boolean purged, MountStorage storage, long retiredIndexes, Set<MountOption> options) {
+        boolean purged, MountStorage storage, long retiredIndexes, Set<MountOption> options,
+        PrivateEntries privateEntries) {
     public static final int SCHEMA_VERSION = 1;
 
     /** The version of the value that also has {@code sessions}. */
@@ -58,6 +61,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
      * releases decode this record, and would reject another field.
      */
     private static final int OPTIONS_SHIFT = 16;
+    /** Since format 9, the two highest bits of the schema version have {@code privateEntries}. */
+    private static final int PRIVATE_ENTRIES_SHIFT = 29;
 
     /** What becomes of an index; the order is that of the stored numbers. */
     public enum IndexState {
@@ -103,49 +108,62 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
                 false, MountStorage.NONE, 0, Set.of());
     }
 
+    /** Creates the state of a mount without private entries. */
+    public MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis, int scopes,
+            boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities, boolean purged,
+            MountStorage storage, long retiredIndexes, Set<MountOption> options) {
+        this(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners, indexes, authorities,
+                purged, storage, retiredIndexes, options, PrivateEntries.NONE);
+    }
+
+    public MountRecord withPrivateEntries(PrivateEntries kinds) {
+        return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
+                indexes, authorities, purged, storage, retiredIndexes, options, kinds);
+    }
+
     public MountRecord withScopes(int newScopes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, newScopes, sessions, owners,
-                indexes, authorities, purged, storage, retiredIndexes, options);
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord withSessions() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, true, owners,
-                indexes, authorities, purged, storage, retiredIndexes, options);
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord withOwners(boolean has) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, has,
-                indexes, authorities, purged, storage, retiredIndexes, options);
+                indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord withIndexes(List<Index> newIndexes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                newIndexes, authorities, purged, storage, retiredIndexes, options);
+                newIndexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord retired(long atMillis) {
         return new MountRecord(Mount.State.RETIRED, schemaVersion, registeredAtMillis, atMillis, scopes, sessions,
-                owners, indexes, authorities, purged, storage, retiredIndexes, options);
+                owners, indexes, authorities, purged, storage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord withAuthorities(List<SubtreeAuthority> all) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, all, purged, storage, retiredIndexes, options);
+                indexes, all, purged, storage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord withStorage(MountStorage newStorage) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, newStorage, retiredIndexes, options);
+                indexes, authorities, purged, newStorage, retiredIndexes, options, privateEntries);
     }
 
     public MountRecord withRetiredIndexes(long highest) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, storage, highest, options);
+                indexes, authorities, purged, storage, highest, options, privateEntries);
     }
 
     public MountRecord withOptions(Set<MountOption> newOptions) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                indexes, authorities, purged, storage, retiredIndexes, newOptions);
+                indexes, authorities, purged, storage, retiredIndexes, newOptions, privateEntries);
     }
 
     public boolean has(MountOption option) {
@@ -156,7 +174,7 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     public MountRecord asPurged() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
                 indexes.stream().map(index -> index.isOnColumns() ? index.in(IndexState.DROPPED) : index).toList(),
-                List.of(), true, storage, retiredIndexes, options);
+                List.of(), true, storage, retiredIndexes, options, privateEntries);
     }
 
     /** The oldest one that can say all of this. */
@@ -184,7 +202,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     public byte[] encode() {
         int version = version();
         ByteWriter out = ValueHeader.write(RowKind.MOUNT, version).u8(state == Mount.State.ACTIVE ? 0 : 1)
-                .varint(schemaVersion | (MountOptionBits.encode(options) << OPTIONS_SHIFT))
+                .varint(schemaVersion | (MountOptionBits.encode(options) << OPTIONS_SHIFT)
+                        | ((long) privateEntries.ordinal() << PRIVATE_ENTRIES_SHIFT))
                 .varint(registeredAtMillis).varint(retiredAtMillis).varint(scopes);
         if (version >= WITH_SESSIONS) {
             out.u8(sessions ? 1 : 0);
@@ -234,6 +253,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         MountRecord record = new MountRecord(state, schema & ((1 << OPTIONS_SHIFT) - 1), in.varint(), in.varint(),
                 in.varint(Integer.MAX_VALUE), version >= WITH_SESSIONS && in.u8() == 1)
                 .withOptions(MountOptionBits.decode(schema >>> OPTIONS_SHIFT))
+                .withPrivateEntries(PrivateEntries.values()[Math.min(schema >>> PRIVATE_ENTRIES_SHIFT,
+                        PrivateEntries.DIRECTORIES.ordinal())])
                 .withIndexes(version >= WITH_INDEXES ? indexes(in, version) : List.of())
                 .withOwners(version >= WITH_OWNERS && in.u8() == 1);
         if (version >= WITH_AUTHORITIES) {

@@ -167,6 +167,35 @@ class DirectoryGrantTest {
         }
     }
 
+    @Test
+    void aDirectoryThatBecomesPrivateRecallsTheLeasesBelowIt(@TempDir Path scratch) throws IOException {
+        TestMount.assumeMountable();
+        Path mounted = scratch.resolve("mounted");
+        try (SecuredServer server = new SecuredServer(scratch, MountStorage.NONE)) {
+            server.createUser("ada", "/home", Privilege.WRITE);
+            server.createUser("ben", "/home", Privilege.WRITE);
+            server.namespace().contents().setOption(SecuredServer.MOUNT, MountOption.PRIVATE_FILES, true);
+            try (NamespaceClient ada = NamespaceClient.connect(server.options("ada", SecuredServer.PASSWORD));
+                    NamespaceClient ben = NamespaceClient.connect(server.options("ben", SecuredServer.PASSWORD))) {
+                long inner = ada.apply(
+                        Change.create(SecuredServer.MOUNT, EntryPath.of("/home/keys/inner/file"), NewInode.file(0644))
+                                .creatingParents(NewInode.directory(0755)),
+                        null).entry().parent();
+                long keys = ada.lookupInode(SecuredServer.MOUNT, inner, 0).parent();
+                try (TestMount _ = TestMount.on(mounted, ben, inner, scratch.resolve("blobs"), Duration.ofMinutes(1),
+                        new FuseMount.Options(Duration.ZERO, false, GatewayMetrics.NONE, true), System::nanoTime,
+                        Protocol.ALL_FEATURES)) {
+                    // Ben's own change leaves his lease valid.
+                    Path own = Files.createFile(mounted.resolve("own"));
+                    assertEquals(0, Files.size(own));
+                    ada.apply(new Mutation.SetAttr(SecuredServer.MOUNT, keys, 0700, null, null, null, null, null, null),
+                            null);
+                    assertThrows(AccessDeniedException.class, () -> Files.size(own));
+                }
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMountTakesANewPasswordFromWhereItReadTheOldOne(boolean isStored, @TempDir Path scratch) throws IOException {

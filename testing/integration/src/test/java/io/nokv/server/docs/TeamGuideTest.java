@@ -3,6 +3,7 @@ package io.nokv.server.docs;
 import static io.nokv.server.cli.UserShell.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.Programs;
@@ -66,6 +67,11 @@ final class TeamGuideTest {
             assertEquals(2, follow("Work").replace("\"", "").lines().filter("rows.txt,488894"::equals).count());
             assertRows(ada, "cat work/samples/more.txt", ben);
             assertReadsFilesOf(ada, ben);
+            assertPrivateFilesStayPrivate(ada, ben);
+            String console = "curl -sS --cacert " + printed("(/home/ben/.*\\.crt)") + " -u ben:"
+                    + printed("--user ben --fingerprint .*\n *(.*)")
+                    + " https://10.0.0.1:9101/console/api/content?path=/vision/token";
+            assertContains("is private to user ada", ben.run(console));
             assertContains("NOT_FOUND", ben.attempt("python3 -c 'import nokv; nokv.Client().mkdir(\"/other\")'").err());
 
             follow("bucket");
@@ -78,6 +84,7 @@ final class TeamGuideTest {
             running.stream().skip(1).forEach(Host::kill);
 
             assertFalse(follow("three nodes").contains("depend on"));
+            assertContains("is private to user ada", ben.attempt(python("key")).err());
             follow("Back up");
             Host.kill(running.getFirst());
             first.run("rm -r project .aws node.tar");
@@ -86,14 +93,46 @@ final class TeamGuideTest {
 
             Stream.concat(nodes.stream().skip(1), Stream.of(bucket)).forEach(Host::powerOff);
             follow("Restore");
-            assertEquals("['v1', 'v2']\nrows.txt\n", ben.run(
+            assertEquals("['mine', 'v1', 'v2']\nrows.txt\n", ben.run(
                     "python3 -c 'import nokv; print(sorted(one.label for one in nokv.Client().snapshots()))'; ls restored-v1"));
             assertRows(ben, "cat restored-v1/rows.txt", ada);
             assertRows(ben, "cat restored-v2/rows.txt", ada);
             assertRows(ben, "cat restored-v2/more.txt", ben);
             assertRows(ada, python("moved.txt"), ada);
+            assertContains("is private to user ada", ben.attempt(python("key")).err());
             assertEquals(List.of(), List.copyOf(steps));
         }
+    }
+
+    /** Writes secrets through a mount, and requests them through each client of a colleague. */
+    private static void assertPrivateFilesStayPrivate(Host author, Host colleague) throws IOException {
+        author.run(
+                "cd vision; mkdir -p keys/sub; cp ../samples/rows.txt keys/sub/open; (umask 077; cp ../samples/rows.txt key; echo secret > token)");
+        // The colleague's mount now has a lease on the inner directory.
+        colleague.run("ls vision/keys/sub");
+        assertContains("Permission denied", colleague.attempt("cat vision/key").err());
+        author.run("chmod 700 vision/keys");
+        for (String file : List.of("key", "token", "keys/sub/open")) {
+            for (String command : List.of("cat vision/" + file, "echo >> vision/" + file, "chmod 644 vision/" + file,
+                    python(file),
+                    "curl -fsS -K s3.curl https://10.0.0.1:9000/vision/" + file)) {
+                Host.Result result = colleague.attempt(command);
+                assertEquals("", result.out(), command);
+                assertNotEquals(0, result.code(), command);
+            }
+        }
+        assertRows(author, "cat vision/keys/sub/open", author);
+        assertRows(author, "curl -fsS -K s3.curl https://10.0.0.1:9000/vision/key", author);
+        String listing = colleague.run("curl -fsS -K s3.curl 'https://10.0.0.1:9000/vision?list-type=2'");
+        assertContains("<Key>key</Key>", listing);
+        assertFalse(listing.contains("keys/sub"), listing);
+        assertContains("key," + author.name(),
+                colleague.run("nokv sql --format csv -e \"SELECT name, creator FROM files WHERE path = '/vision/key'\"")
+                        .replace("\"", ""));
+
+        assertContains("despite their private mode: notes", author.run(
+                "(umask 077; mkdir work/mine; echo shared > work/mine/notes); nokv track work/mine /vision/mine --label mine 2>&1"));
+        assertEquals("600\nshared\n", colleague.run("stat -c %a vision/mine/notes; cat vision/mine/notes"));
     }
 
     /** Reads each file through another interface than the one that wrote it. */

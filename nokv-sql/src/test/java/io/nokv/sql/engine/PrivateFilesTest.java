@@ -1,0 +1,157 @@
+package io.nokv.sql.engine;
+
+import static io.nokv.sql.engine.PrivateMount.NAME;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Creator;
+import io.nokv.fsmeta.api.Drafts;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.MergeOptions;
+import io.nokv.fsmeta.api.MountOption;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Patch;
+import io.nokv.fsmeta.api.PatchEdit;
+import io.nokv.fsmeta.api.PrivateEntries;
+import io.nokv.fsmeta.api.Privilege;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.sql.api.SqlFailure;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** The rules of private entries that the model does not reach. */
+final class PrivateFilesTest {
+    private final PrivateMount mount = new PrivateMount(true);
+
+    @AfterEach
+    void close() {
+        mount.close();
+    }
+
+    private static void assertDenied(Executable call) {
+        assertEquals(Reason.PERMISSION_DENIED, assertThrows(NamespaceException.class, call).reason());
+    }
+
+    @Test
+    void aMountIsCheckedOnlyForTheKindsOfEntriesThatItHasHad() {
+        mount.file("ada", mount.top, "shared", 0644, "text");
+        assertEquals(PrivateEntries.NONE, mount.all.privateEntries(NAME));
+        mount.file("ada", mount.top, "key", 0600, "secret");
+        assertEquals(PrivateEntries.FILES, mount.all.privateEntries(NAME));
+        try (NamespaceView view = mount.as("cy").view(0)) {
+            assertNull(view.grantedDirectories(NAME));
+        }
+        try (NamespaceTxn open = mount.as("cy").begin()) {
+            open.apply(new Mutation.Create(NAME, mount.top, FileName.of("late"), NewInode.file(0644)));
+            mount.create("ada", mount.top, "keys", NewInode.directory(0700));
+            open.commit();
+        }
+        assertEquals(PrivateEntries.DIRECTORIES, mount.sql.fs.crash().privateEntries(NAME));
+    }
+
+    @Test
+    void anExistingMountKeepsItsRightsUntilItOptsIn() {
+        try (PrivateMount old = new PrivateMount(false)) {
+            long key = old.file("ada", old.top, "key", 0600, "secret");
+            long before = old.all.readVersion();
+            assertEquals("secret", old.read("ben", key, 0));
+            old.all.contents().setOption(NAME, MountOption.PRIVATE_FILES, true);
+            assertDenied(() -> old.read("ben", key, 0));
+            assertDenied(() -> old.read("cy", key, before));
+            old.all.contents().setOption(NAME, MountOption.PRIVATE_FILES, false);
+            assertEquals("secret", old.read("cy", key, 0));
+        }
+    }
+
+    @Test
+    void aColleagueCannotLinkReplaceOrOpenUpAPrivateFile() {
+        long key = mount.file("ada", mount.top, "key", 0600, "secret");
+        assertDenied(() -> mount.as("cy").apply(new Mutation.Link(NAME, key, mount.top, FileName.of("link")), null));
+        assertDenied(() -> mount.as("cy")
+                .apply(Change.create(NAME, EntryPath.of("/top/key"), NewInode.file(0644)).replacing(), null));
+        assertDenied(() -> mount.as("cy").apply(
+                new Mutation.SetXattr(NAME, key, XattrName.of("user.a"), new byte[0], Mutation.XattrMode.ANY), null));
+        assertThrows(SqlFailure.class,
+                () -> mount.sql.update(mount.session("ben"), "UPDATE files SET mode = 420 WHERE path = '/top/key'"));
+        assertThrows(SqlFailure.class, () -> mount.sql.update(mount.session("ben"),
+                "INSERT INTO files (path, content) SELECT '/top/copy', content FROM files WHERE path = '/top/key'"));
+        NewInode forged = NewInode.file(0644).withCreator(mount.all.getAttr(NAME, key, 0).creator());
+        assertEquals(Reason.NOT_PERMITTED,
+                assertThrows(NamespaceException.class, () -> mount.create("cy", mount.top, "forged", forged)).reason());
+    }
+
+    @Test
+    void aGrantBelowAPrivateDirectoryOpensNothing() {
+        long keys = mount.create("ada", Namespace.ROOT_INODE, "keys", NewInode.directory(0755));
+        long inner = mount.create("ada", keys, "inner", NewInode.directory(0755));
+        long file = mount.file("ada", inner, "file", 0644, "text");
+        mount.all.users().grant("ben", NAME, inner, Privilege.WRITE);
+        assertEquals("text", mount.read("ben", file, 0));
+        mount.chmod("ada", keys, 0700);
+        assertFalse(PrivateMount.succeeds(() -> mount.read("ben", file, 0)));
+        assertEquals(List.of(), mount.lines("ben", "SELECT path FROM files"));
+    }
+
+    @Test
+    void aRestoreGivesPrivateBytesBackToTheirCreator() {
+        mount.file("ada", mount.top, "key", 0600, "secret");
+        long version = mount.all.readVersion();
+        mount.as("ben").apply(new Mutation.Unlink(NAME, mount.top, FileName.of("key")), null);
+        mount.file("ben", mount.top, "key", 0644, "bait");
+        assertDenied(() -> mount.as("ben").restoreSubtree(NAME, mount.top, version, RestoreResult.Missing.RECREATE,
+                false, _ -> {}));
+        mount.as("root").restoreSubtree(NAME, mount.top, version, RestoreResult.Missing.RECREATE, false, _ -> {});
+        long restored = mount.all.lookup(NAME, mount.top, FileName.of("key"), 0).inode();
+        assertEquals("secret", mount.read("ada", restored, 0));
+        assertDenied(() -> mount.read("ben", restored, 0));
+    }
+
+    @Test
+    void aMergeCannotCopyThePrivateFileOfAnotherLogin() {
+        long data = mount.create("ada", mount.top, "data", NewInode.directory(0755));
+        long draft = mount.as("ada").drafts().create(NAME, data, 0, mount.top, FileName.of("draft"), _ -> {}).inode();
+        mount.file("ada", draft, "key", 0600, "secret");
+        assertDenied(() -> mount.as("ben").drafts().merge(NAME, draft, MergeOptions.DEFAULT, _ -> {}));
+        mount.as("ada").drafts().merge(NAME, draft, MergeOptions.DEFAULT, _ -> {});
+        assertDenied(() -> mount.read("ben", mount.all.lookup(NAME, data, FileName.of("key"), 0).inode(), 0));
+    }
+
+    @Test
+    void theEntriesOfAPushStayShared() {
+        long data = mount.create("ada", mount.top, "data", NewInode.directory(0755));
+        long file = mount.file("ada", data, "file", 0644, "text");
+        Patch patch = new Patch(data, 1, 1, mount.all.readVersion(), new CommitLabel("v1", "", ""));
+        Drafts drafts = mount.as("ben").drafts();
+        drafts.stagePatch(NAME, patch, 0,
+                List.of(PatchEdit.directory("inner", 0700, null), PatchEdit.setMode("file", 0600)));
+        drafts.publishPatch(NAME, patch, _ -> {});
+        assertEquals("text", mount.read("cy", file, 0));
+        assertEquals(List.of("/top/data/file|384|ada", "/top/data/inner|448|ben"),
+                mount.lines("cy", "SELECT path, mode, creator FROM files WHERE path LIKE '/top/data/%'"));
+        assertEquals(PrivateEntries.NONE, mount.all.privateEntries(NAME));
+    }
+
+    @Test
+    void aReportGroupsByCreatorAndAnImportedEntryHasNone() {
+        mount.file("ada", mount.top, "a", 0600, "123");
+        mount.file("ben", mount.top, "b", 0644, "12");
+        long imported = mount.create("ada", mount.top, "c", NewInode.file(0600).withCreator(Creator.NONE));
+        mount.write("cy", imported, "1");
+        assertEquals(List.of("NULL|1", "ada|3", "ben|2"),
+                mount.lines("ben", "SELECT creator, sum(size) FROM files WHERE type = 'FILE' GROUP BY creator"));
+    }
+}
