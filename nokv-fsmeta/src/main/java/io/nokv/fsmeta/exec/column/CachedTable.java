@@ -193,13 +193,13 @@ public final class CachedTable implements CachedRows {
                 : readsAll ? cache.tables.hasRoomFor(cache.pageBytes()) : isDue(segment);
         int[] added = !isWanted || valid == null ? ids : valid.missing(ids);
         if (!isWanted || (valid != null && added.length == 0) || WaitFree.isHere()
-                || !cache.tables.builds.tryAcquire()) {
+                || !cache.tables.tryBeginBuild()) {
             return false;
         }
         try {
             buildPage(segment, valid, added);
         } finally {
-            cache.tables.builds.release();
+            cache.tables.endBuild();
         }
         return true;
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RowSegments {
     private static final int MAX_BUILDS = 4;
 
-    /** The permits to build a page, whose buffers no budget counts. A reader that gets none uses the store. */
-    final Semaphore builds = new Semaphore(MAX_BUILDS);
+    private final AtomicInteger builds = new AtomicInteger();
     private final ColumnCache cache;
     private final long limitBytes;
     private final ConcurrentNavigableMap<byte[], RowSegment> segments = new ConcurrentSkipListMap<>(Bytes.ORDER);
@@ -40,6 +39,15 @@ final class RowSegments {
     RowSegments(ColumnCache cache, long limitBytes) {
         this.cache = cache;
         this.limitBytes = limitBytes;
+    }
+
+    /** Takes a permit to build a page, whose buffers no budget counts. A reader that gets none uses the store. */
+    boolean tryBeginBuild() {
+        return builds.getAndUpdate(running -> Math.min(running + 1, MAX_BUILDS)) < MAX_BUILDS;
+    }
+
+    void endBuild() {
+        builds.decrementAndGet();
     }
 
     private @Nullable RowSegment containing(byte[] key) {
