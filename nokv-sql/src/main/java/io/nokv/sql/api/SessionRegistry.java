@@ -26,13 +26,13 @@ public final class SessionRegistry {
         CANCEL, TERMINATE
     }
 
-    /** @param processId null unless the client uses PostgreSQL's protocol */
+    /** A session at one moment. It has a process id only if its client uses PostgreSQL's protocol. */
     public record Row(long id, long node, @Nullable Integer processId, Backend.Activity activity) {}
 
-    /** @param silentNodes the nodes that have not responded, whose sessions are missing */
+    /** The sessions of a cluster, without those of the nodes that have not responded. */
     public record Listing(List<Row> rows, List<Long> silentNodes) {}
 
-    /** @param silentNodes the nodes that have not responded, and may have the session */
+    /** The outcome of a signal. A node that has not responded may have the session. */
     public record Delivery(boolean isFound, List<Long> silentNodes) {}
 
     /** The other nodes of a cluster. A principal limits a request to the sessions of that principal, and null allows all. */

@@ -187,7 +187,7 @@ class ConsoleScreenshotsTest {
             list.append("projects/%s/run-%d/step-%d.%s,%d,%d,%d,%s,ml,2026-%02d-%02dT08:00:00Z,%s\n".formatted(
                     projects.get(n % 5), n % 7, n * 100, n % 3 == 0 ? "ckpt" : "tar", size, size, 1000 + n % 4,
                     owners.get(n % 4), n % 7 + 1, n % 27 + 1,
-                    Instant.now().minus(Duration.ofDays(n % 7 * (n % 5 + 1) * 9L)).truncatedTo(ChronoUnit.SECONDS)));
+                    Instant.now().minus(Duration.ofDays(9L * (n % 7) * (n % 5 + 1))).truncatedTo(ChronoUnit.SECONDS)));
         }
         CapturedRun.of("load", Files.writeString(directory.resolve("nfs.csv"), list).toString(), "--path", "/nfs",
                 "--addr", server.grpcAddress()).expect(0);
