@@ -32,7 +32,7 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
      * @param name the name that {@code nokv trash restore} takes
      * @param path where it is now
      * @param origin where it was; null if that was not recorded
-     * @param usage null if the page ran out of time to sum it
+     * @param usage null if the page ran out of time to sum it, or it is a private directory of another login
      * @param indexed whether it came from a source, whose files a restore does not bring back
      */
     record Removed(String name, String path, @Nullable String origin, FileType type, long removedNs,
@@ -122,14 +122,10 @@ record TrashPage(String mount, List<String> mounts, long keptMillis, List<Remove
         if (!entry.attributes().isDirectory()) {
             return new DiskUsage(1, 0, entry.attributes().size());
         }
-        try {
-            return view.du(mount, entry.inode(), () -> {
-                if (System.nanoTime() - startNanos > MAX_SUM_NANOS) {
-                    throw new Space.TooLong();
-                }
-            });
-        } catch (Space.TooLong _) {
-            return null;
-        }
+        return TreeSizes.sum(view, mount, entry.inode(), () -> {
+            if (System.nanoTime() - startNanos > MAX_SUM_NANOS) {
+                throw new Space.TooLong();
+            }
+        });
     }
 }

@@ -95,6 +95,19 @@ final class PrivateFilesTest {
     }
 
     @Test
+    void anUnlinkedOpenFileStaysPrivate() {
+        long key = mount.file("ada", mount.top, "key", 0600, "secret");
+        long session = mount.as("ada").createSession(NAME, "mount", 60_000).id();
+        mount.as("ada").apply(new Mutation.Open(NAME, key, session), null);
+        mount.as("ada").apply(new Mutation.Unlink(NAME, mount.top, FileName.of("key")), null);
+        assertEquals("secret", mount.read("ada", key, 0));
+        assertDenied(() -> mount.read("cy", key, 0));
+        assertNull(mount.as("cy").contents().readAll(NAME, List.of(key), 0).getFirst());
+        assertEquals(List.of(), mount.lines("cy", "SELECT checksum FROM contents"));
+        assertDenied(() -> mount.write("cy", key, "other"));
+    }
+
+    @Test
     void aGrantBelowAPrivateDirectoryOpensNothing() {
         long keys = mount.create("ada", Namespace.ROOT_INODE, "keys", NewInode.directory(0755));
         long inner = mount.create("ada", keys, "inner", NewInode.directory(0755));
@@ -118,6 +131,25 @@ final class PrivateFilesTest {
         long restored = mount.all.lookup(NAME, mount.top, FileName.of("key"), 0).inode();
         assertEquals("secret", mount.read("ada", restored, 0));
         assertDenied(() -> mount.read("ben", restored, 0));
+    }
+
+    @Test
+    void aRestoreTakesNothingOutOfAPrivateDirectoryInTheTrash() {
+        long project = mount.create("ada", mount.top, "project", NewInode.directory(0755));
+        mount.file("ada", project, "old", 0644, "text");
+        long version = mount.all.readVersion();
+        long keys = mount.create("ada", mount.top, "keys", NewInode.directory(0700));
+        FileName name = FileName.of("project");
+        mount.as("ada").apply(
+                new Mutation.Rename(NAME, mount.top, name, NAME, keys, name, Mutation.RenameMode.NO_REPLACE), null);
+        long key = mount.file("ada", project, "key", 0644, "secret");
+        mount.as("ada").apply(new Mutation.RemoveSubtree(NAME, mount.top, FileName.of("keys")), null);
+
+        mount.as("ben").restoreSubtree(NAME, mount.top, version, RestoreResult.Missing.RECREATE, false, _ -> {});
+        assertEquals("text",
+                mount.read("ben", mount.all.stat(NAME, EntryPath.of("/top/project/old"), 0).entry().inode(), 0));
+        assertFalse(PrivateMount.succeeds(() -> mount.read("ben", key, 0)));
+        assertEquals("secret", mount.read("ada", key, 0));
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.nokv.server.cli.support.Times;
 import io.nokv.server.log.Amounts;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -106,15 +107,26 @@ public final class TrashCommand implements Runnable {
     private static Table table(Namespace namespace, String mount, List<Removed> all, boolean hasUnits) {
         Table table = new Table("name", "path", "files", hasUnits ? "size" : "bytes", "removed_at");
         for (Removed removed : all) {
-            Attributes attributes = removed.entry.attributes();
-            DiskUsage usage = attributes.isDirectory()
-                    ? namespace.du(mount, attributes.inode(), 0)
-                    : new DiskUsage(1, 0, attributes.size());
-            table.row(removed.in.name().escaped(), removed.path, usage.files(),
-                    hasUnits ? Amounts.bytes(usage.bytes()) : (Object) usage.bytes(),
+            DiskUsage usage = usage(namespace, mount, removed.entry.attributes());
+            table.row(removed.in.name().escaped(), removed.path, usage == null ? null : usage.files(),
+                    usage == null ? null : hasUnits ? Amounts.bytes(usage.bytes()) : (Object) usage.bytes(),
                     Times.ofMillis(removed.in.attributes().createdNs() / NANOS_PER_MILLI));
         }
         return table;
+    }
+
+    /** Returns null for a private directory of another login. */
+    private static @Nullable DiskUsage usage(Namespace namespace, String mount, Attributes removed) {
+        try {
+            return removed.isDirectory()
+                    ? namespace.du(mount, removed.inode(), 0)
+                    : new DiskUsage(1, 0, removed.size());
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     @Command(name = "list", description = "Lists the entries that can be restored.", footer = {"",

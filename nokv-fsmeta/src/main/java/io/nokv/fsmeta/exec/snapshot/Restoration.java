@@ -224,7 +224,7 @@ final class Restoration {
     /** Whether a directory is in the tree now, or, when that will do, in the trash, unless the tree is there itself. */
     private boolean isWithin(long directory, boolean orTrash) {
         if (orTrash && fromItself) {
-            return new TreeOrigin(reads, then.top()).has(directory);
+            return new TreeOrigin(changes.shared.mounts, reads, then.top()).has(directory);
         }
         long at = reads.ancestors().nearestOrRoot(directory, above -> above == then.top());
         return at == then.top() || orTrash && at == Inodes.TRASH && reads.rootOf(then.top()) != at;

@@ -276,7 +276,7 @@ public final class SubtreeRestore {
             return true;
         }
         if (request.fromItself()) {
-            TreeOrigin origin = new TreeOrigin(latest, then.top());
+            TreeOrigin origin = new TreeOrigin(mounts, latest, then.top());
             return latest.parentsOf(row.inode()).stream().noneMatch(origin::has);
         }
         if (found.record() instanceof InodeRecord.Located at) {

@@ -1,19 +1,39 @@
 package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.tree.Ancestors;
+import io.nokv.fsmeta.api.Actor;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
 
-/** What belongs to a tree: what is in it, and what was removed from it and is in the trash. */
-record TreeOrigin(NamespaceReads reads, long top) {
+/**
+ * What belongs to a tree: what is in it, and what was removed from it and is in the trash. Removed entries below a private directory of another login
+ * do not belong to it, because moving them back would reveal them.
+ */
+record TreeOrigin(Mounts mounts, NamespaceReads reads, long top) {
     boolean has(long directory) {
+        boolean mayBePrivate = directory != 0 && mounts.has(reads, MountOption.PRIVATE_FILES)
+                && reads.rootOf(directory) == Inodes.TRASH;
         // Earlier releases let users write the origin of a removed tree, so the way up can be a cycle.
         return directory != 0 && Ancestors.endingAtCycles(at -> {
+            if (mayBePrivate && isClosed(at)) {
+                return Ancestors.NONE;
+            }
             long parent = reads.parentOf(at);
             return parent == Inodes.TRASH ? removedFrom(at) : parent;
         }).nearestOrRoot(directory, at -> at == top) == top;
+    }
+
+    /** Returns whether a directory is private to another login. A resumed restore has no login, so each private directory is closed to it. */
+    private boolean isClosed(long directory) {
+        Actor actor = CallContext.current().actor();
+        return reads.getAttr(directory).excludes(actor == null ? Principals.NO_ID : actor.id())
+                && (actor == null || actor.newGuard() != null);
     }
 
     /** Of a directory in the trash: where its entry was; 0 when that is not known, or not there any more. */
