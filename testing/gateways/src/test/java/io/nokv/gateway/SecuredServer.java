@@ -84,6 +84,10 @@ public final class SecuredServer implements AutoCloseable {
         return server.grpcAddress();
     }
 
+    public String httpAddress() {
+        return server.httpAddress();
+    }
+
     public Path keyFile() {
         return keyFile;
     }
@@ -129,19 +133,23 @@ public final class SecuredServer implements AutoCloseable {
         return new Key(row.get("access_key_id").asText(), row.get("secret_access_key").asText());
     }
 
-    /** Returns a client of the AWS SDK that does not retry, and trusts the authority of the tests. */
-    public static S3Client s3(String endpoint, Key key) {
-        TrustManager[] trust;
+    /** Returns the trust managers for the authority of the tests. */
+    public static TrustManager[] trust() {
         try (InputStream in = Files.newInputStream(TLS.resolve("ca.crt"))) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             store.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
-            trust = factory.getTrustManagers();
+            return factory.getTrustManagers();
         } catch (IOException | GeneralSecurityException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Returns a client of the AWS SDK that does not retry, and trusts the authority of the tests. */
+    public static S3Client s3(String endpoint, Key key) {
+        TrustManager[] trust = trust();
         return S3Client.builder().endpointOverride(URI.create(endpoint)).forcePathStyle(true).region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(key.id, key.secret)))
                 .httpClientBuilder(UrlConnectionHttpClient.builder().tlsTrustManagersProvider(() -> trust))
