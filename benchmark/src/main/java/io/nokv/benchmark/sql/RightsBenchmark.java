@@ -4,6 +4,9 @@ import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.Quiet;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.fsmeta.api.MountOption;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -12,10 +15,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.IntPredicate;
@@ -77,7 +82,8 @@ public final class RightsBenchmark implements Callable<Integer> {
     private enum Reader {
         ADMIN("Administrator", Policy.ONE_PREFIX), ONE_GRANT("A grant on the directory", Policy.ONE_PREFIX),
         WITH_UID("A uid", Policy.ONE_PREFIX), HUNDRED_GRANTS("A hundred grants", Policy.HUNDRED_PREFIXES),
-        HALF_HIDDEN("A uid, half hidden", Policy.HALF_HIDDEN);
+        HALF_HIDDEN("A uid, half hidden", Policy.HALF_HIDDEN),
+        BESIDE_PRIVATE("A grant, and private directories", Policy.ONE_PREFIX);
 
         final String label;
         final Policy policy;
@@ -120,15 +126,21 @@ public final class RightsBenchmark implements Callable<Integer> {
                 execute(first, "CREATE USER admin SUPERUSER PASSWORD '" + password + "'");
             }
             Map<Policy, List<QueryTiming>> theirs;
-            try (Connection admin = connect(server, Reader.ADMIN)) {
+            try (Connection admin = connect(server, Reader.ADMIN.user())) {
                 createUsers(admin);
+                asColleague(server, "INSERT INTO files (path, type) SELECT '/data/p' || p || '/private', 'DIRECTORY'"
+                        + " FROM generate_series(0, " + (PROJECTS - 1) + ") p");
                 try (PostgresFiles postgres = PostgresFiles.copy(admin, directory.resolve("postgresql"))) {
                     Quiet.await(() -> server.cpuTime().toNanos());
                     theirs = measurePostgres(postgres.connection());
                 }
             }
-            measureNokv(server, millis / WARM_UP_DIVISOR);
-            print(measureNokv(server, millis), theirs);
+            // The option slows down all ordinary users of the mount, so its reader comes last.
+            Map<Reader, List<QueryTiming>> ours = measureNokv(server,
+                    EnumSet.complementOf(EnumSet.of(Reader.BESIDE_PRIVATE)));
+            addPrivateFiles(server);
+            ours.putAll(measureNokv(server, EnumSet.of(Reader.BESIDE_PRIVATE)));
+            print(ours, theirs);
         }
         return 0;
     }
@@ -153,7 +165,7 @@ public final class RightsBenchmark implements Callable<Integer> {
     }
 
     private void createUsers(Connection admin) throws SQLException {
-        for (Reader reader : List.of(Reader.ONE_GRANT, Reader.WITH_UID, Reader.HUNDRED_GRANTS, Reader.HALF_HIDDEN)) {
+        for (Reader reader : EnumSet.complementOf(EnumSet.of(Reader.ADMIN))) {
             execute(admin, "CREATE USER " + reader.user() + " PASSWORD '" + password + "'");
         }
         for (int project = 0; project < PROJECTS; project++) {
@@ -161,12 +173,34 @@ public final class RightsBenchmark implements Callable<Integer> {
         }
         execute(admin, "GRANT SELECT ON DIRECTORY '/data' TO one_grant",
                 "GRANT SELECT ON MOUNT \"default\" TO with_uid", "ALTER USER with_uid UID 2000 GID 1",
-                "GRANT SELECT ON MOUNT \"default\" TO half_hidden", "ALTER USER half_hidden UID 2001 GID 2");
+                "GRANT SELECT ON MOUNT \"default\" TO half_hidden", "ALTER USER half_hidden UID 2001 GID 2",
+                "GRANT SELECT ON DIRECTORY '/data' TO beside_private",
+                "CREATE USER colleague PASSWORD '" + password + "'", "GRANT ALL ON DIRECTORY '/data' TO colleague");
     }
 
-    private Connection connect(ServerProcess server, Reader reader) throws SQLException {
+    /** Makes the colleague's directories private, and fills them. PostgreSQL lacks these files, so the comparison fails if a report shows one. */
+    private void addPrivateFiles(ServerProcess server) throws SQLException {
+        try (NamespaceClient admin = NamespaceClient.connect(NamespaceClientOptions
+                .of(Objects.requireNonNull(server.addresses().get("grpc")), 1)
+                .withLogin(Reader.ADMIN.user(), password))) {
+            admin.contents().setOption("default", MountOption.PRIVATE_FILES, true);
+        }
+        asColleague(server, "UPDATE files SET mode = " + 0700 + " WHERE name = 'private'",
+                "INSERT INTO files (path, size) SELECT '/data/p' || p || '/private/f' || i, 2000000000 FROM"
+                        + " generate_series(0, " + (PROJECTS - 1) + ") p, generate_series(1, " + FILES_PER_DIRECTORY
+                        + ") i");
+        Quiet.await(() -> server.cpuTime().toNanos());
+    }
+
+    private void asColleague(ServerProcess server, String... statements) throws SQLException {
+        try (Connection connection = connect(server, "colleague")) {
+            execute(connection, statements);
+        }
+    }
+
+    private Connection connect(ServerProcess server, String user) throws SQLException {
         return DriverManager.getConnection("jdbc:postgresql://" + server.addresses().get("postgres") + "/default",
-                reader.user(), password);
+                user, password);
     }
 
     private Map<Policy, List<QueryTiming>> measurePostgres(Connection connection) throws SQLException {
@@ -183,11 +217,14 @@ public final class RightsBenchmark implements Callable<Integer> {
         return timings;
     }
 
-    private Map<Reader, List<QueryTiming>> measureNokv(ServerProcess server, long duration) throws SQLException {
+    /** Warms up the reports of some users, and then measures them. */
+    private Map<Reader, List<QueryTiming>> measureNokv(ServerProcess server, Set<Reader> readers) throws SQLException {
         Map<Reader, List<QueryTiming>> timings = new EnumMap<>(Reader.class);
-        for (Reader reader : Reader.values()) {
-            try (Connection connection = connect(server, reader)) {
-                timings.put(reader, measure(connection, "files", duration));
+        for (int duration : List.of(millis / WARM_UP_DIVISOR, millis)) {
+            for (Reader reader : readers) {
+                try (Connection connection = connect(server, reader.user())) {
+                    timings.put(reader, measure(connection, "files", duration));
+                }
             }
         }
         return timings;
