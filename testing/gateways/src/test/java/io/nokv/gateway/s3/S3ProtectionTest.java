@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -73,6 +74,8 @@ class S3ProtectionTest {
         server = new SecuredServer(directory,
                 MountStorage.NONE.withBlobStore(Files.createDirectory(directory.resolve("blobs")).toString()));
         namespace = server.namespace();
+        // The administrator prepares files for other uids, which would otherwise be private to the administrator.
+        namespace.contents().setOption(MOUNT, MountOption.PRIVATE_FILES, false);
         contents = MountContents.open(namespace, MOUNT, ContentOptions.DEFAULT);
         keys = new UserKeys(KeyFile.read(server.keyFile()), server.options("gateway", SecuredServer.PASSWORD));
         gateway = S3Server.start(namespace, MOUNT, contents, S3ServerOptions.onLoopback(0, keys));
