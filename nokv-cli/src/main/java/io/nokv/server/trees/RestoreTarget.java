@@ -2,6 +2,8 @@ package io.nokv.server.trees;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
+import io.nokv.fsmeta.api.Capability;
+import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
@@ -74,6 +76,20 @@ public final class RestoreTarget {
             }
         }
         return target;
+    }
+
+    /** Returns whether the caller is a superuser, who alone may run the steps of a restore. An earlier server has no creators. */
+    boolean mayChooseCreators() {
+        try {
+            namespace.restoreMount(mount, new MountRestore.Describe(""));
+            return true;
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_PERMITTED && e.reason() != Reason.UNSUPPORTED
+                    && !EarlierReleases.lacks(namespace, Capability.RESTORE_DESCRIPTIONS, e)) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Runs a step, and returns the number in its result. */

@@ -3,6 +3,7 @@ package io.nokv.server.trees;
 import io.nokv.base.system.LocalFile;
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.Inodes;
@@ -18,6 +19,7 @@ import io.nokv.server.backup.BackupMount;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The copy of a directory from a backup, as an export followed by a load. Used once. */
@@ -28,6 +30,8 @@ final class SubtreeCopy implements AutoCloseable {
     private final BlobTransfer blobs;
     private final PathList list;
     private long fileEnd = 1;
+    /** The creator of the top directory if that is private, because its copy must hide the entries too. */
+    private Creator privateTop = Creator.NONE;
 
     SubtreeCopy(BackupMount source, MountContents contents, RestoreTarget target, byte[] toPath) {
         this.source = source;
@@ -46,15 +50,27 @@ final class SubtreeCopy implements AutoCloseable {
         new TreeReader(source.namespace(), source.name(), source.version()).read(top, node -> {
             list.add(target.mount, entry(node, quotas.get(node.attributes().inode())));
             blobs.check(node.content());
+            if (node.attributes().inode() == top && Creator.isPrivateMode(node.attributes().mode())) {
+                privateTop = node.attributes().creator();
+            }
             fileEnd = Math.max(fileEnd, Inodes.seq(node.attributes().inode()) + 1);
         });
         list.check();
         blobs.finishCheck();
-        claim(true);
+        claim(true, Creator.NONE);
     }
 
-    private TargetDirectory claim(boolean dryRun) {
-        return TargetDirectory.fresh(target.namespace, target.mount, toPath, "load " + list.fingerprint(), dryRun);
+    private TargetDirectory claim(boolean dryRun, Creator creator) {
+        return TargetDirectory.fresh(target.namespace, target.mount, toPath, "load " + list.fingerprint(), dryRun,
+                creator);
+    }
+
+    /** Returns the creator of a copy that an ordinary user makes, which is that user, as with {@code cp}. */
+    private static Creator ofOwnCopy(Creator original) {
+        if (original.equals(Creator.NONE)) {
+            return original;
+        }
+        return original.isShared() ? Creator.CALLER.shared() : Creator.CALLER;
     }
 
     /** Returns a number above the position of every copied inode within its group. */
@@ -77,9 +93,13 @@ final class SubtreeCopy implements AutoCloseable {
      */
     long write(boolean keepsNumbers, LongConsumer complete) {
         LoadCounters counters = new LoadCounters();
-        TargetDirectory directory = claim(false);
+        UnaryOperator<Creator> creators = target.mayChooseCreators()
+                ? UnaryOperator.identity()
+                : SubtreeCopy::ofOwnCopy;
+        TargetDirectory directory = claim(false, creators.apply(privateTop));
         try (TreeWriter writer = new TreeWriter(target.namespace, directory, LoadOptions.DEFAULTS, list, counters)) {
             list.read(target.mount, entry -> {
+                entry.creator = creators.apply(entry.creator);
                 if (!keepsNumbers) {
                     entry.clear(EntryField.KEPT_INODE);
                 }

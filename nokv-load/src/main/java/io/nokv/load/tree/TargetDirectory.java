@@ -77,11 +77,17 @@ public final class TargetDirectory {
      * @throws NamespaceException ALREADY_EXISTS if the path exists, or is the root of a mount with entries
      */
     public static TargetDirectory fresh(Namespace namespace, String mount, byte[] path, String input, boolean dryRun) {
+        return fresh(namespace, mount, path, input, dryRun, Creator.NONE);
+    }
+
+    /** Returns an empty directory as above. A new one has this creator, to whom it is private while it is being filled. */
+    public static TargetDirectory fresh(Namespace namespace, String mount, byte[] path, String input, boolean dryRun,
+            Creator creator) {
         TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
         if (target.names.isEmpty()) {
             target.claimRoot(input);
         } else {
-            target.claimName(input, NameEscapes.escape(path));
+            target.claimName(input, NameEscapes.escape(path), creator);
         }
         target.setProgress(input);
         return target;
@@ -99,7 +105,7 @@ public final class TargetDirectory {
         }
     }
 
-    private void claimName(String input, String path) {
+    private void claimName(String input, String path, Creator creator) {
         parent = makeDirectories(names.subList(0, names.size() - 1));
         if (find(parent, names.getLast()) != null) {
             throw new NamespaceException(Reason.ALREADY_EXISTS, path + " already exists in mount " + mount
@@ -120,11 +126,8 @@ public final class TargetDirectory {
             }
             discard();
         }
-        inode = namespace
-                .apply(new Mutation.Create(mount, parent, hidden, NewInode.directory(0700).withCreator(Creator.NONE)),
-                        null)
-                .entry()
-                .inode();
+        NewInode directory = NewInode.directory(0700).withCreator(creator);
+        inode = namespace.apply(new Mutation.Create(mount, parent, hidden, directory), null).entry().inode();
     }
 
     /** Resolves by path, because a user may have rights below a directory but not on its ancestors. */

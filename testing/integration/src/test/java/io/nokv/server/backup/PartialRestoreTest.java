@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountRestore;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -347,6 +348,22 @@ final class PartialRestoreTest {
         String command = "restore " + path("backups") + " --mount ml --to-mount own ";
         nokv("bob", command + "--path /home/ada/notes").expect(0);
         assertMentions(nokv("bob", command + "--table boxes").expect(1).err(), "NOT_PERMITTED");
+    }
+
+    @Test
+    void aRestoredPrivateDirectoryStaysPrivate() {
+        namespace.registerMount("secrets");
+        namespace.contents().setOption("secrets", MountOption.PRIVATE_FILES, true);
+        sql("secrets", "GRANT ALL ON MOUNT secrets TO ada", "GRANT ALL ON MOUNT secrets TO bob");
+        sqlAs("ada", "secrets", "INSERT INTO files (path) VALUES ('/keys/sub/k')",
+                "UPDATE files SET mode = 448 WHERE path = '/keys'");
+        nokv("root", "backup " + path("with-secrets")).expect(0);
+        String command = "restore " + path("with-secrets") + " --mount secrets --path /keys --to ";
+        nokv("root", command + "/restored").expect(0);
+        nokv("bob", command + "/own").expect(0);
+        String query = "SELECT path || ' ' || creator FROM files WHERE name = 'k'";
+        assertEquals(List.of("/own/sub/k bob"), sqlAs("bob", "secrets", query));
+        assertEquals(List.of("/keys/sub/k ada", "/restored/sub/k ada"), sqlAs("ada", "secrets", query + " ORDER BY 1"));
     }
 
     @Test
