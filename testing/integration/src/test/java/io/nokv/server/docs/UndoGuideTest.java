@@ -59,7 +59,7 @@ class UndoGuideTest {
                                     """
                             + STATE);
             psql(server, "ada", """
-                    UPDATE files SET size = 0, mode = 256, xattrs = '{"user.x": "y"}' WHERE path = '/data/run-1/log';
+                    UPDATE files SET size = 0, mode = 288, xattrs = '{"user.x": "y"}' WHERE path = '/data/run-1/log';
                     UPDATE files SET path = '/data/old' WHERE path = '/data/run-1';
                     DELETE FROM files WHERE path = '/data/old/weights';
                     INSERT INTO files (path) VALUES ('/data/run-1/junk');
@@ -71,7 +71,7 @@ class UndoGuideTest {
             // A new journal omits the changes that are already reverted.
             psql(server, "root", "DELETE FROM nokv.journals;" + blocks.getFirst().text());
             psql(server, "ada", """
-                    UPDATE files SET uid = 9, mode = 448 WHERE path = '/data/run-1';
+                    UPDATE files SET uid = 9, mode = 488 WHERE path = '/data/run-1';
                     DELETE FROM files WHERE path LIKE '/data/run-1%' OR path = '/data/latest';
                     """);
             psql(server, "root", repair("sql"));
