@@ -12,8 +12,8 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
 
 /**
- * What belongs to a tree: what is in it, and what was removed from it and is in the trash. Removed entries below a private directory of another login
- * do not belong to it, because moving them back would reveal them.
+ * The membership test of a tree. A tree includes its current entries, and its removed entries that are in the trash. It excludes removed entries
+ * below a private directory of another login, because moving them back would reveal them.
  */
 record TreeOrigin(Mounts mounts, NamespaceReads reads, long top) {
     boolean has(long directory) {
