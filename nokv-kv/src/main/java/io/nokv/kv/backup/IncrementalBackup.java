@@ -34,6 +34,8 @@ public final class IncrementalBackup {
     /** The slices for which this process fetches the rows, and those that are offered to the leaders. */
     private final Deque<Task> own = new ArrayDeque<>();
     private final Deque<Task> offered = new ArrayDeque<>();
+    /** The slices of the change log that wait for their turn. They run one at a time, because a cluster reads its log cheaply only in order. */
+    private final Deque<Task> ofChangeLog = new ArrayDeque<>();
     /** Null while no leader writes. */
     private @Nullable String token;
     private boolean hasDelegated;
@@ -139,8 +141,11 @@ public final class IncrementalBackup {
         if (token != null && offers) {
             offer(token);
         }
-        while (running.size() < PageRequest.MAX_PAGES && !own.isEmpty()) {
-            Task task = own.remove();
+        while (running.size() < PageRequest.MAX_PAGES) {
+            Task task = nextOwn();
+            if (task == null) {
+                break;
+            }
             running.add(new SliceRefresh(task.old(), task.range(), header, store, sliceBytes,
                     slice -> slices.put(slice.from(), slice)));
         }
@@ -159,12 +164,25 @@ public final class IncrementalBackup {
         return true;
     }
 
+    /** Returns the next slice that this process can start to fetch, or null. */
+    private @Nullable Task nextOwn() {
+        while (!own.isEmpty() && !SliceTasks.hasOnlyVersions(own.element())) {
+            ofChangeLog.add(own.remove());
+        }
+        return ofChangeLog.isEmpty() || running.stream().anyMatch(IncrementalBackup::readsChangeLog)
+                ? own.poll()
+                : ofChangeLog.remove();
+    }
+
+    private static boolean readsChangeLog(SliceRefresh refresh) {
+        return Bytes.ORDER.compare(refresh.request().range().from(), Row.firstVersionKey()) < 0;
+    }
+
     /** Offers the rest of a long slice again, because it may reach into the regions of other leaders. Returns whether it has. */
     private boolean handsOver(SliceRefresh refresh) {
-        Task rest = token != null && refresh.splits() >= SliceTasks.SLICES_PER_CALL
-                && Bytes.ORDER.compare(refresh.request().range().from(), Row.firstVersionKey()) >= 0
-                        ? refresh.stopEarly()
-                        : null;
+        Task rest = token != null && refresh.splits() >= SliceTasks.SLICES_PER_CALL && !readsChangeLog(refresh)
+                ? refresh.stopEarly()
+                : null;
         return rest != null && offered.add(rest);
     }
 
@@ -175,7 +193,9 @@ public final class IncrementalBackup {
 
     /** Returns the index of the complete backup. An empty slice leaves its range to the one before it. */
     public SliceIndex result() {
-        Invariant.check(running.isEmpty() && own.isEmpty() && offered.isEmpty() && progress().isComplete(),
+        Invariant.check(
+                running.isEmpty() && own.isEmpty() && ofChangeLog.isEmpty() && offered.isEmpty()
+                        && progress().isComplete(),
                 "a backup is one version of all slices");
         return new SliceIndex(header, changesFloor, slices.values().stream()
                 .filter(slice -> !slice.layers().isEmpty() || slice.from().length == 0).toList());

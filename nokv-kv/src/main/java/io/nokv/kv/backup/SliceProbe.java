@@ -52,7 +52,7 @@ final class SliceProbe {
         if (stoppedAt == null || Bytes.ORDER.compare(stoppedAt, reached) <= 0) {
             return Result.UNKNOWN;
         }
-        // The pages of the change log start small and grow, so the same request may reach further.
+        // In release 0.8.0, the pages of the change log start small and grow, so the same request may reach further.
         reached = stoppedAt;
         return Result.PENDING;
     }

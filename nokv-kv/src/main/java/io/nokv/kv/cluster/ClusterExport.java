@@ -13,11 +13,8 @@ import io.nokv.kv.backup.Page;
 import io.nokv.kv.backup.PageRequest;
 import io.nokv.kv.backup.Row;
 import io.nokv.kv.backup.RowExport;
-import io.nokv.kv.backup.RowLists;
 import io.nokv.kv.backup.SliceTasks;
 import io.nokv.kv.gc.SafePoints;
-import io.nokv.raft.region.KeyRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +29,6 @@ public final class ClusterExport implements RowExport {
     /** How long a page waits for its region. */
     static final long PATIENCE_NANOS = 6 * Patience.CLIENT_NANOS;
     private static final int MAX_BOUNDARIES = 64;
-    private static final int MIN_CHANGE_BYTES = 1 << 10;
 
     private final Regions regions;
     private final RegionExports exports;
@@ -41,8 +37,7 @@ public final class ClusterExport implements RowExport {
     private final Set<Long> decliningNodes = ConcurrentHashMap.newKeySet();
     private final GarbageCollection.Pin pin;
     private final ExportHeader header;
-    /** How much each region sends of its change log. It adapts so that all regions together fill about one page. */
-    private volatile int changeBytes = 4 * MIN_CHANGE_BYTES;
+    private final ExportedChangeLog changes;
 
     private ClusterExport(Regions regions, RegionExports exports, GarbageCollection.Pin pin, ExportHeader header,
             @Nullable SliceWriters writers) {
@@ -51,6 +46,7 @@ public final class ClusterExport implements RowExport {
         this.exports = exports;
         this.pin = pin;
         this.header = header;
+        this.changes = new ExportedChangeLog(regions, exports, header.version());
     }
 
     static ClusterExport open(Regions regions, RegionExports exports, GarbageCollection garbage,
@@ -103,7 +99,7 @@ public final class ClusterExport implements RowExport {
         }
         Page.CODEC.list().write(out, Parallel.map(regions.ports().scheduler(), PageRequest.decodeAll(request),
                 page -> Bytes.ORDER.compare(page.range().from(), Row.firstVersionKey()) < 0
-                        ? changes(page)
+                        ? changes.read(page)
                         : versions(page)));
         return out.toBytes();
     }
@@ -114,29 +110,6 @@ public final class ClusterExport implements RowExport {
                 header.version());
         return regions.router()
                 .retry(request.range().from(), patience, route -> exports.versions(route, wanted, patience)).page();
-    }
-
-    /** Merges the change logs of all regions. */
-    private Page changes(PageRequest request) {
-        KeyRange range = request.range().intersect(new KeyRange(Bytes.EMPTY, Row.firstVersionKey()));
-        Timestamp first = Timestamp.min(Row.commitTsOfChange(range.from()), header.version().next());
-        int budget = changeBytes;
-        List<RegionExports.ChangePage> pages = regions.forAll(regions.patience(PATIENCE_NANOS),
-                (route, own) -> exports.changes(route, first, header.version(), budget, own));
-        Timestamp floor = Timestamp.ZERO;
-        List<Row> all = new ArrayList<>();
-        for (RegionExports.ChangePage page : pages) {
-            floor = Timestamp.max(floor, page.floor());
-            all.addAll(page.rows());
-            if (!page.next().equals(Timestamp.MAX)) {
-                range = range.intersect(new KeyRange(Bytes.EMPTY, Row.firstChangeKey(page.next())));
-            }
-        }
-        long read = RowLists.bytes(all);
-        changeBytes = Math.clamp(read > request.maxBytes() ? budget / 2 : 2L * budget, MIN_CHANGE_BYTES,
-                PageRequest.MAX_BYTES);
-        return request.respond(RowLists.within(RowLists.union(all, List.of()),
-                range.intersect(new KeyRange(Row.firstChangeKey(floor.next()), null))), range.to(), floor);
     }
 
     @Override
