@@ -36,13 +36,16 @@ import org.jspecify.annotations.Nullable;
  * subtree authorities, skips inode numbers, closes the release queues, and starts the grace period.
  *
  * <p>Each batch is a transaction that also records the progress. So the work resumes after a crash, and of several nodes that process the same batch
- * only one commits. Thread-safe.
+ * only one commits. The others then wait for as long as the record advances. Thread-safe.
  */
 public final class RestoreCompletion {
     /** The amount by which each restore raises the fencing tokens of file locks: the versions of one day. */
     public static final long TOKEN_MARGIN = 86_400_000L << TxnRunner.LOGICAL_BITS;
 
     private static final int BATCH_ROWS = 2_000;
+    private static final long POLL_NANOS = 100_000_000L;
+    /** A waiting node takes over after this many polls without progress. */
+    private static final int STALLED_POLLS = 30;
     private static final ScopedValue<Boolean> HOUSEKEEPING = ScopedValue.newInstance();
 
     private final TxnRunner runner;
@@ -66,7 +69,10 @@ public final class RestoreCompletion {
     public void run() {
         View view = runner.latest();
         for (; Restores.isPending(view); view = runner.latest()) {
-            attempts.runContended(this::step);
+            long seen = view.versionOf(Keys.restore());
+            if (!attempts.runContended(txn -> stepUnlessAdvanced(txn, seen)).value()) {
+                awaitOtherNode();
+            }
         }
         RestoreRecord last = Restores.last(view);
         isUnchangedCopy = last.sharedId() != 0;
@@ -76,6 +82,30 @@ public final class RestoreCompletion {
         }
         if (isUnchangedCopy && hasClientWritesAfter(view.getVersioned(Keys.restore()).version())) {
             diverge();
+        }
+    }
+
+    /** Processes the next batch. Returns false, and writes nothing, if another node has changed the record since version {@code seen}. */
+    private boolean stepUnlessAdvanced(Txn txn, long seen) {
+        boolean isOwnTurn = txn.versionOf(Keys.restore()) == seen;
+        if (isOwnTurn) {
+            step(txn);
+        }
+        return isOwnTurn;
+    }
+
+    /** Waits until the restore is complete, or its record has stopped advancing. */
+    private void awaitOtherNode() {
+        long seen = 0;
+        for (int stalled = 0; stalled < STALLED_POLLS;) {
+            View view = runner.latest();
+            if (!Restores.isPending(view)) {
+                return;
+            }
+            long version = view.versionOf(Keys.restore());
+            stalled = version == seen ? stalled + 1 : 0;
+            seen = version;
+            ports.scheduler().pause(POLL_NANOS);
         }
     }
 
@@ -154,7 +184,7 @@ public final class RestoreCompletion {
         return tokenOffset;
     }
 
-    private RestoreRecord step(Txn txn) {
+    private void step(Txn txn) {
         RestoreRecord record = Restores.last(txn);
         RestoreRecord.Progress at = record.progress();
         byte[] marker = txn.get(Keys.restoreMarker());
@@ -167,7 +197,7 @@ public final class RestoreCompletion {
                             RestoreRecord.keepsBlobs(marker)));
         } else if (at == null) {
             // Another node has finished.
-            return record;
+            return;
         } else if (txn.get(Keys.mount(at.mount())) == null) {
             // Mounts are numbered without gaps.
             record = record.withProgress(null);
@@ -177,7 +207,6 @@ public final class RestoreCompletion {
                     : skipFiles(txn, at, record.skip()));
         }
         txn.put(Keys.restore(), record.encode());
-        return record;
     }
 
     private RestoreRecord.Progress resetMount(Txn txn, RestoreRecord.Progress at, RestoreRecord.Skip skip) {
