@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The creates are by path, at depth 5 or more in the realistic tree. The mount has a quota, one node watches a directory, and that node also reads
  * the mount's totals.
+ *
+ * <p>A second test counts messages in the same tree; see {@link ScaleMessages}. Its counts do not depend on the machine.
  */
 @Tag(Tier.SLOW)
 class SimulatedScaleTest {
@@ -140,9 +141,7 @@ class SimulatedScaleTest {
             int regions = REGIONS_PER_STORE * stores;
             SpreadMount mount = new SpreadMount(cluster, namespace -> {
                 paths.putAll(tree.load(namespace, MIN_DEPTH - 1));
-                List<Long> inodes = List.copyOf(paths.keySet());
-                return IntStream.range(0, regions).mapToObj(i -> inodes.get(i * inodes.size() / regions)).distinct()
-                        .toList();
+                return SimulatedTree.regionStarts(paths, regions);
             });
             cluster.on(1, process -> process.namespace().setQuota(MOUNT, Namespace.ROOT_INODE, 1L << 56, 10_000_000));
             Map<Long, Long> leaders = mount.directories().stream()
@@ -217,5 +216,13 @@ class SimulatedScaleTest {
                     rate / perStore.get(fewer));
             assertTrue(stores == fewer || rate * stores > perStore.get(fewer) * fewer, perStore::toString);
         });
+    }
+
+    @Test
+    void aReportAndAJoinTakeFewRoundTrips(@TempDir Path scratch)
+            throws IOException, ReflectiveOperationException {
+        SimulatedTree tree = SimulatedTree.generate(ENTRIES, scratch);
+        Stream.of(STORES.split(",")).map(Integer::valueOf)
+                .forEach(stores -> new ScaleMessages(tree, stores, REGIONS_PER_STORE * stores).run());
     }
 }

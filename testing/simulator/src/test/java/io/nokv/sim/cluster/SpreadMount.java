@@ -62,9 +62,9 @@ final class SpreadMount {
             if (seconds == MAX_SECONDS) {
                 throw new AssertionError("the coordinator does not come to rest" + cluster.stores().state());
             }
-            List<String> before = placement();
+            List<String> before = placement(cluster);
             cluster.pause(SimulatedCluster.SECOND);
-            quiet = before.equals(placement()) ? quiet + 1 : 0;
+            quiet = before.equals(placement(cluster)) ? quiet + 1 : 0;
         }
         cluster.request("scheduling is paused",
                 coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
@@ -142,7 +142,8 @@ final class SpreadMount {
                 .orElseThrow();
     }
 
-    private List<String> placement() {
+    /** Returns a description of each replica, which changes with its members and its leader. */
+    static List<String> placement(SimulatedCluster cluster) {
         return cluster.stores().machines().stream().flatMap(machine -> machine.store().regions().stream()
                 .map(region -> machine.id() + " " + region.region() + " " + region.isLeader())).toList();
     }
