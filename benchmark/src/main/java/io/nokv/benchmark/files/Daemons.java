@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** The processes, mounts and files of the systems under test. Closing it removes them in reverse order, also when the benchmark is interrupted. */
-final class Daemons implements AutoCloseable {
+public final class Daemons implements AutoCloseable {
     private static final Duration START_TIME = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -29,13 +29,13 @@ final class Daemons implements AutoCloseable {
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final Set<Integer> ports = new HashSet<>();
 
-    Daemons(Path parent) throws IOException {
+    public Daemons(Path parent) throws IOException {
         directory = Files.createTempDirectory(parent, "nokv-files").toRealPath();
         parts.push(new Scratch(directory));
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
-    Path directory(String name) throws IOException {
+    public Path directory(String name) throws IOException {
         return Files.createDirectories(directory.resolve(name));
     }
 
@@ -71,19 +71,19 @@ final class Daemons implements AutoCloseable {
     }
 
     /** Starts a process that mounts a file system, and waits for that. */
-    ProcessHandle mount(ProcessBuilder command, Path mountPoint) throws IOException {
+    public ProcessHandle mount(ProcessBuilder command, Path mountPoint) throws IOException {
         Object device = Files.getAttribute(mountPoint, "unix:dev");
         ProcessHandle process = start(command, _ -> !device.equals(Files.getAttribute(mountPoint, "unix:dev")));
         own(() -> run("umount", "--lazy", mountPoint));
         return process;
     }
 
-    static ProcessBuilder command(Object... words) {
+    public static ProcessBuilder command(Object... words) {
         return new ProcessBuilder(Stream.of(words).map(Object::toString).toArray(String[]::new));
     }
 
     /** Runs a program, and returns its output. Throws unless it succeeds. */
-    static String run(Object... words) throws IOException {
+    public static String run(Object... words) throws IOException {
         return run(command(words));
     }
 

@@ -10,10 +10,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./nokv benchmark cluster}. It runs {@link TeamSqlBenchmark} and three modes of {@link ScaleBenchmark} on nodes with the launcher's JVM options. */
+/** The command {@code ./nokv benchmark cluster}. Unlike those of {@link ScaleBenchmark}, its nodes have the launcher's JVM options. */
 @Command(name = "cluster", mixinStandardHelpOptions = true, subcommands = {ClusterBenchmark.FailoverCommand.class,
-        ClusterBenchmark.GrowthCommand.class, TeamSqlBenchmark.class,
-        ClusterBenchmark.TransactionsCommand.class}, synopsisSubcommandLabel = "(failover | growth | sql | transactions)", description = "Several processes that hold one database.")
+        ClusterBenchmark.GrowthCommand.class, SizeBenchmark.class, TeamSqlBenchmark.class,
+        ClusterBenchmark.TransactionsCommand.class}, synopsisSubcommandLabel = "(failover | growth | size | sql | transactions)", description = "Several processes that hold one database.")
 public final class ClusterBenchmark {
     private static final int NODES = 3;
     private static final String DIRECTORY = "Directory of the nodes; emptied first and removed at the end (default: ${DEFAULT-VALUE}).";

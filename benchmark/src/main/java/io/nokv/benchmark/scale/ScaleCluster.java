@@ -5,6 +5,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nokv.benchmark.group.Pause;
+import io.nokv.benchmark.group.Ports;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.fsmeta.api.FileName;
@@ -22,16 +23,19 @@ import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.server.cluster.ClusterConversion;
 import io.nokv.server.cluster.transport.Nodes;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -48,6 +52,7 @@ final class ScaleCluster implements AutoCloseable {
     private static final long QUIET_NANOS = 12_000_000_000L;
     private static final long CALL_MILLIS = 60_000;
     private static final long BALANCE_NANOS = 300_000_000_000L;
+    private static final int PRINTED_LINES = 50;
 
     /** A directory below the mount's root, and the region that stores its entries. */
     record Directory(long inode, long region) {}
@@ -89,6 +94,46 @@ final class ScaleCluster implements AutoCloseable {
                 store.awaitReady();
             }
         }
+        awaitStores();
+    }
+
+    /** Restores a backup onto the first {@code count} stores, and waits until all of them serve. */
+    void addRestored(Path backup, int count) throws IOException {
+        List<int[]> ports = new ArrayList<>();
+        StringJoiner members = new StringJoiner(", ");
+        for (int id = 1; id <= count; id++) {
+            ports.add(Ports.free(StoreProcess.PORTS));
+            members.add("\"" + id + "\": \"127.0.0.1:" + ports.getLast()[0] + "\"");
+        }
+        List<Process> restores = new ArrayList<>();
+        try {
+            for (int id = 1; id <= count; id++) {
+                Path config = Files.writeString(directory.resolve("store-" + id + ".json"),
+                        "{\"cluster\": {\"node\": " + id + ", \"members\": {" + members + "}}}");
+                restores.add(program.start("restore", backup.toString(), "--as-node", "--config", config.toString(),
+                        "--data", directory.resolve("store-" + id).toString()));
+            }
+            for (Process restore : restores) {
+                restore.getInputStream().transferTo(OutputStream.nullOutputStream());
+                if (restore.onExit().join().exitValue() != 0) {
+                    throw new IOException("nokv restore failed with exit code " + restore.exitValue());
+                }
+            }
+        } finally {
+            restores.forEach(Process::destroyForcibly);
+        }
+        for (int id = 1; id <= count; id++) {
+            List<String> options = new ArrayList<>(serverOptions);
+            options.addAll(List.of("--config", directory.resolve("store-" + id + ".json").toString()));
+            StoreProcess store = new StoreProcess(program, directory.resolve("store-" + id),
+                    directory.resolve("store-" + id + ".log"), true, options, ports.get(id - 1));
+            all.add(store);
+            stores.add(store);
+        }
+        awaitStores();
+    }
+
+    private void awaitStores() throws IOException {
         for (StoreProcess store : stores) {
             store.awaitReady();
             byId.put(retried(
@@ -252,6 +297,12 @@ final class ScaleCluster implements AutoCloseable {
                 .setScheduling(SetSchedulingRequest.newBuilder().setMaxMoves(count).build()));
     }
 
+    /** Sets the size above which regions split. */
+    void setRegionBytes(long bytes) {
+        retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
+                .setScheduling(SetSchedulingRequest.newBuilder().setRegionBytes(bytes).build()));
+    }
+
     /** Returns the sum of the sizes of each store's regions. */
     List<Long> bytesPerStore() {
         Collection<Region> regions = regions().values();
@@ -261,7 +312,36 @@ final class ScaleCluster implements AutoCloseable {
 
     /** Waits until every region has a leader and enough replicas, and the coordinator has stopped moving them. Returns the layout as text. */
     String awaitBalance() throws IOException {
+        return awaitRest(BALANCE_NANOS, true);
+    }
+
+    /**
+     * Works like {@link #awaitBalance}, but allows stores without replicas, because a cluster can have too few regions for all.
+     *
+     * @return the time at the end in which nothing has changed
+     */
+    Duration awaitRest(Duration limit) throws IOException {
+        awaitRest(limit.toNanos(), false);
+        return Duration.ofNanos(QUIET_NANOS);
+    }
+
+    /** Waits until every region has a leader and enough replicas. */
+    void awaitReplicas() throws IOException {
         long deadline = System.nanoTime() + BALANCE_NANOS;
+        while (!regions().values().stream().allMatch(ScaleCluster::isReplicated)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("the regions did not get their replicas: " + layout());
+            }
+            Pause.millis(200);
+        }
+    }
+
+    private static boolean isReplicated(Region region) {
+        return region.getLeaderId() != 0 && region.getMembersCount() >= REPLICAS && region.getIncomingCount() == 0;
+    }
+
+    private String awaitRest(long limitNanos, boolean usesAllStores) throws IOException {
+        long deadline = System.nanoTime() + limitNanos;
         String last = "";
         long changed = System.nanoTime();
         while (true) {
@@ -272,10 +352,9 @@ final class ScaleCluster implements AutoCloseable {
             long now = System.nanoTime();
             changed = layout.equals(last) ? changed : now;
             last = layout;
-            boolean whole = !replicas.contains(0L) && regions.stream()
-                    .allMatch(region -> region.getLeaderId() != 0 && region.getMembersCount() >= REPLICAS
-                            && region.getIncomingCount() == 0);
-            boolean level = Collections.max(leaders) - Collections.min(leaders) <= 1;
+            boolean whole = !(usesAllStores && replicas.contains(0L)) && regions.stream()
+                    .allMatch(ScaleCluster::isReplicated);
+            boolean level = usesAllStores && Collections.max(leaders) - Collections.min(leaders) <= 1;
             if (whole && now - changed > (level ? QUIET_NANOS / 6 : QUIET_NANOS)) {
                 return layout;
             }
@@ -304,6 +383,17 @@ final class ScaleCluster implements AutoCloseable {
     private List<Long> replicasPerStore(Collection<Region> regions) {
         return byId.keySet().stream()
                 .map(id -> regions.stream().filter(region -> region.getMembersList().contains(id)).count()).toList();
+    }
+
+    /** Prints the end of each process's log, which {@link #close} deletes. */
+    void printLogs() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path log : files.filter(file -> file.toString().endsWith(".log")).sorted().toList()) {
+                List<String> lines = Files.readAllLines(log);
+                lines.subList(Math.max(0, lines.size() - PRINTED_LINES), lines.size())
+                        .forEach(line -> System.err.println(log.getFileName() + ": " + line));
+            }
+        }
     }
 
     private void killAll() {

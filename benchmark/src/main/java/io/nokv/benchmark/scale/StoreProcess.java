@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One node of a cluster on loopback. It keeps its ports when it restarts, and its CPU time can be capped. */
 final class StoreProcess implements AutoCloseable {
-    private final int[] ports = Ports.free(3);
+    static final int PORTS = 3;
+
+    private final int[] ports;
     private final ServerProcess server;
     private @Nullable CpuQuota quota;
 
@@ -30,6 +32,13 @@ final class StoreProcess implements AutoCloseable {
      * @param isNode false for a single server, which can become a node later
      */
     StoreProcess(NokvProgram program, Path data, Path log, boolean isNode, List<String> options) throws IOException {
+        this(program, data, log, isNode, options, Ports.free(PORTS));
+    }
+
+    /** @param ports for other nodes, gRPC and JDBC */
+    StoreProcess(NokvProgram program, Path data, Path log, boolean isNode, List<String> options, int[] ports)
+            throws IOException {
+        this.ports = ports.clone();
         List<String> arguments = new ArrayList<>(
                 List.of("--grpc-port", Integer.toString(ports[1]), "--jdbc-port", Integer.toString(ports[2])));
         if (isNode) {
