@@ -52,10 +52,11 @@ public final class NodeHealth implements AutoCloseable {
     private volatile boolean isolated;
     private volatile String lastReasonNotReady = "";
     private volatile boolean closed;
-    /** These three belong to the checking task. It counts checks, so a pause of this process isolates nothing. */
+    /** These four belong to the checking task. It counts checks, so a pause of this process isolates nothing. */
     private long cutOffNanos;
     private long lastLimitNanos;
     private boolean hadLeader;
+    private long timestampResponses;
 
     /** @param onIsolated runs each time that the node becomes isolated */
     public NodeHealth(Membership membership, NodeRegions regions, BooleanSupplier isNamespaceOpen, Runnable onIsolated,
@@ -177,7 +178,9 @@ public final class NodeHealth implements AutoCloseable {
             limitNanos = limitNanos(now);
         }
         // A majority that has just become reachable gets its full time to elect a leader.
-        cutOffNanos = limitNanos == Long.MAX_VALUE || limitNanos > lastLimitNanos ? 0 : cutOffNanos + CHECK_NANOS;
+        cutOffNanos = hasNewTimestamps() || limitNanos == Long.MAX_VALUE || limitNanos > lastLimitNanos
+                ? 0
+                : cutOffNanos + CHECK_NANOS;
         lastLimitNanos = limitNanos;
         boolean before = isolated;
         isolated = cutOffNanos >= limitNanos;
@@ -188,6 +191,13 @@ public final class NodeHealth implements AutoCloseable {
         } else if (before && !isolated) {
             LOG.log(System.Logger.Level.INFO, "this node can reach its cluster again");
         }
+    }
+
+    /** Returns whether the root's leader has served this node since the last check. Its cluster is then only slow, whatever polls have timed out. */
+    private boolean hasNewTimestamps() {
+        long before = timestampResponses;
+        timestampResponses = regions.kv().stats().timestampRequestsTotal();
+        return timestampResponses != before;
     }
 
     /** Returns how long the present state may last before the node is isolated; {@link Long#MAX_VALUE} if there is no limit. */

@@ -26,6 +26,7 @@ import io.nokv.control.schedule.StoreView;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.WriteBatch;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -263,8 +264,10 @@ public final class Coordinator implements AutoCloseable {
         smallestDiskBytes = table.members().present().stream().filter(member -> member.state().votes())
                 .mapToLong(member -> stores.stats(member.id()).capacityBytes()).filter(bytes -> bytes > 0).min()
                 .orElse(0);
+        // In this order: an operator that ends in between is in the view.
+        Map<Long, Operator> inFlight = board.inFlight();
         ClusterView view = view();
-        List<Operator> operators = RegionScheduler.schedule(view);
+        List<Operator> operators = RegionScheduler.schedule(view, inFlight);
         long tookNanos = ports.clock().monotonicNanos() - began;
         board.update(operators, view).forEach(wake::accept);
         save(view);

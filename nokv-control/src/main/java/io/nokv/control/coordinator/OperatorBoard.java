@@ -91,6 +91,14 @@ public final class OperatorBoard {
                 .map(Entry::operator).filter(operator -> !scheduling.holdsBack(operator)).toList();
     }
 
+    /** Returns the pending operators that have not failed, by region id. */
+    synchronized Map<Long, Operator> inFlight() {
+        Map<Long, Operator> byRegion = new HashMap<>();
+        due.values().stream().filter(entry -> entry.state == State.PENDING && entry.failure.isEmpty())
+                .forEach(entry -> byRegion.put(entry.operator.region().regionId(), entry.operator));
+        return byRegion;
+    }
+
     /** Returns why the pending operator of {@code region} has failed, or an empty string. */
     synchronized String failureOf(long region) {
         return due.values().stream().filter(entry -> entry.operator.region().regionId() == region).map(Entry::failure)

@@ -88,7 +88,7 @@ final class FactorPlacement implements Placement {
                     ? change(Kind.CHANGE_PEERS, region, new PeerChange.Promote(learner))
                     : null;
         }
-        long worst = toReplace(region, voters, learner);
+        long worst = toReplace(region, Replicas.stores(region.descriptor()), learner);
         usage.remove(region, worst);
         if (!view.store(learner).isUp()) {
             return null;
@@ -98,19 +98,26 @@ final class FactorPlacement implements Placement {
                 : change(Kind.FINISH_MOVE, region, new PeerChange.Promote(learner), new PeerChange.Remove(worst));
     }
 
-    /** Returns the worst voter, or the next one if that is nearly as full and spares a leader transfer. Otherwise a leadership could bounce between the two. */
-    private long toReplace(RegionView region, List<Long> voters, long learner) {
-        List<Long> replicas = Replicas.stores(region.descriptor());
+    /**
+     * Returns the voter that a new replica replaces. That is the leader only if no follower will do, because a change of leader interrupts the
+     * region's writes and restarts the snapshot.
+     *
+     * @param replicas includes the new replica
+     */
+    private long toReplace(RegionView region, List<Long> replicas, long learner) {
+        List<Long> voters = Replicas.voters(region.descriptor());
         long worst = worst(region, voters, replicas);
         if (worst != region.leader()) {
             return worst;
         }
-        long next = worst(region, without(voters, worst), replicas);
-        return urgency(region, next) == urgency(region, worst) && crowding(next, replicas) == crowding(worst, replicas)
-                && usage.scoreWith(next, region, 1) > usage.score(worst, region)
-                && usage.score(next, region) > usage.score(learner, region)
-                        ? next
-                        : worst;
+        long follower = worst(region, without(voters, worst), replicas);
+        if (urgency(region, follower) != urgency(region, worst)
+                || crowding(follower, replicas) != crowding(worst, replicas)) {
+            return worst;
+        }
+        // A store at or below this score would later need another replica in return.
+        double surplus = Math.max(usage.score(learner, region), usage.meanScore(region));
+        return usage.score(worst, region) > surplus && usage.score(follower, region) <= surplus ? worst : follower;
     }
 
     private @Nullable Operator drop(RegionView region, long voter) {
@@ -176,7 +183,7 @@ final class FactorPlacement implements Placement {
     }
 
     @Override
-    public @Nullable Operator level(RegionView region) {
+    public @Nullable Operator level(RegionView region, boolean fromLeader) {
         if (region.id() == RootRows.REGION || !region.settled()) {
             return null;
         }
@@ -186,6 +193,10 @@ final class FactorPlacement implements Placement {
             double limit = usage.score(from, region) * (1 - (byLoad ? LOAD_TOLERANCE : TOLERANCE));
             if (limit <= usage.lowestScore(region) || !isSteady(region, voters)) {
                 return null;
+            }
+            if ((from == region.leader()) != fromLeader || (fromLeader
+                    && (usage.isLosingReplicas(from) || usage.score(from, region) <= usage.meanScore(region)))) {
+                continue;
             }
             List<Long> others = without(voters, from);
             Optional<Long> to = bestTarget(region, others,
@@ -197,6 +208,15 @@ final class FactorPlacement implements Placement {
             }
         }
         return null;
+    }
+
+    @Override
+    public @Nullable Operator keep(RegionView region, Kind kind, long to) {
+        List<Long> voters = Replicas.voters(region.descriptor());
+        StoreView target = view.store(to);
+        return isSteady(region, voters) && target.state() == Member.State.ACTIVE && usage.canReceive(target, region)
+                ? start(kind, region, toReplace(region, with(voters, to), to), to)
+                : null;
     }
 
     private boolean canStart(RegionView region) {

@@ -24,17 +24,31 @@ final class LeaderBalance {
     private final ClusterView view;
     private final StoreUsage usage;
     private final double rootWeight;
+    /** The mean weight of the stores that lead data regions. */
+    private final double meanWeight;
     private final Map<Long, Double> weights = new HashMap<>();
     /** The load on each store, counting only hot regions and the root. */
     private final Map<Long, Double> loads = new HashMap<>();
     private final Map<Long, Integer> transfers = new HashMap<>();
+    /** For each store, the regions without a reported leader that it may be about to lead, as during a transfer. */
+    private final Map<Long, Integer> electing = new HashMap<>();
 
     LeaderBalance(ClusterView view, StoreUsage usage) {
         this.view = view;
         this.usage = usage;
-        this.rootWeight = view.stores().values().stream().filter(LeaderBalance::canLead)
-                .count() > MAX_STORES_SHARING_ROOT ? DEDICATED_ROOT_WEIGHT : ROOT_WEIGHT;
-        view.regions().forEach(region -> add(region, region.leader(), 1));
+        long stores = view.stores().values().stream().filter(LeaderBalance::canLead).count();
+        double dataRegions = view.regions().size() - 1.0;
+        boolean sharesRoot = stores <= MAX_STORES_SHARING_ROOT;
+        this.rootWeight = sharesRoot ? ROOT_WEIGHT : DEDICATED_ROOT_WEIGHT;
+        this.meanWeight = sharesRoot
+                ? (dataRegions + ROOT_WEIGHT) / (double) Math.max(1, stores)
+                : dataRegions / (double) (stores - 1);
+        for (RegionView region : view.regions()) {
+            add(region, region.leader(), 1);
+            if (region.leader() == 0 && view.keepsMajority(region, 0)) {
+                Replicas.voters(region.descriptor()).forEach(voter -> electing.merge(voter, 1, Integer::sum));
+            }
+        }
     }
 
     /** Returns the operator that moves the leadership to an active store, or null if there is none. */
@@ -51,18 +65,47 @@ final class LeaderBalance {
                 .map(to -> transfer(Operator.Kind.EVICT_LEADER, region, to)).orElse(null);
     }
 
-    /** Returns the operator that levels the leaders' weights, or null. The root's leader is never moved for balance. */
+    /** Returns the operator that levels the load of the leaders by moving that of a hot region, or null. */
     @Nullable
-    Operator balance(RegionView region) {
-        long from = region.leader();
+    Operator balanceLoad(RegionView region) {
+        return balance(region, to -> load(region.leader()) - load(to) > (double) region.load() * (1 + TOLERANCE));
+    }
+
+    /**
+     * Returns the operator that levels the numbers of leaders, or null.
+     *
+     * @param acrossMean whether both stores must get closer to the mean. Such a transfer never makes another one necessary
+     */
+    @Nullable
+    Operator balanceNumber(RegionView region, boolean acrossMean) {
+        double source = weight(region.leader());
+        return balance(region, to -> {
+            double target = weight(to) + electing.getOrDefault(to, 0);
+            return source - target > weight(region) + 0.01
+                    && (!acrossMean || (source > meanWeight + 0.5 && target < meanWeight - 0.5));
+        });
+    }
+
+    /** Returns a balancing transfer again, unless it is done or its target can no longer lead. */
+    @Nullable
+    Operator keep(RegionView region, long to) {
+        return to != region.leader() && canLead(view.store(to))
+                ? transfer(Operator.Kind.BALANCE_LEADER, region, to)
+                : null;
+    }
+
+    /** Returns whether this round has planned a transfer. */
+    boolean hasTransfers() {
+        return !transfers.isEmpty();
+    }
+
+    /** The root's leader is never moved for balance. */
+    private @Nullable Operator balance(RegionView region, Predicate<Long> paysOff) {
         if (region.id() == RootRows.REGION || !region.settled()
-                || transfers.getOrDefault(from, 0) >= view.scheduling().maxMoves()) {
+                || transfers.getOrDefault(region.leader(), 0) >= view.scheduling().maxMoves()) {
             return null;
         }
-        return idlest(region, store -> canLead(store) && store.liveness() == StoreView.Liveness.UP)
-                .filter(to -> usage.isHot(region)
-                        ? load(from) - load(to) > (double) region.load() * (1 + TOLERANCE)
-                        : weight(from) - weight(to) > weight(region) + 0.01)
+        return idlest(region, store -> canLead(store) && store.liveness() == StoreView.Liveness.UP).filter(paysOff)
                 .map(to -> transfer(Operator.Kind.BALANCE_LEADER, region, to)).orElse(null);
     }
 
@@ -97,7 +140,8 @@ final class LeaderBalance {
         return loads.getOrDefault(store, 0.0);
     }
 
-    private double weight(long store) {
+    /** Returns the number of regions that a store leads, in which the root counts more. */
+    double weight(long store) {
         return weights.getOrDefault(store, 0.0);
     }
 

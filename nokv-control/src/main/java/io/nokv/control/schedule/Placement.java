@@ -21,12 +21,21 @@ interface Placement {
         return null;
     }
 
+    /** Returns a step of {@link #level} again, unless its target can no longer take the replica. */
+    default @Nullable Operator keep(RegionView region, Operator.Kind kind, long to) {
+        return null;
+    }
+
     default @Nullable Operator separateZones(RegionView region) {
         return null;
     }
 
-    /** Returns the step that adds a replica on a store with fewer bytes or, for a hot region, with less load. */
-    default @Nullable Operator level(RegionView region) {
+    /**
+     * Returns the step that adds a replica on a store with fewer bytes or, for a hot region, with less load.
+     *
+     * @param fromLeader whether the new replica replaces the leader's instead of a follower's. That needs a store which gives up no other replica
+     */
+    default @Nullable Operator level(RegionView region, boolean fromLeader) {
         return null;
     }
 }

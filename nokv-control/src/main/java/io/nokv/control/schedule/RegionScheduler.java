@@ -6,8 +6,10 @@ import io.nokv.control.regions.Replicas;
 import io.nokv.control.root.RootRows;
 import io.nokv.control.schedule.Operator.Kind;
 import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.PeerChange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the operators that are due. The result depends on the view alone. */
+/** Computes the operators that are due. The result depends only on the view and on the operators in flight. */
 public final class RegionScheduler {
     /** Raft's limit for one split. */
     private static final int MAX_SPLIT_KEYS = 63;
@@ -47,12 +49,16 @@ public final class RegionScheduler {
                 : new FactorPlacement(view, usage, leaders, mergeTargets);
     }
 
-    /** Returns the operators in order of priority. Each region has at most one that the settings allow to run. */
-    public static List<Operator> schedule(ClusterView view) {
-        return new RegionScheduler(view).run();
+    /**
+     * Returns the operators in order of priority. Each region has at most one that the settings allow to run.
+     *
+     * @param inFlight by region id, the operators that leaders may be running although the view does not show it yet
+     */
+    public static List<Operator> schedule(ClusterView view, Map<Long, Operator> inFlight) {
+        return new RegionScheduler(view).run(inFlight);
     }
 
-    private List<Operator> run() {
+    private List<Operator> run(Map<Long, Operator> inFlight) {
         planMerges(true);
         planMerges(false);
         pass(region -> view.store(region.leader()).state() == Member.State.ACTIVE ? null : leaders.evict(region));
@@ -61,20 +67,41 @@ public final class RegionScheduler {
         pass(placement::restore);
         pass(placement::followMembers);
         pass(this::merge);
+        optionalPass(region -> keep(region, inFlight.get(region.id())));
         optionalPass(region -> split(region, Kind.SPLIT_LARGE_REGION, region.sizeSplit()));
         optionalPass(region -> usage.isWorthSplitting(region)
                 ? split(region, Kind.SPLIT_HOT_REGION, region.loadSplit())
                 : null);
         optionalPass(placement::separateZones);
-        optionalPass(region -> usage.isHot(region) ? placement.level(region) : null);
-        optionalPass(region -> usage.isHot(region) ? leaders.balance(region) : null);
-        optionalPass(region -> usage.isHot(region) ? null : placement.level(region));
-        optionalPass(region -> usage.isHot(region) ? null : leaders.balance(region));
+        levelReplicas(true);
+        optionalPass(region -> usage.isHot(region) ? leaders.balanceLoad(region) : null);
+        levelReplicas(false);
+        optionalPass(region -> usage.isHot(region) ? null : leaders.balanceNumber(region, true));
+        // Other transfers would be undone or repeated once the replicas have moved.
+        if (!usage.hasMoves() && !leaders.hasTransfers()) {
+            optionalPass(region -> usage.isHot(region) ? null : leaders.balanceNumber(region, false));
+        }
         return operators;
     }
 
+    /**
+     * Moves followers first, which needs no change of leader. It starts with the regions of the stores that lead the most, so that the new replicas
+     * can then take over their leaderships directly.
+     */
+    private void levelReplicas(boolean hot) {
+        List<RegionView> regions = schedulable.stream()
+                .filter(region -> usage.isHot(region) == hot && !merging.contains(region.id()))
+                .sorted(Comparator.comparingDouble(region -> -leaders.weight(region.leader()))).toList();
+        pass(regions, region -> placement.level(region, false));
+        pass(regions, region -> placement.level(region, true));
+    }
+
     private void pass(Function<RegionView, @Nullable Operator> rule) {
-        for (RegionView region : schedulable) {
+        pass(schedulable, rule);
+    }
+
+    private void pass(List<RegionView> regions, Function<RegionView, @Nullable Operator> rule) {
+        for (RegionView region : regions) {
             if (!busy.contains(region.id())) {
                 Operator operator = rule.apply(region);
                 if (operator != null) {
@@ -85,6 +112,21 @@ public final class RegionScheduler {
                 }
             }
         }
+    }
+
+    /** Returns a balancing operator of an earlier round if it is still possible. Another choice would run in addition to it, and overshoot. */
+    private @Nullable Operator keep(RegionView region, @Nullable Operator earlier) {
+        if (earlier == null || !earlier.region().equals(region.descriptor().header())) {
+            return null;
+        }
+        return switch (earlier.step()) {
+            case Operator.TransferLeader(long to) when earlier.kind() == Kind.BALANCE_LEADER ->
+                leaders.keep(region, to);
+            case Operator.ChangePeers(List<PeerChange> changes) when earlier.kind() == Kind.BALANCE_REPLICA
+                    || earlier.kind() == Kind.BALANCE_LOAD ->
+                placement.keep(region, earlier.kind(), changes.getFirst().storeId());
+            default -> null;
+        };
     }
 
     private void optionalPass(Function<RegionView, @Nullable Operator> rule) {

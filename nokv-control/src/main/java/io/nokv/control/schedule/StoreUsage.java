@@ -2,10 +2,14 @@ package io.nokv.control.schedule;
 
 import io.nokv.control.members.Member;
 import io.nokv.control.regions.Replicas;
+import io.nokv.raft.region.Peer;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /**
  * The bytes, the load and the moves of each store during one scheduling round, including those that the round has planned. Hot regions are placed by
@@ -28,11 +32,14 @@ final class StoreUsage {
     private final List<StoreView> active;
     private final long totalLoad;
     private final double lowestBytes;
+    private final double meanBytes;
+    private final double meanLoad;
     private final Map<Long, Long> bytes = new HashMap<>();
     /** The load on each store, counting only hot regions. */
     private final Map<Long, Long> loads = new HashMap<>();
     private final Map<Long, Integer> sending = new HashMap<>();
     private final Map<Long, Integer> receiving = new HashMap<>();
+    private final Set<Long> losing = new HashSet<>();
 
     StoreUsage(ClusterView view) {
         this.view = view;
@@ -44,7 +51,14 @@ final class StoreUsage {
                 .average().orElse(1);
         this.totalLoad = view.regions().stream().mapToLong(RegionView::load).sum();
         for (RegionView region : view.regions()) {
-            region.descriptor().peers().forEach(peer -> count(region, peer.storeId(), 1));
+            for (Peer peer : region.descriptor().peers()) {
+                if (peer.role() == Peer.Role.OUTGOING_VOTER) {
+                    // Its replacement counts already. Counting both would move further replicas away from its store.
+                    losing.add(peer.storeId());
+                } else {
+                    count(region, peer.storeId(), 1);
+                }
+            }
             for (long learner : Replicas.learners(region.descriptor())) {
                 if (view.store(learner).state().votes() && view.store(learner).isUp()) {
                     countMove(region, learner);
@@ -52,6 +66,14 @@ final class StoreUsage {
             }
         }
         this.lowestBytes = active.stream().mapToDouble(store -> scaledBytes(store.id())).min().orElse(0);
+        this.meanBytes = perActiveStore(this::size);
+        this.meanLoad = perActiveStore(region -> isHot(region) ? region.load() : 0);
+    }
+
+    /** Returns the mean amount on a store. Moves in flight do not change it. */
+    private double perActiveStore(ToLongFunction<RegionView> amount) {
+        return (double) view.regions().stream().mapToLong(amount).sum() * view.wantedVoters()
+                / Math.max(1, active.size());
     }
 
     /** Returns the stores that are up and may get replicas. */
@@ -83,9 +105,18 @@ final class StoreUsage {
                 .allMatch(peer -> hasFree(view.store(peer.storeId()), SCARCE_SPACE));
     }
 
-    /** Returns whether a replica of {@code region} may move to {@code store} for balance. */
+    /**
+     * Returns whether a replica of {@code region} may move to {@code store} for balance. A store that has its share gets none while another is being
+     * filled, because it would have to pass the replica on.
+     */
     boolean accepts(StoreView store, RegionView region) {
-        return !isPlacedByLoad(region) || hasFree(store, AMPLE_SPACE);
+        return (!isPlacedByLoad(region) || hasFree(store, AMPLE_SPACE))
+                && (isBelowMean(store.id(), region)
+                        || receiving.keySet().stream().noneMatch(other -> isBelowMean(other, region)));
+    }
+
+    private boolean isBelowMean(long store, RegionView region) {
+        return scoreWith(store, region, 0.5) < meanScore(region);
     }
 
     private static boolean hasFree(StoreView store, double share) {
@@ -106,6 +137,11 @@ final class StoreUsage {
     /** Returns a quick estimate of the lowest score among the active stores. */
     double lowestScore(RegionView region) {
         return isPlacedByLoad(region) ? 0 : lowestBytes;
+    }
+
+    /** Returns the score that each active store would have in a perfect balance. */
+    double meanScore(RegionView region) {
+        return isPlacedByLoad(region) ? meanLoad : meanBytes;
     }
 
     Comparator<Long> byScore(RegionView region) {
@@ -142,6 +178,17 @@ final class StoreUsage {
     /** Records that {@code store} loses its replica of {@code region}. */
     void remove(RegionView region, long store) {
         count(region, store, -1);
+        losing.add(store);
+    }
+
+    /** Returns whether a move that is planned or in flight takes a replica from {@code store}. */
+    boolean isLosingReplicas(long store) {
+        return losing.contains(store);
+    }
+
+    /** Returns whether any replica move is planned or in flight. */
+    boolean hasMoves() {
+        return !receiving.isEmpty() || !losing.isEmpty();
     }
 
     private void count(RegionView region, long store, int sign) {

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class TimestampClient {
     /** Start timestamps that come with each answer, besides one for each reader and each commit. */
     private static final int SPARE = 32;
-    private static final long ATTEMPT_NANOS = 1_000_000_000L;
+    /** A request is repeated after twice the time that the previous one took, within these limits. A fixed time would discard every slow response. */
+    private static final long MIN_ATTEMPT_NANOS = 1_000_000_000L;
+    private static final long MAX_ATTEMPT_NANOS = 4_000_000_000L;
     private static final long LOOK_NANOS = 500_000_000L;
 
     private record Result(Timestamp version, List<Stamp> stamps) {}
@@ -45,6 +47,7 @@ public final class TimestampClient {
     /** The marks are complete up to here. */
     private volatile Timestamp latest = Timestamp.ZERO;
     private volatile long lifetimeMillis;
+    private volatile long attemptNanos = MIN_ATTEMPT_NANOS;
 
     /** Guards the fields below; nobody waits in it. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -238,7 +241,7 @@ public final class TimestampClient {
 
     private void sendAll() {
         for (List<Waiter> batch = take(List.of()); !batch.isEmpty(); batch = take(batch)) {
-            Patience patience = new Patience(ports, () -> false, ATTEMPT_NANOS);
+            Patience patience = new Patience(ports, () -> false, attemptNanos);
             try {
                 long requestedNanos = ports.clock().monotonicNanos();
                 Response response = root.call(Bytes.EMPTY, request(batch), patience);
@@ -254,6 +257,7 @@ public final class TimestampClient {
                     batch.forEach(waiter -> waiter.result.fail(e));
                 }
             }
+            attemptNanos = Math.clamp(2 * patience.waitedNanos(), MIN_ATTEMPT_NANOS, MAX_ATTEMPT_NANOS);
         }
     }
 

@@ -17,6 +17,7 @@ import io.nokv.raft.store.PeerChange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -50,6 +51,8 @@ final class ModelCluster {
     Scheduling scheduling = Scheduling.DEFAULT.with(settings -> settings.replicas = Scheduling.EVERY_NODE);
     /** The replicas that were added. */
     int copies;
+    /** The leaderships that were transferred. */
+    int transfers;
     /** Whether an operator may reduce the working voters of a region below the factor. */
     boolean mayShrink;
 
@@ -106,7 +109,7 @@ final class ModelCluster {
         return RegionScheduler.schedule(new ClusterView(stores,
                 regions.stream().map(region -> new RegionView(region.descriptor, region.leader, region.bytes,
                         region.rate, 0, region.sizeSplit, region.loadSplit, null, true, region.quiet)).toList(),
-                scheduling, new ClusterView.Ranges(key(1.1), fixed, splits, merges)));
+                scheduling, new ClusterView.Ranges(key(1.1), fixed, splits, merges)), Map.of());
     }
 
     List<String> described() {
@@ -138,6 +141,7 @@ final class ModelCluster {
             case Operator.TransferLeader(long to) -> {
                 assertTrue(Replicas.voters(region.descriptor).contains(to) && stores.get(to).isUp());
                 region.leader = to;
+                transfers++;
             }
             case Operator.Merge(long id) -> {
                 Region target = region(id);

@@ -170,6 +170,45 @@ class RegionSchedulerTest {
         assertTrue(cluster.copies <= 1.1 * 6 * 30, () -> cluster.copies + " copies");
     }
 
+    /** Regions have between half and all of the split size, as after a load. */
+    @Test
+    void joiningStoresCauseAboutOneMoveForEachReplicaAndLeadershipThatTheyGet() {
+        TestSeed.check(RegionSchedulerTest.class, seeded -> {
+            for (int run = Tier.size(2, 100); run > 0; run--) {
+                assertFewMoves(seeded, 34, 4);
+                assertFewMoves(seeded, 15, 5);
+                assertFewMoves(seeded, 120, 5);
+            }
+        });
+    }
+
+    private static void assertFewMoves(Random seeded, int regions, int stores) {
+        ModelCluster cluster = new ModelCluster(3, regions);
+        cluster.set(settings -> settings.replicas = 3);
+        cluster.regions.stream().skip(1).forEach(region -> region.bytes = (128L + seeded.nextInt(128)) << 20);
+        cluster.converge(seeded);
+        cluster.transfers = 0;
+        LongStream.rangeClosed(4, stores).forEach(id -> cluster.store(id, State.ACTIVE, Liveness.UP));
+        cluster.converge(seeded);
+
+        long replicas = LongStream.rangeClosed(4, stores).map(cluster::replicasOn).sum();
+        long leaders = LongStream.rangeClosed(4, stores).map(cluster::leadersOn).sum();
+        String counts = cluster.copies + " copies for " + replicas + " replicas, and " + cluster.transfers
+                + " transfers for " + leaders + " leaderships";
+        assertTrue(replicas >= 0.8 * 3 * regions * (stores - 3) / stores && leaders >= regions / stores, counts);
+        assertTrue(cluster.copies <= 1.1 * replicas + 2 && cluster.transfers <= 1.1 * leaders + 3, counts);
+    }
+
+    /** The store would otherwise keep the replicas that it leads, which are more than its disk's share. */
+    @Test
+    void aSmallDiskAlsoGivesUpReplicasThatItLeads() {
+        ModelCluster cluster = spread(4, 60);
+        cluster.stores.put(4L,
+                new StoreView(4, State.ACTIVE, "", Liveness.UP, true, 1L << 37, 1L << 36, Set.of(), IdleCpu.UNKNOWN));
+        cluster.converge(random);
+        assertEquals(3 * 60 / 25.0, (double) cluster.replicasOn(4), 1.5);
+    }
+
     @Test
     void aFactorTakesReplicasOffAClusterThatHadThemEverywhere() {
         ModelCluster cluster = new ModelCluster(7, 28);

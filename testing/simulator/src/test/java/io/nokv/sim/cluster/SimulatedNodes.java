@@ -44,6 +44,7 @@ final class SimulatedNodes extends SimulatedCluster {
     /** The data directory that has taken part under each cluster id and node id. */
     private final Map<String, String> directories = new TreeMap<>();
     private long handshakeNanos;
+    private boolean startsOnlyFounders;
 
     /** Machines 1 to 3 are the founders, and the others are configured to join them. All are off. */
     SimulatedNodes(World world, int machines, CoordinatorOptions coordinator, LifeCycleBug bug) {
@@ -122,12 +123,17 @@ final class SimulatedNodes extends SimulatedCluster {
 
     // ---- what an operator does -----------------------------------------------------------------------------------
 
+    /** Makes {@link #begin} leave the other machines off. */
+    void startOnlyFounders() {
+        startsOnlyFounders = true;
+    }
+
     /** Starts the founders, and then the other machines one by one. */
     @Override
     void begin() {
         FOUNDERS.forEach(this::start);
         awaitReady(FOUNDERS);
-        for (long id = FOUNDERS.size() + 1L; id <= configured.size(); id++) {
+        for (long id = FOUNDERS.size() + 1L; id <= configured.size() && !startsOnlyFounders; id++) {
             start(id);
             awaitReady(List.of(id));
         }

@@ -33,8 +33,7 @@ final class SpreadMount {
 
     /** Starts {@code cluster}, which has a namespace, and waits until it is balanced. */
     SpreadMount(SimulatedCluster cluster, int directoryCount) {
-        this(cluster, namespace -> IntStream.range(0, directoryCount)
-                .mapToObj(i -> namespace.apply(mkdir(Namespace.ROOT_INODE, "d" + i), null).entry().inode()).toList());
+        this(cluster, directories(directoryCount));
     }
 
     /** @param fill creates the entries of the mount, and returns the directories at which regions begin */
@@ -71,8 +70,14 @@ final class SpreadMount {
         awaitMoves();
     }
 
+    /** Returns a function that creates the directories d0, d1 and so on. */
+    static Function<Namespace, List<Long>> directories(int count) {
+        return namespace -> IntStream.range(0, count)
+                .mapToObj(i -> namespace.apply(mkdir(Namespace.ROOT_INODE, "d" + i), null).entry().inode()).toList();
+    }
+
     private void awaitMoves() {
-        cluster.await("the last moves have ended", () -> cluster.stores().notConverged() == null
+        cluster.await("the last moves have ended", () -> cluster.stores().notConverged(cluster.running().size()) == null
                 && cluster.leaders().size() == cluster.stores().leaders().size());
     }
 
@@ -144,7 +149,9 @@ final class SpreadMount {
 
     /** Returns a description of each replica, which changes with its members and its leader. */
     static List<String> placement(SimulatedCluster cluster) {
-        return cluster.stores().machines().stream().flatMap(machine -> machine.store().regions().stream()
-                .map(region -> machine.id() + " " + region.region() + " " + region.isLeader())).toList();
+        return cluster.stores().machines().stream().filter(machine -> machine.store() != null)
+                .flatMap(machine -> machine.store().regions().stream()
+                        .map(region -> machine.id() + " " + region.region() + " " + region.isLeader()))
+                .toList();
     }
 }

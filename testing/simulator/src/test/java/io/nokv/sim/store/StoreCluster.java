@@ -323,6 +323,11 @@ public final class StoreCluster {
 
     /** Null when the leaders cover everything once, and all members of each region are as far as its leader. */
     public String notConverged() {
+        return notConverged(machines.size());
+    }
+
+    /** Works like {@link #notConverged()}, if only the first {@code count} machines have been started. */
+    public String notConverged(int count) {
         TreeMap<Long, RegionStatus> led = new TreeMap<>();
         for (RegionStatus status : leaders()) {
             RegionStatus other = led.put(status.regionId(), status);
@@ -359,7 +364,7 @@ public final class StoreCluster {
                 }
             }
         }
-        for (StoreMachine machine : machines) {
+        for (StoreMachine machine : machines.subList(0, count)) {
             if (machine.isLost()) {
                 continue;
             }
