@@ -55,6 +55,9 @@ abstract class ReportBudgets {
     private static final int FILES = 20;
     private static final int WARM_UP = 2;
     private static final int MANY_REGIONS = 10;
+    /** The {@linkplain SpreadMount layouts} of the root and those regions, by the number of stores. */
+    private static final Map<Integer, String> LAYOUTS = Map.of(3, "123 213 312 213 312 213 213 312 312 123 123", 5,
+            "123 415 524 234 415 523 314 235 345 215 123");
 
     /** A user, and the number of entries that the user sees. */
     private enum Reader {
@@ -109,7 +112,7 @@ abstract class ReportBudgets {
         cluster.wrapRunners(rows::wrap);
         cluster.runSqlFragments(UnaryOperator.identity());
         world.run(() -> {
-            long node = start(cluster, regions);
+            long node = start(cluster, stores, regions);
             world.net().setUsual(new SimNet.Link(0, 0, 0));
             for (Reader reader : Reader.values()) {
                 cluster.pause(7 * SimulatedCluster.MILLI);
@@ -121,7 +124,7 @@ abstract class ReportBudgets {
     }
 
     /** Starts and fills a cluster, and returns a node that does not lead the root and has the fewest replicas. */
-    private static long start(SimulatedCluster cluster, int regions) {
+    private static long start(SimulatedCluster cluster, int stores, int regions) {
         if (regions == 1) {
             cluster.begin();
             cluster.await("all nodes serve", () -> cluster.serving().size() == 3);
@@ -129,10 +132,10 @@ abstract class ReportBudgets {
             cluster.on(1, process -> fill(process.namespace()));
             cluster.pause(5 * SimulatedCluster.SECOND);
         } else {
-            var _ = new SpreadMount(cluster, namespace -> {
+            var _ = new SpreadMount(cluster, stores, namespace -> {
                 List<Long> projects = fill((LocalNamespace) namespace).stream().sorted().toList();
                 return IntStream.range(1, regions).mapToObj(i -> projects.get(i * PROJECTS / regions)).toList();
-            });
+            }, LAYOUTS.get(stores));
         }
         long leader = cluster.awaitLeader(new byte[0]).process().id();
         return cluster.serving().stream().map(ClusterProcess::id).filter(id -> id != leader)

@@ -43,6 +43,14 @@ final class SpreadMount {
 
     /** @param stores the number of nodes that join; the caller may add the others later, and they then get no replicas */
     SpreadMount(SimulatedCluster cluster, int stores, Function<Namespace, List<Long>> fill) {
+        this(cluster, stores, fill, null);
+    }
+
+    /**
+     * @param layout for each region in key order, a word with the digits of its stores, the leader's first; null to let the coordinator choose. A
+     *     test with exact costs needs it, so that those do not depend on the scheduler's choices
+     */
+    SpreadMount(SimulatedCluster cluster, int stores, Function<Namespace, List<Long>> fill, String layout) {
         this.cluster = cluster;
         cluster.begin();
         cluster.stores().machines().stream().map(StoreMachine::id).filter(id -> id <= stores && !cluster.isAdmitted(id))
@@ -55,8 +63,14 @@ final class SpreadMount {
         });
         List<Boundary> boundaries = directories.stream()
                 .map(directory -> new Boundary(VersionedKey.escapedBeginning(MountKeys.of(directory)))).toList();
+        if (layout != null) {
+            pauseScheduling();
+        }
         cluster.request("the mount is split",
                 coordinator -> coordinator.ranges().split(KeyPosition.DATA_START, boundaries));
+        if (layout != null) {
+            arrange(layout.split(" ", -1));
+        }
         for (int seconds = 0, quiet = 0; quiet < QUIET_SECONDS; seconds++) {
             if (seconds == MAX_SECONDS) {
                 throw new AssertionError("the coordinator does not come to rest" + cluster.stores().state());
@@ -65,9 +79,51 @@ final class SpreadMount {
             cluster.pause(SimulatedCluster.SECOND);
             quiet = before.equals(placement(cluster)) ? quiet + 1 : 0;
         }
+        pauseScheduling();
+        awaitMoves();
+    }
+
+    private void pauseScheduling() {
         cluster.request("scheduling is paused",
                 coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
-        awaitMoves();
+    }
+
+    private void arrange(String[] layout) {
+        cluster.await("the regions are open", () -> cluster.leaders().size() == layout.length);
+        // As under the coordinator, the first leader has filled its column cache before the moves begin.
+        cluster.pause(3 * SimulatedCluster.SECOND);
+        List<byte[]> keys = cluster.leaders().stream().map(leader -> leader.region().keys().from()).toList();
+        for (int i = 0; i < layout.length; i++) {
+            place(keys.get(i), layout[i].chars().mapToObj(digit -> (long) digit - '0').toList());
+        }
+    }
+
+    /** Moves a region to {@code stores}, and lets the first lead it. The coordinator may finish a move differently, and another then follows. */
+    private void place(byte[] key, List<Long> stores) {
+        cluster.await("a region is on the stores " + stores, () -> {
+            RegionDescriptor region = regionOf(key);
+            List<Long> voters = Replicas.voters(region);
+            long leader = cluster.awaitLeader(key).process().id();
+            List<Long> missing = stores.stream().filter(id -> !voters.contains(id)).toList();
+            List<Long> surplus = voters.stream().filter(id -> !stores.contains(id) && id != leader).toList();
+            long successor = stores.stream().filter(voters::contains).findFirst().orElse(leader);
+            if (successor != leader) {
+                cluster.tryTransfer(key, successor);
+            } else if (!missing.isEmpty() && !surplus.isEmpty()) {
+                move(leader, region, surplus.getFirst(), missing.getFirst());
+            }
+            return leader == stores.getFirst() && missing.isEmpty() && region.peers().size() == stores.size();
+        });
+    }
+
+    /** Takes the next step of moving a follower. */
+    private void move(long leader, RegionDescriptor region, long from, long to) {
+        List<Long> learners = Replicas.learners(region);
+        List<PeerChange> changes = learners.isEmpty()
+                ? List.of(new PeerChange.AddLearner(to))
+                : List.of(new PeerChange.Promote(learners.getFirst()), new PeerChange.Remove(from));
+        cluster.settles(cluster.stores().machine(leader).store().changePeers(region.header(), changes),
+                SimulatedCluster.SECOND);
     }
 
     /** Returns a function that creates the directories d0, d1 and so on. */
@@ -98,12 +154,7 @@ final class SpreadMount {
             } else if (leader == node) {
                 cluster.tryTransfer(key, others.getFirst());
             } else {
-                List<Long> learners = Replicas.learners(region);
-                List<PeerChange> changes = learners.isEmpty()
-                        ? List.of(new PeerChange.AddLearner(storeOutside(region)))
-                        : List.of(new PeerChange.Promote(learners.getFirst()), new PeerChange.Remove(node));
-                cluster.settles(cluster.stores().machine(leader).store().changePeers(region.header(), changes),
-                        SimulatedCluster.SECOND);
+                move(leader, region, node, Replicas.learners(region).isEmpty() ? storeOutside(region) : 0);
             }
             return false;
         });
@@ -116,7 +167,7 @@ final class SpreadMount {
                 .min(Comparator.comparingInt(machine -> machine.store().regions().size())).orElseThrow().id();
     }
 
-    private RegionDescriptor regionOf(byte[] key) {
+    RegionDescriptor regionOf(byte[] key) {
         SimulatedCluster.Leader leader = cluster.awaitLeader(key);
         return cluster.stores().machine(leader.process().id()).store().status(leader.region().region().id()).region();
     }

@@ -8,6 +8,7 @@ import io.nokv.sim.world.World;
 import io.nokv.sql.setting.Settings;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -42,6 +43,12 @@ final class SpreadSqlCluster extends SimulatedCluster {
     private static final String DIRECTORY = "'" + TOP
             + "/p' || p || CASE WHEN p % 8 = 0 THEN '/a/b/c' ELSE '' END || '/run'";
 
+    /** The {@linkplain SpreadMount layouts} by the number of stores. */
+    private static final Map<Integer, String> LAYOUTS = Map.of(3,
+            "123 312 213 312 213 213 123 213 213 213 312 213 312 123 213 123 123 312 213 123 312 312 312 123 312 123",
+            5,
+            "123 145 435 245 415 435 145 524 435 314 514 123 514 312 312 312 245 123 213 324 234 215 514 435 325 523");
+
     private final int storeCount;
     private SqlClient admin;
     private List<Long> projects;
@@ -63,7 +70,7 @@ final class SpreadSqlCluster extends SimulatedCluster {
             serving().forEach(ClusterProcess::connectRowLocks);
             fill((LocalNamespace) namespace);
             return IntStream.range(0, PROJECTS / 2).mapToObj(i -> projects.get(2 * i)).toList();
-        });
+        }, LAYOUTS.get(storeCount));
         join(gateway(), Member.State.ACTIVE);
         await("all nodes serve", () -> serving().size() == gateway());
         process(gateway()).connectRowLocks();

@@ -120,11 +120,12 @@ class TreeBatchingTest {
 
     private void run() {
         SpreadMount spread = new SpreadMount(cluster, 5);
+        long tree = spread.directories().getFirst();
         node = cluster.serving().stream()
+                .filter(process -> spread.regionOf(MountKeys.of(tree)).peerOn(process.id()) == null)
                 .min(Comparator
                         .comparingInt(process -> cluster.stores().machine(process.id()).store().regions().size()))
                 .orElseThrow().id();
-        long tree = spread.directories().getFirst();
         cluster.on(node, process -> process.namespace().setQuota(MOUNT, tree, 1L << 40, 1_000_000_000));
         List<Long> leaves = batched("mkdir", namespace -> {
             List<Long> top = apply(namespace, TOP, i -> SpreadMount.mkdir(tree, "a" + i));
