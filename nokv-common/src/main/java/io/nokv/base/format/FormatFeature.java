@@ -28,6 +28,8 @@ public enum FormatFeature {
     UNCONFIRMED_ENTRIES(9, "the mark of an indexed entry that was moved"),
     /** An earlier release would take the row of the entry for damaged, and would let every user read a private file. */
     CREATORS(9, "the option private_files"),
+    /** An earlier release would commit without recalling the leases, and could not read the footprint of a commit. */
+    CLUSTER_LEASES(9, "a directory lease in a cluster"),
     ;
 
     private final int format;

@@ -22,6 +22,7 @@ public final class ChangeMarks {
     private final AtomicLong newestMark = new AtomicLong();
     private volatile long lastCommit;
     private volatile Timestamp floor;
+    private volatile FootprintCheck footprints = FootprintCheck.REJECT_ALL;
 
     /** Creates marks by which every topic may have changed up to {@code floor}. */
     public ChangeMarks(Timestamp floor) {
@@ -58,11 +59,15 @@ public final class ChangeMarks {
     }
 
     /**
-     * Checks a commit's required topics and, if none is outdated, marks those that it announces. The caller admits commits in timestamp order, and
-     * before any reader can have {@code commitTs}.
+     * Checks a commit's required topics and its footprint. If it passes, marks the topics that it announces. The caller admits commits in timestamp
+     * order, and before any reader can have {@code commitTs}.
      */
     public OptionalLong admit(Topics topics, Timestamp commitTs) {
         OptionalLong outdated = outdated(topics);
+        byte[] footprint = topics.footprint();
+        if (outdated.isEmpty() && footprint != null && !footprints.admits(footprint, commitTs)) {
+            return OptionalLong.of(Topics.FOOTPRINT);
+        }
         if (outdated.isEmpty() && !topics.announced().isEmpty()) {
             topics.announced().forEach(topic -> mark(topic, commitTs));
             notifyListeners();
@@ -70,6 +75,11 @@ public final class ChangeMarks {
             markCommit(commitTs.value());
         }
         return outdated;
+    }
+
+    /** Sets the check of the footprints that {@link #admit} receives. Until then, it rejects them. */
+    public void checkFootprintsWith(FootprintCheck check) {
+        footprints = check;
     }
 
     /** Moves the mark of {@link Topics#COMMITS}. The caller passes ascending versions. */

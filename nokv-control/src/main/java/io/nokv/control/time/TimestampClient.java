@@ -287,7 +287,7 @@ public final class TimestampClient {
             wantsPosition |= waiter.wantsPosition;
             spare += Math.max(1, waiter.commits.size());
             for (Stamp.Request commit : waiter.commits) {
-                if (commit.topics().announced().isEmpty()) {
+                if (!commit.topics().needsService()) {
                     plain += commit.places();
                 } else {
                     announcing.add(commit);
@@ -325,7 +325,7 @@ public final class TimestampClient {
             }
             List<Stamp> stamps = new ArrayList<>(waiter.commits.size());
             for (Stamp.Request commit : waiter.commits) {
-                if (commit.topics().announced().isEmpty()) {
+                if (!commit.topics().needsService()) {
                     last += commit.places();
                     OptionalLong outdated = marks.outdated(commit.topics());
                     stamps.add(outdated.isPresent()

@@ -44,6 +44,24 @@ public final class TimestampService {
         this.marks = new ChangeMarks(floor);
     }
 
+    /** Sets the check of footprints for this leadership. Until then, every commit with a footprint is rejected. */
+    public void checkFootprintsWith(FootprintCheck check) {
+        marks.checkFootprintsWith(check);
+    }
+
+    /** Marks a topic without a commit, at a new timestamp. Call it before the first request. Waits. */
+    public void announce(long topic) {
+        Timestamp version = oracle.next();
+        guard.lock();
+        try {
+            issued = version;
+            marks.learn(floor, Map.of(topic, version));
+            announcements.put(version, List.of(topic));
+        } finally {
+            guard.unlock();
+        }
+    }
+
     Answer answer(Request request) {
         lease.run();
         if (request.present()) {
@@ -154,7 +172,11 @@ public final class TimestampService {
                                 ? topics
                                 : null);
             }
-            announcements.put(commitTs, commit.topics().announced());
+            if (before.isEmpty()) {
+                marks.markCommit(last);
+            } else {
+                announcements.put(commitTs, commit.topics().announced());
+            }
             stamps.add(new Stamp.Issued(commitTs));
         }
         return stamps;

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.AdvisoryLockSource;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.LockResult;
@@ -63,9 +64,14 @@ interface GuardedSessions extends GuardedCalls {
         });
     }
 
-    /** Checks the rights again after the grant. A change of them is then either seen by that check, or recalls the lease. */
+    /** The page shows the latest version, so the rights are never checked against a stale view. */
     @Override
     default DirectoryLease.Page leaseDirectory(String mount, DirectoryLease.Request request) {
+        return CallContext.current().withMaxStalenessMillis(0).call(() -> leaseIfVisible(mount, request));
+    }
+
+    /** Checks the rights again after the grant. A change of them is then either seen by that check, or recalls the lease. */
+    private DirectoryLease.Page leaseIfVisible(String mount, DirectoryLease.Request request) {
         boolean isRestricted = guard().read(mount, 0, () -> false, part -> {
             rights().requireWholeTrees("a directory lease");
             part.requireList(request.lease().directory());

@@ -195,7 +195,7 @@ public final class NamespaceExecutor
         parts.users.keepWhile(cutOff);
     }
 
-    /** Lets clients lease directories, within a limit on the memory of the leases. It has no effect unless the store is an engine of this process alone. */
+    /** Lets clients lease directories, within a limit on the memory of the leases. It has no effect with a PostgreSQL store. */
     public void grantDirectoryLeases(long maxBytes) {
         parts.directoryLeases.startGranting(maxBytes);
     }

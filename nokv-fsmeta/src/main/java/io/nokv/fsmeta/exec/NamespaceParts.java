@@ -157,7 +157,7 @@ final class NamespaceParts {
         snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories, journaled);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
-        directoryLeases = new DirectoryLeases(runner, given, mounts, () -> !users.isOutdated());
+        directoryLeases = new DirectoryLeases(runner, given, attempts, mounts, () -> !users.isOutdated());
         schedules = new SnapshotSchedules(runner, expiry, attempts, mounts, led, snapshots, users);
         restoreCompletion = new RestoreCompletion(runner, ports, expiry, attempts, policies.numbering());
         users.beforeChange(restoreCompletion::diverge);

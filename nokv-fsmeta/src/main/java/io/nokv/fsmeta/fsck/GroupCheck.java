@@ -85,7 +85,7 @@ final class GroupCheck {
             case RowKey.Totals _ ->
                 context.finding(Kind.STRAY_ROW, directory, null, "subtree totals must be stored in inode group 0");
             case RowKey.Request _ -> RequestRecord.decode(value);
-            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.SnapshotSchedule _,RowKey.SnapshotTotals _,RowKey.ExactSnapshots _,RowKey.PostgresMode _,RowKey.MountDefaults _,RowKey.Migration _,RowKey.Lease _,RowKey.Restore _,RowKey.Draft _,RowKey.RecordedPath _,RowKey.View _,RowKey.Journal _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.PatchPart _,RowKey.Mark _,RowKey.SourceRow _,RowKey.IndexBuild _,RowKey.IndexEntry _,RowKey.ColumnIndexRow _,RowKey.Table _,ContentKey _ ->
+            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.SnapshotSchedule _,RowKey.SnapshotTotals _,RowKey.ExactSnapshots _,RowKey.PostgresMode _,RowKey.MountDefaults _,RowKey.Migration _,RowKey.LeaseFlag _,RowKey.Lease _,RowKey.Restore _,RowKey.Draft _,RowKey.RecordedPath _,RowKey.View _,RowKey.Journal _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.PatchPart _,RowKey.Mark _,RowKey.SourceRow _,RowKey.IndexBuild _,RowKey.IndexEntry _,RowKey.ColumnIndexRow _,RowKey.Table _,ContentKey _ ->
                 context.finding(Kind.STRAY_ROW, directory, null,
                         "row " + Bytes.show(raw) + " must be stored in inode group 0");
         }

@@ -150,7 +150,7 @@ final class SpanCheck {
                 context.result.counters.add(new SpanResult.Row(key, value));
             case RowKey.Usage u -> requireOwner(u.scope(), key);
             case RowKey.Grant g -> requireOwner(g.scope(), key);
-            case RowKey.Registry _,RowKey.Restore _,RowKey.ExactSnapshots _,RowKey.PostgresMode _,RowKey.MountDefaults _,RowKey.Migration _,RowKey.Lease _,RowKey.User _,RowKey.Dentry _,RowKey.Inode _,RowKey.LinkName _,RowKey.Xattr _,RowKey.Directory _,RowKey.Reserved _,ContentKey _ ->
+            case RowKey.Registry _,RowKey.Restore _,RowKey.ExactSnapshots _,RowKey.PostgresMode _,RowKey.MountDefaults _,RowKey.Migration _,RowKey.LeaseFlag _,RowKey.Lease _,RowKey.User _,RowKey.Dentry _,RowKey.Inode _,RowKey.LinkName _,RowKey.Xattr _,RowKey.Directory _,RowKey.Reserved _,ContentKey _ ->
                 stray(key, " does not belong to group 0");
         }
     }

@@ -220,6 +220,11 @@ public final class Keys {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.MIGRATION);
     }
 
+    /** Returns the key of the row that a cluster has while a directory lease may be valid. */
+    public static byte[] leaseFlag() {
+        return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.LEASE_FLAG);
+    }
+
     public static byte[] mountDefaults() {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.MOUNT_DEFAULTS);
     }

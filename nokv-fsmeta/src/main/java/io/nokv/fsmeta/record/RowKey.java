@@ -15,7 +15,7 @@ import java.util.Arrays;
 /** What a key says. */
 public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User, RowKey.MountState, RowKey.Fence,
         RowKey.Quota, RowKey.Request, RowKey.Snapshot, RowKey.SnapshotSchedule, RowKey.SnapshotTotals,
-        RowKey.ExactSnapshots, RowKey.PostgresMode, RowKey.MountDefaults, RowKey.Migration,
+        RowKey.ExactSnapshots, RowKey.PostgresMode, RowKey.MountDefaults, RowKey.Migration, RowKey.LeaseFlag,
         RowKey.Restore, RowKey.Lease, RowKey.Draft, RowKey.RecordedPath, RowKey.View,
         RowKey.Dentry, RowKey.Inode, RowKey.LinkName,
         RowKey.Directory, RowKey.Usage, RowKey.Grant, RowKey.Counter, RowKey.CounterList, RowKey.Reservation,
@@ -66,6 +66,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
     record MountDefaults(long mount) implements RowKey {}
 
     record Migration(long mount) implements RowKey {}
+
+    record LeaseFlag(long mount) implements RowKey {}
 
     /** The last restore of the database, or the marker of a new one. */
     record Restore(long mount) implements RowKey {}
@@ -199,6 +201,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case ExactSnapshots _ -> "the setting for new snapshots";
                 case MountDefaults _ -> "the storage settings of new mounts";
                 case Migration _ -> "the record of a migration";
+                case LeaseFlag _ -> "the flag of directory leases";
                 case PostgresMode _ -> "the marker of PostgreSQL mode";
                 case Restore _ -> "the record of a restore";
                 case View _ -> "a stored view";
@@ -323,6 +326,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
             case EXACT_SNAPSHOTS -> new ExactSnapshots(mount);
             case MOUNT_DEFAULTS -> new MountDefaults(mount);
             case MIGRATION -> new Migration(mount);
+            case LEASE_FLAG -> new LeaseFlag(mount);
             case POSTGRES_MODE -> new PostgresMode(mount);
             case RESTORE -> {
                 in.rest();

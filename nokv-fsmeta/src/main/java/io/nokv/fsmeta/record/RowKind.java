@@ -14,7 +14,8 @@ public enum RowKind {
     HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), TOTALS('t'), UPLOAD('u'), COLUMN_INDEX('y'),
     BLOB_OWNER('o'), RESTORE('e'), SNAPSHOT_SCHEDULE('s'), SNAPSHOT_TOTALS('w'), EXACT_SNAPSHOTS('x'),
     POSTGRES_MODE('m'), DRAFT('f'), VERSION_LEASE('l'),
-    RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z'), PATCH('q'), HISTORY_MARK('n'), MIGRATION('^');
+    RECORDED_PATH('g'), TABLE('a'), TABLE_DATA('z'), PATCH('q'), HISTORY_MARK('n'), MIGRATION('^'),
+    LEASE_FLAG(']');
 
     private final int letter;
 
@@ -29,6 +30,7 @@ public enum RowKind {
     /** Null when no kind has this letter. */
     public static RowKind ofLetter(int letter) {
         return switch (letter) {
+            case ']' -> LEASE_FLAG;
             case '^' -> MIGRATION;
             case '_' -> MOUNT_DEFAULTS;
             case 'A' -> USER;

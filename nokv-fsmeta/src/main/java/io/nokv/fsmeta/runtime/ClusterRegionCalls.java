@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.kv.cluster.ClusterKv;
@@ -33,6 +34,19 @@ record ClusterRegionCalls(ClusterKv kv, LeaderCalls calls) implements RegionCall
         @Override
         public void requireLease() {
             region.requireLease();
+        }
+    }
+
+    private record Issuer(LeaderCalls.RootTimestamps timestamps) implements Timestamps {
+        @Override
+        public long beganNanos() {
+            return timestamps.beganNanos();
+        }
+
+        @Override
+        public void checkFootprintsWith(CommitGate.FootprintCheck check) {
+            timestamps.service()
+                    .checkFootprintsWith((footprint, commitTs) -> check.admits(footprint, commitTs.value()));
         }
     }
 
@@ -100,6 +114,16 @@ record ClusterRegionCalls(ClusterKv kv, LeaderCalls calls) implements RegionCall
     @Override
     public Service reclaiming() {
         return new Endpoint(calls, LeaderCalls.Service.RECLAIMING);
+    }
+
+    @Override
+    public Service directoryLeases() {
+        return new Endpoint(calls, LeaderCalls.Service.DIRECTORY_LEASES);
+    }
+
+    @Override
+    public Timestamps timestampsOf(Region root) {
+        return new Issuer(calls.timestampsOf(((Led) root).region));
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.fsmeta.txn.FragmentHandler;
 import io.nokv.fsmeta.txn.LocalStamp;
 import io.nokv.fsmeta.txn.LogFilter;
@@ -103,7 +102,7 @@ public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
         }
         try {
             // The view has no batched reads, because those would bypass the reader.
-            Txn txn = new KvTxn(kv, super.view(reader), kv.hold(reader.at(), "transaction"), CommitGate.OPEN);
+            Txn txn = new KvTxn(kv, super.view(reader), kv.hold(reader.at(), "transaction"), gate());
             txn.requireUnchanged(Topics.ANY, txn.version());
             return txn;
         } catch (NokvException e) {

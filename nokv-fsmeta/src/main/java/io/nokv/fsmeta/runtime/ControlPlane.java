@@ -9,6 +9,8 @@ import io.nokv.control.root.RootLog;
 import io.nokv.control.root.RootReader;
 import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.gc.SafePoints;
@@ -51,6 +53,7 @@ public final class ControlPlane {
     /** Starts the heartbeats. Call it before {@link KvNode#start}. */
     public void start(RaftStore store) {
         storeId = store.storeId();
+        kv.announceFirst(this::firstTopics);
         node.start(store, new Regions());
     }
 
@@ -58,10 +61,7 @@ public final class ControlPlane {
     public AutoCloseable leadRoot(LedRegion root) {
         RootLog log = new RootLog(root.engine(), RootLog.RETAINED_EVENTS, ports);
         MountEvents events = new MountEvents(log);
-        // The root issues no timestamp yet, so no commit is in flight.
-        events.load(new SnapshotReader(
-                new KvStore(engine, engine, new DeadRows(Integer.MAX_VALUE, _ -> {}), () -> SafePoints.NONE, () -> 0),
-                Timestamp.MAX.previous()));
+        events.load(rootRows());
         root.writes()
                 .writeCommitsWith((batch, mutations) -> MountEvents.concern(mutations)
                         ? events.submit(batch, mutations, this::mountsChanged)
@@ -70,6 +70,18 @@ public final class ControlPlane {
         Runnable end = node.coordinate(new Coordinator.Root(root.engine(), log,
                 new Route(root.region(), storeId, root.term()), root::requireLease, events));
         return end::run;
+    }
+
+    /** Returns the reader for a new leader of the root. The root issues no timestamp yet, so no commit is in flight. */
+    private SnapshotReader rootRows() {
+        return new SnapshotReader(
+                new KvStore(engine, engine, new DeadRows(Integer.MAX_VALUE, _ -> {}), () -> SafePoints.NONE, () -> 0),
+                Timestamp.MAX.previous());
+    }
+
+    /** Returns the topic that makes all commits carry footprints, if the leases of an earlier leader may be valid. */
+    private List<Long> firstTopics() {
+        return rootRows().get(Keys.leaseFlag()) == null ? List.of() : List.of(Topic.LEASES_BEGIN.of(Keys.SYSTEM_MOUNT));
     }
 
     private void mountsChanged() {

@@ -7,6 +7,7 @@ import io.nokv.base.memory.Reservation;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.CommitGate;
+import io.nokv.fsmeta.txn.CommitGate.Condition;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.RowRun;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +124,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
     @Override
     public void checkByTopic(Supplier<byte[]> key, long topic) {
         requireOpen();
-        // Staged writes have only one attempt to commit, so it cannot fall back from the topic to the key.
+        // The keys of a staged transaction are fixed, so its commit cannot fall back from the topic to the key.
         if (large != null || kv.marks().last(topic).value() > version()) {
             checkUnlessWritten(key.get());
         } else {
@@ -326,10 +328,10 @@ final class KvTxn extends BufferedTxn implements Spillable {
         if (large != null) {
             LargeCommit staged = large;
             WriteSet rest = writes(topics());
-            return outcome(throughGate(rows -> {
+            return outcome(throughGate(rest, rows -> {
                 staged.passWrites(rows);
                 passWrites(rest, rows);
-            }, () -> staged.commit(rest)));
+            }, staged::commit));
         }
         WriteSet writes = writes(withKeyTopics());
         kv.requireSpace(tolerated, () -> writes.keys().iterator());
@@ -344,23 +346,48 @@ final class KvTxn extends BufferedTxn implements Spillable {
     }
 
     private CommitAnswer commit(WriteSet writes) {
+        return throughGate(writes, rows -> passWrites(writes, rows), this::send);
+    }
+
+    private CommitAnswer send(WriteSet writes) {
         if (relay != null) {
             return ((ClusterKv) kv).commitThrough(writes, new ClusterRegionCalls.StoreRelay(relay));
         }
-        return throughGate(rows -> passWrites(writes, rows),
-                () -> durability == null ? kv.commit(writes, ordered) : kv.commitDeferred(writes, durability));
+        return durability == null ? kv.commit(writes, ordered) : kv.commitDeferred(writes, durability);
     }
 
-    private CommitAnswer throughGate(Consumer<CommitGate.Rows> writes, Supplier<CommitAnswer> commit) {
-        CommitGate.Pass pass = gate.enter(writes, stored());
-        long version = 0;
-        try {
-            CommitAnswer answer = commit.get();
-            version = answer instanceof CommitAnswer.Committed(Timestamp commitTs) ? commitTs.value() : 0;
-            return answer;
-        } finally {
-            pass.leave(version);
+    /** Repeats a commit for as long as it fails only the condition of the gate. */
+    private CommitAnswer throughGate(WriteSet writes, Consumer<CommitGate.Rows> rows,
+            Function<WriteSet, CommitAnswer> commit) {
+        CommitGate.Attempts attempts = gate.begin(rows, stored());
+        while (true) {
+            Condition condition = attempts.next();
+            CommitAnswer answer = commit.apply(new WriteSet(writes.readTs(), writes.mutations(), writes.annotation(),
+                    with(writes.topics(), condition)));
+            if (!(answer instanceof CommitAnswer.Outdated(long topic) && isTopicOf(condition, topic))) {
+                return answer;
+            }
         }
+    }
+
+    private static Topics with(Topics own, Condition condition) {
+        return switch (condition) {
+            case Condition.None _ -> own;
+            case Condition.Admitted(byte[] footprint) -> new Topics(own.announced(), own.required(), footprint);
+            case Condition.Unchanged(long topic, long version) -> {
+                Map<Long, Timestamp> required = new TreeMap<>(own.required());
+                required.put(topic, new Timestamp(version));
+                yield new Topics(own.announced(), required);
+            }
+        };
+    }
+
+    private static boolean isTopicOf(Condition condition, long outdated) {
+        return switch (condition) {
+            case Condition.None _ -> false;
+            case Condition.Admitted _ -> outdated == Topics.FOOTPRINT;
+            case Condition.Unchanged(long topic, _) -> outdated == topic;
+        };
     }
 
     private static void passWrites(WriteSet writes, CommitGate.Rows rows) {
@@ -369,9 +396,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
 
     static void passWrite(Mutation mutation, CommitGate.Rows rows) {
         switch (mutation) {
-            case Mutation.Put put -> rows.written(put.key(), put.value());
-            case Mutation.Insert insert -> rows.written(insert.key(), insert.value());
-            case Mutation.Delete _,Mutation.Add _ -> rows.written(mutation.key(), null);
+            case Mutation.Put put -> rows.written(put.key(), put.value(), false);
+            case Mutation.Insert insert -> rows.written(insert.key(), insert.value(), true);
+            case Mutation.Delete _,Mutation.Add _ -> rows.written(mutation.key(), null, false);
             case Mutation.Check _,Mutation.CheckAbsent _ -> {
                 // They write nothing.
             }

@@ -85,11 +85,22 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     @Override
-    public boolean commitThrough(CommitGate next) {
-        if (kv instanceof LocalKv) {
-            gate = next;
-        }
+    public void commitThrough(CommitGate next) {
+        gate = next;
+    }
+
+    final CommitGate gate() {
+        return gate;
+    }
+
+    @Override
+    public boolean checksFootprints() {
         return kv instanceof LocalKv;
+    }
+
+    @Override
+    public void checkFootprintsWith(CommitGate.FootprintCheck check) {
+        kv.marks().checkFootprintsWith((footprint, commitTs) -> check.admits(footprint, commitTs.value()));
     }
 
     @Override

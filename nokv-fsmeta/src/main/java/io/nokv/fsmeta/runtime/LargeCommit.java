@@ -116,9 +116,11 @@ final class LargeCommit implements AutoCloseable {
         });
     }
 
+    /** Decides the transaction. It may be repeated after {@link CommitAnswer.Outdated}. */
     CommitAnswer commit(WriteSet rest) {
-        unstaged.addAll(rest.mutations());
-        return commit.commit(new WriteSet(rest.readTs(), unstaged, rest.annotation(), rest.topics()));
+        List<Mutation> mutations = new ArrayList<>(unstaged);
+        mutations.addAll(rest.mutations());
+        return commit.commit(new WriteSet(rest.readTs(), mutations, rest.annotation(), rest.topics()));
     }
 
     @Override

@@ -19,6 +19,15 @@ public interface RegionCalls {
         void requireLease();
     }
 
+    /** The source of all commit timestamps during one leadership of the root region. */
+    interface Timestamps {
+        /** Returns a time of the monotonic clock at which all earlier leaderships had ended. */
+        long beganNanos();
+
+        /** Sets the check of footprints. Until then, every commit with a footprint is rejected. */
+        void checkFootprintsWith(CommitGate.FootprintCheck check);
+    }
+
     /** The calls of one service. Each may be repeated. */
     interface Service {
         /** Sets the handler for the regions that this node leads. */
@@ -80,6 +89,11 @@ public interface RegionCalls {
     Service rowLocks();
 
     Service reclaiming();
+
+    Service directoryLeases();
+
+    /** Returns the timestamp service of a leadership of the root region. Throws OVERLOADED if the service has not started yet, or has ended. */
+    Timestamps timestampsOf(Region root);
 
     /** Sets the handler of {@link #collectLocks} on this node. */
     void serveHeldLocks(UnaryOperator<byte[]> handler);

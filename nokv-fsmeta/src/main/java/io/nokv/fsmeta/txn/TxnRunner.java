@@ -113,14 +113,16 @@ public interface TxnRunner extends FormatGate, AutoCloseable {
         return null;
     }
 
-    /**
-     * Makes the transactions that begin from now on commit through a gate, which replaces any earlier one.
-     *
-     * @return false, and does nothing, unless this process alone stores the rows, in its own engine
-     */
-    default boolean commitThrough(CommitGate gate) {
+    /** Makes the transactions that begin from now on commit through a gate, which replaces any earlier one. */
+    default void commitThrough(CommitGate gate) {}
+
+    /** Returns whether this process alone stores the rows, in its own engine, and so can check the footprints of all commits. */
+    default boolean checksFootprints() {
         return false;
     }
+
+    /** Sets the check of the footprints, if this process {@linkplain #checksFootprints can check them}. A cluster uses {@link RegionCalls#timestampsOf}. */
+    default void checkFootprintsWith(CommitGate.FootprintCheck check) {}
 
     /** Returns null if the store can delete rows only one by one. May wait. */
     default @Nullable RowErasure rowErasure() {

@@ -77,7 +77,8 @@ class RecordsTest {
                 new RowKey.Locks(3, (300L << 24) + 9), new RowKey.Openings(3, (300L << 24) + 9),
                 new RowKey.SessionFile(3, 299, 77, (300L << 24) + 9), new RowKey.Anchor(3, 299),
                 new RowKey.PatchPart(3, -4, 2, -5), new RowKey.Mark(3, -6),
-                new RowKey.JobLease(3, "job"), new RowKey.Migration(0), new RowKey.SourceRow(3, 0, 7L << 24),
+                new RowKey.JobLease(3, "job"), new RowKey.Migration(0), new RowKey.LeaseFlag(0),
+                new RowKey.SourceRow(3, 0, 7L << 24),
                 new RowKey.Journal(3, 0), new RowKey.Journal(3, 'e'),
                 new RowKey.Counter(3, 300, QuotaScope.ofUser(7)), new RowKey.CounterList(3, 300L << 24),
                 new RowKey.Totals(3, 0), new RowKey.Totals(3, 300), new RowKey.SnapshotTotals(3, 1L << 58, 9, 1),
@@ -100,6 +101,7 @@ class RecordsTest {
             case RowKey.ExactSnapshots _ -> Keys.exactSnapshots();
             case RowKey.MountDefaults _ -> Keys.mountDefaults();
             case RowKey.Migration _ -> Keys.migration();
+            case RowKey.LeaseFlag _ -> Keys.leaseFlag();
             case RowKey.PostgresMode _ -> Keys.postgresMode();
             case RowKey.Restore _ -> Keys.restore();
             case RowKey.Registry r -> Keys.registry(r.name().getBytes(StandardCharsets.UTF_8));

@@ -153,7 +153,7 @@ final class ChangePlacement {
         announced.add(ROOT_TOPIC);
         // No other transaction uses this key, which the root stores.
         WriteSet all = with(writes, List.of(new Mutation.Check(DecisionKey.ABORT.of(startTs))),
-                new Topics(announced, writes.topics().required()));
+                new Topics(announced, writes.topics().required(), writes.topics().footprint()));
         return new Placed(all, regions.group(all.mutations(), Mutation::key, patience).getFirst());
     }
 

@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private Set<Timestamp> lockers = Set.of();
     private volatile @Nullable RaftStore store;
     private volatile @Nullable TimestampService service;
+    private volatile Supplier<List<Long>> firstTopics = List::of;
     private int scanRounds;
     private volatile boolean closed;
 
@@ -313,11 +315,15 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         Lifetimes lifetimes = new Lifetimes(oracle, rootClock, fence.lastMillis(), options.longestPromiseMillis());
         fence.follow(lifetimes);
         root.changeLog().open(before, oracle.current());
+        TimestampService started = new TimestampService(oracle, root::requireLease, lifetimes::now);
+        firstTopics.get().forEach(started::announce);
         AutoCloseable duty = host.leadRoot(root);
         Runnable collection = garbage.lead(root);
-        service = new TimestampService(oracle, root::requireLease, lifetimes::now);
+        Runnable calls = kv.leaderCalls().leadRoot(root, started);
+        service = started;
         return () -> {
             service = null;
+            calls.run();
             collection.run();
             try (duty) {
                 attempt("timestamp-fence", oracle::close);
@@ -357,6 +363,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
 
     public ClusterKv store() {
         return kv;
+    }
+
+    /** Sets the source of the topics that each leadership of the root announces before its first timestamp. Call it before {@link #start}. */
+    public void announceFirst(Supplier<List<Long>> topics) {
+        firstTopics = topics;
     }
 
     /** Lets this node write the rows of its regions to {@code destination}, for the backups that go there. */

@@ -11,6 +11,7 @@ import io.nokv.control.rpc.Parallel;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.TimestampService;
 import io.nokv.kv.leader.LastChange;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.leader.RegionActivity;
@@ -27,12 +28,13 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The calls with which the namespace runs its own services at the leaders of regions. Every call may be repeated. Thread-safe. */
 public final class LeaderCalls {
     /** A service, with the id of its call. */
     public enum Service {
-        ROW_LOCKS(101), RECLAIMING(103);
+        ROW_LOCKS(101), RECLAIMING(103), DIRECTORY_LEASES(120);
 
         private final int id;
 
@@ -51,6 +53,13 @@ public final class LeaderCalls {
         void around(LedRegion region, byte[] request, LongSupplier commit);
     }
 
+    /**
+     * The timestamp service of one leadership of the root.
+     *
+     * @param beganNanos a time of the monotonic clock at which all earlier leaderships had ended
+     */
+    public record RootTimestamps(LedRegion root, TimestampService service, long beganNanos) {}
+
     private static final Call<byte[], byte[]> HELD_LOCKS = new Call<>(102, "held row locks", Codec.BYTES, Codec.BYTES);
 
     private final Regions regions;
@@ -61,6 +70,8 @@ public final class LeaderCalls {
     private final RelayedCommits relayed;
     private final Map<Service, BiFunction<LedRegion, byte[], byte[]>> handlers = new ConcurrentHashMap<>();
     private final Map<Service, Router.Endpoint<byte[], byte[]>> endpoints = new EnumMap<>(Service.class);
+    /** Null unless this node issues the timestamps. */
+    private volatile @Nullable RootTimestamps rootTimestamps;
     private volatile UnaryOperator<byte[]> heldLocks = _ -> {
         throw notOpen();
     };
@@ -145,6 +156,21 @@ public final class LeaderCalls {
             groups.getLast().add(item);
         }
         return groups;
+    }
+
+    /** Records that this node starts to issue timestamps as the leader of {@code root}. Returns the action that records the end. */
+    Runnable leadRoot(LedRegion root, TimestampService service) {
+        rootTimestamps = new RootTimestamps(root, service, regions.ports().clock().monotonicNanos());
+        return () -> rootTimestamps = null;
+    }
+
+    /** Returns the timestamp service of a leadership of the root. Throws OVERLOADED if the service has not started yet, or has ended. */
+    public RootTimestamps timestampsOf(LedRegion root) {
+        RootTimestamps current = rootTimestamps;
+        if (current == null || !current.root.equals(root)) {
+            throw Router.notLeader(root.region().id());
+        }
+        return current;
     }
 
     /** Sets the handler of relayed commits for the regions that this node leads. */

@@ -331,7 +331,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param maxCallsPerConnection Concurrent calls on one connection.
      * @param replicaPort The replica port of a cluster node for gRPC.
      * @param maxResponseBytes The default response limit.
-     * @param directoryLeases Whether a single server with its own engine lets FUSE mounts lease directories.
+     * @param directoryLeases Whether FUSE mounts may lease directories. Give all nodes of a cluster the same value.
      */
     public record GrpcSection(Integer port, Integer maxMessageBytes, Integer maxCallsPerConnection,
             Integer replicaPort, Integer maxResponseBytes, Boolean directoryLeases) {

@@ -8,6 +8,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.DirectoryLeaseSetting;
 import io.nokv.server.database.LocalDatabases;
 import io.nokv.server.database.PostgresDatabases;
 import io.nokv.server.database.PostgresStore;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /** The database of a server without Raft: in its data directory, or in a PostgreSQL store. Thread-safe. */
 public final class StandaloneDatabase implements OpenDatabase {
     private static final System.Logger LOG = System.getLogger(StandaloneDatabase.class.getName());
-    private static final int LEASE_HEAP_DIVISOR = 32;
     private static final Duration DRAIN = Duration.ofSeconds(5);
     /** After the store has stopped, requests only need the time to send their errors. */
     private static final Duration DRAIN_WITHOUT_STORE = Duration.ofSeconds(1);
@@ -49,9 +49,7 @@ public final class StandaloneDatabase implements OpenDatabase {
         DatabaseOptions options = DatabaseOptions.of(config).withListener(new EngineLog(log));
         if (!config.store().isElsewhere()) {
             this.database = LocalDatabases.openForServer(directory, options);
-            if (config.grpc().directoryLeases()) {
-                database.executor().grantDirectoryLeases(Runtime.getRuntime().maxMemory() / LEASE_HEAP_DIVISOR);
-            }
+            DirectoryLeaseSetting.apply(config, database.executor());
         } else if (config.store().active()) {
             this.database = PostgresDatabases.join(PostgresStore.of(config.store()), directory, options,
                     PeerOptions.of(config, server.tls()), lost::complete);

@@ -1,164 +1,89 @@
 package io.nokv.fsmeta.exec.lease;
 
-import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.base.port.Promise;
-import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.exec.lease.Holder.Recall;
-import io.nokv.fsmeta.exec.lease.LeaseTable.Caller;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.txn.CommitGate;
+import io.nokv.fsmeta.txn.RegionCalls;
 import io.nokv.fsmeta.txn.TxnRunner;
-import io.nokv.fsmeta.txn.View;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory leases of a namespace. A commit that changes a leased directory waits here until each other holder has released its lease, or its time has
- * run out. While no client is a holder, a commit only moves a counter. Thread-safe.
+ * The directory leases of a namespace. A commit that changes a leased directory gets no timestamp until each other holder has released its lease, or its
+ * time has run out. Thread-safe.
  */
-public final class DirectoryLeases implements CommitGate {
-    private static final System.Logger LOG = System.getLogger(DirectoryLeases.class.getName());
+public final class DirectoryLeases {
     /** The memory of a lease, with its entries in the tables. */
     private static final int LEASE_BYTES = 320;
-    private static final Pass UNCONCERNED = _ -> {};
 
     private final TxnRunner runner;
-    private final Ports ports;
     private final Mounts mounts;
     private final BooleanSupplier areUsersCurrent;
-    /** Null if the store has no gate, or no data directory. */
-    private final @Nullable LeaseMarker marker;
-    /** The time until which the leases of a crashed process may be valid. */
-    private final long graceEndNanos;
-    /** The latest finished commit that may have changed a directory. It need not be durable yet. */
-    private final AtomicLong newestVersion = new AtomicLong();
-    private final LeaseTable table;
-    private final Pass untracked;
-    private volatile boolean isInGrace;
+    /** Null if the store cannot have leases. */
+    private final @Nullable LeaseDeployment deployment;
     private volatile boolean isGranting;
 
     /**
-     * Installs itself as the gate of a store that supports one. Call it before the first change of a directory.
+     * Installs the gate of a store that can have leases. Call it before the first change of a directory.
      *
-     * @param areUsersCurrent tests whether the cached users include all commits
+     * @param areUsersCurrent tests whether the cached users include all commits that this process has read
      */
-    public DirectoryLeases(TxnRunner runner, Ports ports, Mounts mounts, BooleanSupplier areUsersCurrent) {
+    public DirectoryLeases(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts,
+            BooleanSupplier areUsersCurrent) {
         this.runner = runner;
-        this.ports = ports;
         this.mounts = mounts;
         this.areUsersCurrent = areUsersCurrent;
-        this.table = new LeaseTable(ports.clock(), ports.scheduler());
-        this.untracked = version -> {
-            finished(version);
-            table.leaveUntracked();
-        };
-        this.graceEndNanos = ports.clock().monotonicNanos() + LeaseTable.TERM_NANOS;
-        LeaseMarker found = ports.vfs() != null && runner.commitThrough(this) ? new LeaseMarker(ports) : null;
-        this.marker = found;
-        this.isInGrace = found != null && found.wasFound;
+        LeaseDeployment found = deploymentOf(runner, ports, attempts);
+        this.deployment = found;
+        if (found != null) {
+            runner.commitThrough((writes, before) -> new CommitAttempts(found, ports.clock(), writes, before));
+        }
     }
 
-    /** Starts to grant leases, within a limit on their memory. It does nothing unless this process alone stores the rows, in its own engine. */
+    private static @Nullable LeaseDeployment deploymentOf(TxnRunner runner, Ports ports, Attempts attempts) {
+        RegionCalls regions = runner.regionCalls();
+        if (regions != null) {
+            return new ClusterLeases(runner, ports, attempts, regions);
+        }
+        return runner.checksFootprints() && ports.vfs() != null ? new LocalLeases(runner, ports) : null;
+    }
+
+    /**
+     * Starts to grant leases, within a limit on their memory. It does nothing if the store cannot have leases. In a cluster, only one executor of a node
+     * may ever call it, because a new table waits only for the leases of earlier leaderships.
+     */
     public void startGranting(long maxBytes) {
-        table.limit((int) Math.min(Integer.MAX_VALUE, maxBytes / LEASE_BYTES));
-        isGranting = marker != null;
-    }
-
-    // ---- commits ------------------------------------------------------------------------------------------------
-
-    @Override
-    public Pass enter(Consumer<Rows> writes, View before) {
-        if (!isInGrace && table.enterUntracked()) {
-            return untracked;
-        }
-        Footprint footprint = new Footprint(before);
-        writes.accept(footprint);
-        if (footprint.isEmpty()) {
-            return UNCONCERNED;
-        }
-        awaitGrace();
-        Caller caller = caller(CallContext.current().leaseHolder());
-        List<Recall> recalls = table.enter(footprint, caller);
-        try {
-            recalls.forEach(this::await);
-        } catch (RuntimeException | Error e) {
-            table.leave(footprint, caller);
-            throw e;
-        }
-        return version -> {
-            finished(version);
-            table.leave(footprint, caller);
-        };
-    }
-
-    private void finished(long version) {
-        newestVersion.accumulateAndGet(version, Math::max);
-    }
-
-    private void awaitGrace() {
-        if (isInGrace) {
-            await(new Recall(graceEndNanos, ports.scheduler().promise()));
-            isInGrace = false;
+        if (deployment != null) {
+            deployment.limit((int) Math.min(Integer.MAX_VALUE, maxBytes / LEASE_BYTES));
+            isGranting = true;
         }
     }
 
-    private void await(Recall recall) {
-        awaitAtMost(recall.ended(), recall.deadlineNanos() - ports.clock().monotonicNanos());
-    }
-
-    private void awaitAtMost(Promise<Void> event, long nanos) {
-        if (nanos > 0 && !event.isDone()) {
-            Scheduler.Timer timer = ports.scheduler().wakeAfter(nanos, "directory-lease", event);
-            try {
-                event.await();
-            } finally {
-                timer.cancel();
-            }
-        }
-    }
-
-    // ---- calls --------------------------------------------------------------------------------------------------
-
-    private static Caller caller(long holder) {
-        return new Caller(holder, CallContext.current().actorId());
-    }
-
-    private LeaseMarker requireGranting() {
+    private LeaseDeployment requireGranting() {
         Permissions.notForIdentities("a directory lease");
-        if (!isGranting || marker == null) {
-            throw new NamespaceException(Reason.UNSUPPORTED, "this server grants no directory leases; only a single"
-                    + " server with its own engine does, unless grpc.directoryLeases is false");
+        if (!isGranting || deployment == null) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "this server grants no directory leases; they need the"
+                    + " main gRPC port of a server or node that has no PostgreSQL store, and grpc.directoryLeases");
         }
-        return marker;
-    }
-
-    /** Returns a mount at a durable version that includes all commits which have left the gate. */
-    private NamespaceReads latest(String mount) {
-        long newest = newestVersion.get();
-        View view = runner.latest();
-        return mounts.reads(view.version() >= newest ? view : runner.viewAt(newest), mount);
+        deployment.requireAvailable();
+        return deployment;
     }
 
     /** Implements {@link io.nokv.fsmeta.api.Namespace#leaseDirectory}. */
     public DirectoryLease.Page lease(String mount, DirectoryLease.Request request) {
-        requireGranting();
+        LeaseDeployment leases = requireGranting();
         requireWithin("the limit", request.limit(), DirectoryLease.MAX_ENTRIES);
         long directory = request.lease().directory();
-        long pathStamp = table.moveStamp();
-        NamespaceReads before = latest(mount);
+        NamespaceReads before = mounts.reads(leases.latest(), mount);
         before.requireDirectory(directory);
         List<Long> path = request.dependsOnAncestors()
                 ? Arrays.stream(before.ancestors().path(directory)).boxed().toList()
@@ -166,44 +91,22 @@ public final class DirectoryLeases implements CommitGate {
         // The trash has no name in the root, and other rows decide who sees its entries.
         int retryMillis = Inodes.isTrash(path.isEmpty() ? directory : path.getLast())
                 ? (int) DirectoryLease.TERM_MILLIS
-                : table.grant(before.mount, caller(request.holder()), request.lease(), path, pathStamp);
+                : leases.service().grant(new LeaseService.Grant(before.mount, Caller.current(request.holder()),
+                        request.lease(), path, before.view.version()));
+        NamespaceReads reads = mounts.reads(leases.latest(), mount);
         if (retryMillis == LeaseTable.GRANTED && !areUsersCurrent.getAsBoolean()) {
-            retryMillis = LeaseTable.RETRY_SOON_MILLIS; // The caller's check of the rights would miss a finished change.
+            retryMillis = LeaseTable.RETRY_SOON_MILLIS; // The caller's check of the rights would miss an admitted change.
         }
-        NamespaceReads reads = latest(mount);
         reads.requireDirectory(directory);
         return LeasedPages.read(reads, request, retryMillis);
     }
 
     /** Implements {@link io.nokv.fsmeta.api.Namespace#renewDirectoryLeases}. */
     public DirectoryLease.Status renew(String mount, DirectoryLease.Renewal renewal) {
-        long arrivalNanos = ports.clock().monotonicNanos();
-        LeaseMarker file = requireGranting();
+        LeaseDeployment leases = requireGranting();
         requireWithin("the wait in milliseconds", renewal.waitMillis(), DirectoryLease.TERM_MILLIS);
         requireWithin("the number of releases", renewal.released().size(), DirectoryLease.MAX_RELEASES);
-        long number = mounts.number(runner.latest(), mount);
-        Caller caller = caller(renewal.holder() != 0 ? renewal.holder() : (ports.entropy().nextLong() >>> 1) | 1);
-        if (renewal.holder() == 0) {
-            writeMarker(file);
-            table.register(number, caller);
-        }
-        Promise<Void> recall = table.beginRenewal(caller, renewal);
-        if (recall != null) {
-            awaitAtMost(recall, TimeUnit.MILLISECONDS.toNanos(renewal.waitMillis()));
-        }
-        return table.endRenewal(caller, renewal.action() == DirectoryLease.Action.EXTEND, arrivalNanos);
-    }
-
-    /** Fails with UNSUPPORTED if the marker cannot be written. A temporary error would make a mount fail reads that need no lease. */
-    private static void writeMarker(LeaseMarker file) {
-        try {
-            file.write();
-        } catch (NokvException e) {
-            String message = "this server grants no directory leases, because it cannot write to its data directory: "
-                    + e.getMessage() + "; check the disk";
-            LOG.log(System.Logger.Level.WARNING, message);
-            throw new NamespaceException(Reason.UNSUPPORTED, message, e);
-        }
+        return leases.service().renew(mounts.number(runner.latest(), mount), CallContext.current().actorId(), renewal);
     }
 
     private static void requireWithin(String what, long value, long max) {
@@ -214,22 +117,16 @@ public final class DirectoryLeases implements CommitGate {
         }
     }
 
-    /** Returns the memory of the holders and their leases. */
+    /** Returns the memory of the holders and their leases in this process. */
     public long bytes() {
-        return (long) table.weight() * LEASE_BYTES;
+        return deployment == null ? 0 : (long) deployment.weight() * LEASE_BYTES;
     }
 
-    /** Waits until no lease is valid, so that any program may change the database afterwards. */
+    /** Stops granting leases. A single server also waits until no lease is valid. */
     public void close() {
         isGranting = false;
-        try {
-            table.close().forEach(this::await);
-            awaitGrace();
-            if (marker != null) {
-                marker.delete();
-            }
-        } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot end the directory leases; the next start waits for them", e);
+        if (deployment != null) {
+            deployment.close();
         }
     }
 }

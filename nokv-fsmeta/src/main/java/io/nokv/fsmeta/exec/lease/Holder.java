@@ -29,7 +29,7 @@ final class Holder {
      * The end of a recalled lease.
      *
      * @param deadlineNanos the holder's expiry at the time of the recall. Each later renewal returns the recall, so it does not extend this lease
-     * @param ended is completed at the release or at the deadline
+     * @param ended is completed at the release, at the deadline, or when the leadership ends
      */
     record Recall(long deadlineNanos, Promise<Void> ended) {}
 

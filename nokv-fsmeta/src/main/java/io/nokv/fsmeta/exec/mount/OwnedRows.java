@@ -70,7 +70,7 @@ public record OwnedRows(NamespaceReads reads, Consumer<Owned> found) {
                     VERSION_LEASE ->
                 () -> {};
             // Rows of the whole database.
-            case HOLD, EXACT_SNAPSHOTS, POSTGRES_MODE, MOUNT_DEFAULTS, MIGRATION -> () -> {};
+            case HOLD, EXACT_SNAPSHOTS, POSTGRES_MODE, MOUNT_DEFAULTS, MIGRATION, LEASE_FLAG -> () -> {};
         };
         scan.run();
     }

@@ -31,6 +31,10 @@ public enum Topic {
     RESTARTS(10, false),
     /** Announced when a leader grants its first explicit row lock. The topic belongs to mount 0. */
     ROW_LOCKS(30, false),
+    /** The start of a period in which a cluster may have directory leases. The topic belongs to mount 0. */
+    LEASES_BEGIN(31, false),
+    /** The end of a period in which a cluster may have directory leases. The topic belongs to mount 0. */
+    LEASES_END(32, false),
     /** The holds of backups. The topic belongs to mount 0. */
     HOLDS(27, false),
     /** The definitions and grants of a mount's tables and views. */

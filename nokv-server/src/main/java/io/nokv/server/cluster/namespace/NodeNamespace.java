@@ -33,6 +33,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.BlobDirectories;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.DirectoryLeaseSetting;
 import io.nokv.server.database.MigrationFile;
 import io.nokv.server.database.Relocation;
 import io.nokv.server.database.SharedLayers;
@@ -112,6 +113,8 @@ public final class NodeNamespace implements AutoCloseable {
                     if (!config.cluster().isGateway()) {
                         Relocation.runOnNode(opened, directory, membership.size() == 1);
                     }
+                    // Last, because an executor whose opening is repeated must have granted nothing.
+                    DirectoryLeaseSetting.apply(config, opened);
                 }));
         readOnly.start(new ClusterTxnRunner(kv.store(), true), options,
                 prepare.andThen(opened -> NodeColumns.share(executor.get(), opened)));
