@@ -1,7 +1,7 @@
 package io.nokv.sim.lease;
 
-import static io.nokv.sim.lease.LeaseServer.MILLI;
-import static io.nokv.sim.lease.LeaseServer.MOUNT;
+import static io.nokv.sim.lease.LeaseBackend.MILLI;
+import static io.nokv.sim.lease.LeaseBackend.MOUNT;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
@@ -46,7 +46,7 @@ final class LeaseClient implements LeaseHost {
     /** A planted fault. */
     boolean skipsInvalidations;
     private final World world;
-    private final LeaseServer server;
+    private final LeaseBackend server;
     private final Namespace namespace;
     private final Observations observations;
     private final SimEntropy random;
@@ -56,7 +56,7 @@ final class LeaseClient implements LeaseHost {
     /** The same for the kernel, after a change with an unknown outcome. Its invalidation follows the failure. */
     private final List<Long> failed = new ArrayList<>();
 
-    LeaseClient(World world, SimNode node, String user, LeaseServer server, Namespace namespace,
+    LeaseClient(World world, SimNode node, String user, LeaseBackend server, Namespace namespace,
             Observations observations, long maxBytes) {
         this.world = world;
         this.node = node;

@@ -1,8 +1,8 @@
 package io.nokv.sim.lease;
 
 import static io.nokv.fsmeta.api.Namespace.ROOT_INODE;
-import static io.nokv.sim.lease.LeaseServer.MILLI;
-import static io.nokv.sim.lease.LeaseServer.MOUNT;
+import static io.nokv.sim.lease.LeaseBackend.MILLI;
+import static io.nokv.sim.lease.LeaseBackend.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -58,7 +58,7 @@ class LeaseRulesTest {
     private int names;
 
     private void run(long maxLeaseBytes, Runnable story) {
-        server = new LeaseServer(world, maxLeaseBytes);
+        server = new LeaseServer(world, maxLeaseBytes, LeaseStory.Fault.NONE);
         world.run(() -> {
             server.start();
             server.run(() -> {
@@ -175,7 +175,7 @@ class LeaseRulesTest {
             server.run(() -> {
                 large[0] = server.executor.begin();
                 large[0].apply(directoryIn(first));
-                for (int i = 0; i < LeaseServer.BUFFERED_WRITES; i++) {
+                for (int i = 0; i < LeaseBackend.BUFFERED_WRITES; i++) {
                     large[0].apply(new Mutation.Create(MOUNT, second, FileName.of("f" + i), NewInode.file(0644)));
                 }
             });

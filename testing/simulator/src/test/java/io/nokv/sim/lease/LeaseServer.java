@@ -1,59 +1,44 @@
 package io.nokv.sim.lease;
 
 import io.nokv.base.port.Promise;
-import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.access.AccessControl;
-import io.nokv.fsmeta.api.CallContext;
-import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceCall;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.fsmeta.txn.CommitGate;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.sim.disk.SimDisk;
+import io.nokv.sim.lease.LeaseStory.Fault;
 import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimNode;
 import io.nokv.sim.world.World;
-import java.lang.reflect.Proxy;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.List;
+import java.util.function.Consumer;
 
-/** A single server that grants leases, and the network that leads to it. */
-final class LeaseServer {
-    static final String MOUNT = "m";
-    static final long MILLI = 1_000_000;
-    /** A transaction with more writes moves them to a temporary file. */
-    static final int BUFFERED_WRITES = 256;
-    private static final long TIMEOUT_NANOS = 2_000 * MILLI;
-
+/** A single server that grants leases. */
+final class LeaseServer extends LeaseBackend {
     final SimDisk disk;
-    /** The versions of the commits, and some between them. */
-    final NavigableSet<Long> versions = new TreeSet<>();
     SimNode node;
     KvTxnRunner store;
     NamespaceExecutor executor;
-    /** The share of the messages that are lost, and of those that are late. */
-    double faultRate;
-    /** The number of entries in all responses to requests for leases. */
-    int listedEntries;
-    private final SimEntropy random;
+    private final World world;
     private final long maxLeaseBytes;
+    private final Fault fault;
     private AccessControl access;
     private boolean isUp;
     private long lastVisible;
 
-    LeaseServer(World world, long maxLeaseBytes) {
+    LeaseServer(World world, long maxLeaseBytes, Fault fault) {
+        super(world);
+        this.world = world;
         this.disk = new SimDisk(world, "disk");
-        this.random = world.entropy("network");
         this.maxLeaseBytes = maxLeaseBytes;
+        this.fault = fault;
     }
 
+    @Override
     void start() {
         node = disk.boot("server");
         run(() -> {
@@ -63,6 +48,9 @@ final class LeaseServer {
             executor = NamespaceExecutor.start(store, node.ports(), ExecutorOptions.DEFAULT);
             executor.grantDirectoryLeases(maxLeaseBytes);
             access = new AccessControl(executor, true);
+            if (fault == Fault.NO_RECALL) {
+                store.commitThrough(CommitGate.OPEN);
+            }
         });
         isUp = true;
         versions.add(visibleVersion());
@@ -84,7 +72,7 @@ final class LeaseServer {
         disk.cutPower();
     }
 
-    /** Returns the latest version that a client could have read. */
+    @Override
     long visibleVersion() {
         if (isUp) {
             lastVisible = store.kv().sequencer().readVersion().value();
@@ -92,46 +80,34 @@ final class LeaseServer {
         return lastVisible;
     }
 
+    @Override
     LocalNamespace as(String user) {
         return access.as(user);
     }
 
-    /** Returns the namespace of a user behind the network. */
-    Namespace connect(SimNode client, String user) {
-        return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
-                (_, method, arguments) -> call(client.scheduler(), user,
-                        method.getName().equals("transact") ? Reason.UNKNOWN_OUTCOME : Reason.TIMEOUT,
-                        namespace -> NamespaceCall.call(namespace, method, arguments)));
+    @Override
+    void administer(Consumer<NamespaceExecutor> work) {
+        run(() -> work.accept(executor));
     }
 
-    private Object call(Scheduler client, String user, Reason ofTimeout, Function<Namespace, Object> call) {
-        Promise<Object> response = client.promise();
-        CallContext context = CallContext.current();
-        if (isUp && !random.chance(faultRate)) {
-            node.scheduler().after(delayNanos(), "request", () -> {
-                Runnable respond;
-                try {
-                    Object result = context.call(() -> call.apply(access.as(user)));
-                    listedEntries += result instanceof DirectoryLease.Page page ? page.entries().size() : 0;
-                    respond = () -> response.complete(result);
-                } catch (NamespaceException e) {
-                    respond = () -> response.fail(e);
-                }
-                if (!random.chance(faultRate)) {
-                    client.after(delayNanos(), "response", respond);
-                }
-            });
-        }
-        Scheduler.Timer timeout = client.after(isUp ? TIMEOUT_NANOS : 50 * MILLI, "timeout",
-                () -> response.fail(new NamespaceException(ofTimeout, "no response")));
-        try {
-            return response.await();
-        } finally {
-            timeout.cancel();
-        }
+    @Override
+    Port anyPort() {
+        return isUp ? new Port(node, access::as) : null;
     }
 
-    private long delayNanos() {
-        return random.between(0, random.chance(faultRate) ? 3 * TIMEOUT_NANOS / 2 : 10 * MILLI);
+    @Override
+    void injectFault(SimEntropy story, List<Long> directories) {
+        if (story.chance(0.5)) {
+            node.freeze();
+            world.driver().scheduler().pause(story.between(0, 2_500 * MILLI));
+            node.thaw();
+            return;
+        }
+        crash();
+        world.driver().scheduler().pause(story.between(0, 100 * MILLI));
+        if (fault == Fault.NO_GRACE && disk.bytes().exists("nokv.leases")) {
+            disk.bytes().delete("nokv.leases");
+        }
+        start();
     }
 }

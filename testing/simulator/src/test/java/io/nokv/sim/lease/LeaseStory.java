@@ -1,7 +1,7 @@
 package io.nokv.sim.lease;
 
-import static io.nokv.sim.lease.LeaseServer.MILLI;
-import static io.nokv.sim.lease.LeaseServer.MOUNT;
+import static io.nokv.sim.lease.LeaseBackend.MILLI;
+import static io.nokv.sim.lease.LeaseBackend.MOUNT;
 
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Content;
@@ -17,7 +17,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.txn.CommitGate;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimNode;
 import io.nokv.sim.world.World;
@@ -26,9 +26,13 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Two mounts and a client without leases on a small tree, with pauses, lost and late messages, and crashes. One mount has only a directory grant. */
+/**
+ * Two mounts and a client without leases on a small tree, with pauses, lost and late messages, and crashes. One mount has only a directory grant. In a cluster,
+ * the regions also split, merge, move and change their leaders.
+ */
 final class LeaseStory {
     /** A rule of the protocol that a run breaks. */
     enum Fault {
@@ -38,7 +42,7 @@ final class LeaseStory {
         /** Renewals extend recalled leases without reporting them. */
         HIDDEN_RECALL,
         NO_INVALIDATION,
-        /** A crash leaves no sign of the leases. */
+        /** A restarted server or a new leader of the root does not wait for the earlier leases. */
         NO_GRACE
     }
 
@@ -51,25 +55,28 @@ final class LeaseStory {
     private final World world;
     private final Fault fault;
     private final SimEntropy random;
-    private final LeaseServer server;
+    private final LeaseBackend server;
     private final Observations observations;
     private final List<Long> directories = new ArrayList<>(List.of(Namespace.ROOT_INODE));
     private final List<Long> files = new ArrayList<>();
     private final List<LeaseClient> mounts = new ArrayList<>();
     private boolean isOver;
 
-    LeaseStory(World world, Fault fault) {
+    LeaseStory(World world, boolean isCluster, Fault fault) {
         this.world = world;
         this.fault = fault;
         this.random = world.entropy("story");
-        this.server = new LeaseServer(world, random.chance(0.2) ? 5_000 : 1 << 20);
+        long maxLeaseBytes = random.chance(0.2) ? 5_000 : 1 << 20;
+        this.server = isCluster
+                ? new LeaseCluster(world, maxLeaseBytes, random.chance(0.3), fault)
+                : new LeaseServer(world, maxLeaseBytes, fault);
         this.observations = new Observations(server);
     }
 
-    /** Runs the story, and returns the number of checked results of each kind. */
+    /** Runs the story, and returns the number of checked results of each kind. A cluster adds the numbers of its events. */
     Map<String, Integer> run() {
-        start();
-        server.run(this::populate);
+        server.start();
+        server.administer(this::populate);
         server.faultRate = random.chance(0.3) ? 0 : 0.02;
         for (String user : List.of(ADMIN, MEMBER)) {
             SimNode node = world.boot("mount of " + user, null);
@@ -87,21 +94,16 @@ final class LeaseStory {
         Namespace other = server.connect(world.driver(), ADMIN);
         repeat(world.driver(), 400 * MILLI, () -> change(step -> other.transact(List.of(step), null).getFirst()));
         for (long end = world.nowNanos() + RUN_NANOS; world.nowNanos() < end;) {
-            world.driver().scheduler().pause(random.between(0, 4_000 * MILLI));
+            world.driver().scheduler()
+                    .pause(random.between(0, (server instanceof LeaseCluster ? 2_500 : 4_000) * MILLI));
             injectFault();
         }
         isOver = true;
         mounts.forEach(mount -> mount.node.kill());
-        List<Map<String, Integer>> kinds = new ArrayList<>();
-        server.run(() -> kinds.add(observations.check()));
-        return kinds.getFirst();
-    }
-
-    private void start() {
-        server.start();
-        if (fault == Fault.NO_RECALL) {
-            server.store.commitThrough(CommitGate.OPEN);
-        }
+        server.endFaults();
+        Map<String, Integer> kinds = new TreeMap<>(server instanceof LeaseCluster cluster ? cluster.events : Map.of());
+        server.administer(_ -> kinds.putAll(observations.check()));
+        return kinds;
     }
 
     private Namespace planted(Namespace namespace) {
@@ -116,20 +118,20 @@ final class LeaseStory {
                         });
     }
 
-    private void populate() {
-        server.executor.registerMount(MOUNT);
-        server.executor.contents().setStorage(MOUNT, MountStorage.NONE.withInlineBytes(16));
+    private void populate(NamespaceExecutor executor) {
+        executor.registerMount(MOUNT);
+        executor.contents().setStorage(MOUNT, MountStorage.NONE.withInlineBytes(16));
         for (int i = 0; i < 6; i++) {
             long parent = directories.get(i / 2);
-            remember(server.executor
+            remember(executor
                     .apply(new Mutation.Create(MOUNT, parent, FileName.of("n" + i % 2), NewInode.directory(0755)),
                             null));
-            remember(server.executor.apply(
+            remember(executor.apply(
                     new Mutation.Create(MOUNT, directories.getLast(), FileName.of("n2"), NewInode.file(0644)), null));
         }
-        server.executor.users().create(ADMIN, null, true);
-        server.executor.users().create(MEMBER, null, false);
-        server.executor.users().grant(MEMBER, MOUNT, directories.get(1), Privilege.WRITE);
+        executor.users().create(ADMIN, null, true);
+        executor.users().create(MEMBER, null, false);
+        executor.users().grant(MEMBER, MOUNT, directories.get(1), Privilege.WRITE);
     }
 
     private void repeat(SimNode node, long meanNanos, Runnable step) {
@@ -146,24 +148,19 @@ final class LeaseStory {
     }
 
     private void injectFault() {
-        switch (random.nextInt(3)) {
-            case 0 -> {
-                server.crash();
-                world.driver().scheduler().pause(random.between(0, 100 * MILLI));
-                if (fault == Fault.NO_GRACE && server.disk.bytes().exists("nokv.leases")) {
-                    server.disk.bytes().delete("nokv.leases");
-                }
-                start();
+        if (random.chance(0.7)) {
+            if (random.chance(0.5)) {
+                // This mount keeps using its copies, and cannot learn of the fault.
+                server.disconnected = pick(mounts).node;
+                world.driver().scheduler().after(1_000 * MILLI, "reconnect", () -> server.disconnected = null);
             }
-            case 1 -> pause(server.node);
-            default -> pause(pick(mounts).node);
+            server.injectFault(random, directories);
+        } else {
+            SimNode mount = pick(mounts).node;
+            mount.freeze();
+            world.driver().scheduler().pause(random.between(0, 2_500 * MILLI));
+            mount.thaw();
         }
-    }
-
-    private void pause(SimNode node) {
-        node.freeze();
-        world.driver().scheduler().pause(random.between(0, 2_500 * MILLI));
-        node.thaw();
     }
 
     private <T> T pick(List<T> all) {

@@ -1,6 +1,6 @@
 package io.nokv.sim.lease;
 
-import static io.nokv.sim.lease.LeaseServer.MOUNT;
+import static io.nokv.sim.lease.LeaseBackend.MOUNT;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
@@ -22,10 +22,10 @@ final class Observations {
     private record Observation(String user, String kind, String query, String result, long from, long to,
             BiFunction<Namespace, Long, String> truth) {}
 
-    private final LeaseServer server;
+    private final LeaseBackend server;
     private final List<Observation> all = new ArrayList<>();
 
-    Observations(LeaseServer server) {
+    Observations(LeaseBackend server) {
         this.server = server;
     }
 

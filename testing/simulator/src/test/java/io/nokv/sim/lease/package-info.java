@@ -1,2 +1,2 @@
-/** The directory leases of a single server and its clients in the simulator. Start at {@code LeaseSimTest}. */
+/** The directory leases of a server or a cluster, and their clients, in the simulator. Start at {@code LeaseSimTest}. */
 package io.nokv.sim.lease;

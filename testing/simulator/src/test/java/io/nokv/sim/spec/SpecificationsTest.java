@@ -84,6 +84,11 @@ class SpecificationsTest {
         findsWhatTheConfigurationSays("DirectoryLeases-no-recall.cfg");
     }
 
+    @Test
+    void findsAStaleAnswerWithoutTheWaitOfANewLeader() throws Exception {
+        findsWhatTheConfigurationSays("DirectoryLeases-no-grace.cfg");
+    }
+
     @ParameterizedTest
     @MethodSource("regular")
     @Tag("slow")
