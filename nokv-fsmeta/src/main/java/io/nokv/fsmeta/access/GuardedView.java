@@ -399,7 +399,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Rows<DirectoryCount> countBelow(String mount, long directory, int maxDepth) {
         SubtreeView part = part(mount);
-        if (checksModes(mount)) {
+        if (maxDepth != 0 && checksModes(mount)) {
             return NamespaceView.super.countBelow(mount, directory, maxDepth);
         }
         return part == null ? all.countBelow(mount, directory, maxDepth) : part.countBelow(directory, maxDepth);

@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -87,19 +86,7 @@ record PrivateFilter(NamespaceView all, String mount, long login) {
 
     /** Returns the rows of the files that are not private. The rows of a file follow each other. */
     <T> Rows<T> ofOpenFiles(Rows<T> found, ToLongFunction<T> inodeOf) {
-        return new FilteredRows<>(found, new Predicate<>() {
-            private long inode;
-            private boolean isOpen;
-
-            @Override
-            public boolean test(T next) {
-                if (inodeOf.applyAsLong(next) != inode) {
-                    inode = inodeOf.applyAsLong(next);
-                    isOpen = !excludes(inode);
-                }
-                return isOpen;
-            }
-        });
+        return FilteredRows.byInode(found, inodeOf, inode -> !excludes(inode));
     }
 
     /** Throws PERMISSION_DENIED if a tree has entries in a private directory of another login. It reads no entries of leaf directories. */

@@ -609,19 +609,7 @@ final class SubtreeView {
 
     /** Returns the rows whose files are visible and may be read. The rows of a file follow each other. */
     <T> Rows<T> ofReadableFiles(Rows<T> found, ToLongFunction<T> inodeOf) {
-        return new FilteredRows<>(found, new Predicate<>() {
-            private long inode;
-            private boolean readable;
-
-            @Override
-            public boolean test(T next) {
-                if (inodeOf.applyAsLong(next) != inode) {
-                    inode = inodeOf.applyAsLong(next);
-                    readable = has(inode) && (modes == null || modes.mayRead(inode));
-                }
-                return readable;
-            }
-        });
+        return FilteredRows.byInode(found, inodeOf, inode -> has(inode) && (modes == null || modes.mayRead(inode)));
     }
 
     DiskUsage du(long directory, Runnable tick) {
@@ -631,9 +619,15 @@ final class SubtreeView {
                 : VisibleUsage.sum(all, mount, directory, this::retainListable, tick);
     }
 
+    /** @param maxDepth must be 0 unless this view {@linkplain #showsWholeTrees shows whole trees} */
     Rows<DirectoryCount> countBelow(long directory, int maxDepth) {
         require(directory);
-        return all.countBelow(mount, directory, maxDepth);
+        if (showsWholeTrees()) {
+            return all.countBelow(mount, directory, maxDepth);
+        }
+        // A scan finds nothing in a missing directory, where a walk fails.
+        all.walk(mount, directory, 1).close();
+        return VisibleUsage.counts(all, mount, directory, this::retainListable);
     }
 
     /** Walks a tree and stops at each directory that may not be listed, even if another grant begins below it. */

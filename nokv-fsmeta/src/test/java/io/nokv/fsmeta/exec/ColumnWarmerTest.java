@@ -43,14 +43,28 @@ final class ColumnWarmerTest {
         assertEquals(DIRECTORIES, uncachedDirectories(10, 3_000));
     }
 
+    @Test
+    void aOneShotLoadLeavesTheFillToTheNextProcess() {
+        assertEquals(DIRECTORIES, uncachedDirectories(FILES_EACH, 5_000, 0, true));
+        assertTrue(uncachedDirectories(FILES_EACH, 5_000, 1, true) < DIRECTORIES / 2);
+    }
+
     private static long uncachedDirectories(int filesPerTransaction, long quietMillis) {
         return uncachedDirectories(filesPerTransaction, quietMillis, 0);
     }
 
-    /** Loads files in transactions of a size, restarts, lets time pass, and returns how many directories the cache lacks. */
     private static long uncachedDirectories(int filesPerTransaction, long quietMillis, int restarts) {
+        return uncachedDirectories(filesPerTransaction, quietMillis, restarts, false);
+    }
+
+    /** Loads files in transactions of a size, restarts, lets time pass, and returns how many directories the cache lacks. */
+    private static long uncachedDirectories(int filesPerTransaction, long quietMillis, int restarts,
+            boolean isOneShot) {
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(TestStore.KV::open,
                 ExecutorOptions.DEFAULT.withColumnCache(1 << 20, 16).withColumnFileBytes(16 << 20))) {
+            if (isOneShot) {
+                fs.namespace().postponeColumnFills();
+            }
             List<Long> directories = new ArrayList<>();
             for (int i = 0; i < DIRECTORIES; i++) {
                 long directory = fs.mkdir(ROOT, "d" + i);

@@ -7,17 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.vfs.Vfs;
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.RandomRights;
 import io.nokv.fsmeta.exec.RandomRights.Rights;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.TotalsOptions;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.lsm.Engine;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -168,6 +173,31 @@ final class ReportRightsModelTest {
         }
     }
 
+    @Test
+    void aUserWithAUidSumsATreeFromTheColumnCache() {
+        try (SqlUnderTest sql = new SqlUnderTest(
+                NamespaceUnderTest.open(TestStore.KV::open, ExecutorOptions.DEFAULT.withColumnCache(4 << 20, 64)))) {
+            sql.update("INSERT INTO files (path, size) SELECT '/d/' || i % 2 || '/' || i % 200 || '/f' || i, 3"
+                    + " FROM generate_series(1, 2000) g(i)");
+            sql.update("UPDATE files SET mode = 448 WHERE path = '/d/1/7'");
+            Stream.of("CREATE USER root SUPERUSER", "CREATE USER ann", "ALTER USER ann UID 7 GID 7",
+                    "GRANT SELECT ON DIRECTORY '/d' TO ann").forEach(sql::update);
+            Engine engine = ((KvTxnRunner) sql.fs.runner).kv().engine();
+            try (SqlSession ann = open(sql, sql.engine, "ann")) {
+                long scans = 0;
+                // The first round fills the cache.
+                for (int round = 0; round < 2; round++) {
+                    long before = engine.stats().reads().cursors();
+                    assertEquals(List.of("/d|1990|5970", "/d/0|1000|3000", "/d/1|990|2970"),
+                            sql.rows(ann, "SELECT path, files, bytes FROM DU('/d', 1) ORDER BY path").stream()
+                                    .map(SqlUnderTest::line).toList());
+                    scans = engine.stats().reads().cursors() - before;
+                }
+                assertTrue(scans < 50, scans + " scans of the store for 200 directories");
+            }
+        }
+    }
+
     private static SqlSession open(SqlUnderTest sql, NokvSqlEngine engine, String user) {
         AccessControl access = new AccessControl(sql.fs.namespace(), false);
         return engine.forClients(access::as, access::isAdministrator)
@@ -217,6 +247,7 @@ final class ReportRightsModelTest {
                 String path = paths.isEmpty() ? "/" : paths.get(random.nextInt(paths.size()));
                 compareReports(session, asOf, visible, path.substring(0, path.lastIndexOf('/') + 1));
                 compareLookups(session, asOf, visible, paths);
+                compareCounts(ofUser, visible);
                 int count = rights.compare(all, ofUser);
                 if (asOf.isEmpty()) {
                     compareDuringChanges(session, user, all, Rights.of(ofUser));
@@ -265,6 +296,27 @@ final class ReportRightsModelTest {
             if (!hasPrefix) {
                 expect(visible.values().stream().map(entry -> entry.parent() + "|" + entry.name().escaped()), session,
                         "SELECT parent, name FROM entries" + asOf);
+            }
+        }
+
+        /** The counts of a tree must be those of the entries that a walk shows. */
+        private void compareCounts(NamespaceView ofUser, Map<String, Entry> visible) {
+            List<Long> tops = Stream.concat(Rights.of(ofUser).roots().stream(), visible.values().stream()
+                    .filter(entry -> entry.attributes().isDirectory()).limit(4).map(Entry::inode)).toList();
+            for (long top : ofUser.pathsOf(MOUNT, tops).keySet()) {
+                Map<Long, Long> expected = new TreeMap<>();
+                try (Rows<TreeEntry> tree = ofUser.walk(MOUNT, top, 0)) {
+                    for (TreeEntry next = tree.next(); next != null; next = tree.next()) {
+                        expected.merge(next.entry().parent(), 1L, Long::sum);
+                    }
+                }
+                Map<Long, Long> counted = new TreeMap<>();
+                try (Rows<DirectoryCount> counts = ofUser.countBelow(MOUNT, top, 0)) {
+                    for (DirectoryCount next = counts.next(); next != null; next = counts.next()) {
+                        counted.merge(next.directory(), next.entries(), Long::sum);
+                    }
+                }
+                assertEquals(expected, counted, "below " + top);
             }
         }
 
