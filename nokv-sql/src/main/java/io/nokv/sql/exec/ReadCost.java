@@ -10,6 +10,8 @@ public final class ReadCost {
     /** One row that is added to a hash table. */
     public static final int HASH = 2;
 
+    /** One row whose key is grouped. That costs a quarter of the unit on cached columns, and the unit on stored rows. */
+    public static final double GROUP = 0.5;
     /** One entry or inode of a batch that is read by key or by path. */
     public static final int ENTRY_FETCH = 12;
     /** One inode of a batch whose names are read: its own row, and then its entries. */

@@ -6,7 +6,6 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanCost;
 import io.nokv.sql.exec.StreamingOperator;
@@ -22,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param lookups joins some left rows by lookups
  * @param leftRows estimates the rows of a left side that has no estimate of its own, or returns 0
  * @param scanCost the cost of the right side of {@code hashed}
+ * @param hashCost the cost of building the table of {@code hashed}
  * @param isHashWeaker whether the lookups are narrowed by a condition that the hash table cannot use
  * @param external joins some left rows on disk
  */
 public record AdaptiveJoin(Operator left, UnaryOperator<Operator> lookups, ToDoubleFunction<Execution> leftRows,
-        ScanCost scanCost, boolean isHashWeaker, HashJoin hashed,
+        ScanCost scanCost, ScanCost hashCost, boolean isHashWeaker, HashJoin hashed,
         UnaryOperator<Operator> external) implements StreamingOperator {
     /** The cost of the lookups at which the table is first counted. */
     private static final long FIRST_COUNT = 512;
@@ -112,15 +112,9 @@ public record AdaptiveJoin(Operator left, UnaryOperator<Operator> lookups, ToDou
                 progress.expectedRows = leftRows.applyAsDouble(x);
             }
             double foresight = Math.clamp(progress.expectedRows / progress.rows - 1, 1, MAX_FORESIGHT);
-            if (!scanCost.isWithin(progress.isTooLarge
-                    ? progress.cost / EXTERNAL_FACTOR
-                    : (long) (foresight * progress.cost) / ReadCost.HASH, x)) {
-                return false;
-            }
-            if (progress.isTooLarge) {
-                return true;
-            }
-            return tryToHash();
+            return progress.isTooLarge
+                    ? scanCost.isWithin(progress.cost / EXTERNAL_FACTOR, x)
+                    : hashCost.isWithin((long) (foresight * progress.cost), x) && tryToHash();
         }
 
         private boolean tryToHash() {

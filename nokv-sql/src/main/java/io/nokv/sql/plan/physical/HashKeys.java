@@ -210,6 +210,20 @@ final class HashKeys {
                 new ExprCompiler(field -> field - width).compileAll(right), computed, range);
     }
 
+    /** Returns the fields of the right side if equal fields alone decide the join, and otherwise none. */
+    ImmutableBitSet decidingRightFields() {
+        return computed || !rest.isEmpty()
+                ? ImmutableBitSet.of()
+                : RelOptUtil.InputFinder.bits(right, null).shift(-width);
+    }
+
+    /** Returns the keys for right rows that have only the {@link #decidingRightFields}, in ascending order. */
+    HashJoin.Keys compiledForDecidingFields() {
+        ImmutableBitSet fields = decidingRightFields();
+        return new HashJoin.Keys(ExprCompiler.plain().compileAll(left),
+                new ExprCompiler(field -> fields.indexOf(field - width)).compileAll(right), false, null);
+    }
+
     /** Returns the test of each pair, or null. A row whose key fails meets all others, so equal columns come first and guard the expressions. */
     Expr checked() {
         List<RexNode> tests = !computed

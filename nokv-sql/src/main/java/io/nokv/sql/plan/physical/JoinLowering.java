@@ -2,6 +2,8 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadCost;
+import io.nokv.sql.exec.ScanCost;
 import io.nokv.sql.exec.join.AdaptiveJoin;
 import io.nokv.sql.exec.join.HashJoin;
 import io.nokv.sql.exec.join.JoinKind;
@@ -140,10 +142,25 @@ final class JoinLowering {
         Operator all = alone.unlisted();
         HashJoin.Keys compiled = keys.compiled();
         Expr checked = keys.checked();
-        return new AdaptiveJoin(rows, lookup.join(), lowering.sizes().rowsOf(leftRel), lowering.sizes().costOf(right),
-                !lookup.bounding().stream().allMatch(keys::narrowsBy),
-                new HashJoin(rows, all, compiled, leftFields, rightFields, kind, checked, true),
+        ImmutableBitSet deciding = keys.decidingRightFields();
+        // One row of a key decides a semi or anti join, and a grouping finds the distinct keys on cached columns.
+        boolean groups = !kind.showsRight() && !deciding.isEmpty() && lowering.sizes().mayRepeat(right, deciding);
+        HashJoin hashed = groups
+                ? new HashJoin(rows, distinct(deciding).unlisted(), keys.compiledForDecidingFields(), leftFields,
+                        deciding.cardinality(), kind, null, true)
+                : new HashJoin(rows, all, compiled, leftFields, rightFields, kind, checked, true);
+        ScanCost scan = lowering.sizes().costOf(right);
+        ScanCost grouping = groups ? lowering.sizes().costOfGrouping(right) : (_, _) -> false;
+        return new AdaptiveJoin(rows, lookup.join(), lowering.sizes().rowsOf(leftRel), scan,
+                (limit, x) -> grouping.isWithin(limit, x) || scan.isWithin(limit / ReadCost.HASH, x),
+                !lookup.bounding().stream().allMatch(keys::narrowsBy), hashed,
                 rest -> new ExternalJoin(rest, all, compiled, leftFields, rightFields, ofJoin, checked, keepsOrder));
+    }
+
+    /** Returns the distinct values of some fields of the right side. */
+    private PlanNode distinct(ImmutableBitSet fields) {
+        return AggregateLowering.lower(List.of(), fields, List.of(fields), alone, lowering.types()
+                .createStructType(fields.asList().stream().map(alone.type().getFieldList()::get).toList()));
     }
 
     private PlanNode hashed() {

@@ -1,8 +1,10 @@
 package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.exec.AccessPath;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadCost;
 import io.nokv.sql.exec.ScanCost;
 import io.nokv.sql.exec.access.AccessChoice;
 import io.nokv.sql.exec.access.Candidate;
@@ -144,6 +146,13 @@ final class JoinSizes {
         return (limit, x) -> TableRead.firstWithin(reads, limit, x) != null;
     }
 
+    /** Returns the cost of grouping all rows of the permanent table that a node reads. It needs no count of an index. */
+    ScanCost costOfGrouping(RelNode rel) {
+        List<TableRead> scans = new TableLowering(leaves.anyQueryOf(rel), false).reads().stream()
+                .filter(read -> read.label().equals(AccessPath.SCAN.label())).toList();
+        return (limit, x) -> TableRead.firstWithin(scans, (long) (limit / ReadCost.GROUP), x) != null;
+    }
+
     private CountedInput.Plan counted(RelNode rel) {
         CountedInput.Plan plan = counted.get(rel);
         if (plan == null) {
@@ -199,17 +208,26 @@ final class JoinSizes {
                 : query.projects().stream().map(JoinSizes::fieldOf).toList();
     }
 
+    /** Returns whether a node reads one permanent table, in which none of some fields is unique. */
+    boolean mayRepeat(RelNode input, ImmutableBitSet fields) {
+        LeafQuery query = leaves.anyQueryOf(input);
+        return TableLowering.isPermanent(query) && fields.asList().stream().map(columnsOf(query)::get)
+                .noneMatch(uniqueColumns(new TableLowering(query, false))::contains);
+    }
+
+    private static Set<Integer> uniqueColumns(TableLowering table) {
+        return table.access().table().uniqueKeys().stream().filter(index -> index.columns().size() == 1)
+                .map(index -> index.columns().getFirst()).collect(Collectors.toSet());
+    }
+
     private static SampledTable.Plan ofPermanent(LeafQuery query) {
         TableLowering table = new TableLowering(query, false);
-        Set<Integer> unique = table.access().table().uniqueKeys().stream()
-                .filter(index -> index.columns().size() == 1)
-                .map(index -> index.columns().getFirst()).collect(Collectors.toSet());
         List<RexNode> sampled = query.conditions().stream().filter(JoinSizes::isCheap).toList();
         return new SampledTable.Plan(table.reads(),
                 sampled.isEmpty() || table.access().isLookup()
                         ? null
                         : LeafShape.conjunction(sampled, ExprCompiler.plain()),
-                columnsOf(query), unique,
+                columnsOf(query), uniqueColumns(table),
                 LeafLowering.isCorrelated(query));
     }
 

@@ -263,6 +263,26 @@ final class CachedTablesTest {
     }
 
     @Test
+    void aSemiOrAntiJoinHashesTheDistinctKeysOfACachedTable() {
+        try (Server server = new Server(4 << 20, false).fill(ROWS)) {
+            server.run("CREATE TABLE boxes (id bigint PRIMARY KEY, class text, n bigint)");
+            server.run("INSERT INTO boxes SELECT id, 'c' || id % 5, nullif(id * 7 % 500, 0)"
+                    + " FROM generate_series(1, 10000) id");
+            server.run("CREATE INDEX ON boxes (n)");
+            for (String keys : List.of("b.n = t.n", "b.n = t.n AND t.class = b.class")) {
+                String matches = "EXISTS (SELECT 1 FROM boxes b WHERE " + keys + ")";
+                String semi = "SELECT count(*) FROM t WHERE " + matches;
+                String anti = "SELECT count(*) FROM t WHERE NOT " + matches;
+                assertEquals("[[998]]", server.run(semi).toString());
+                assertEquals("[[1002]]", server.run(anti).toString());
+                String plan = server.run("EXPLAIN ANALYZE " + anti).toString();
+                assertTrue(plan.contains("access[lookup, hash]"), plan);
+                assertTrue(server.warmCost(anti) < ROWS, plan);
+            }
+        }
+    }
+
+    @Test
     void aJoinTakesItsLookupsFromTheCache() {
         try (Server server = new Server(8 << 20, false).fill(20_000)) {
             String join = "SELECT sum(t.n) FROM generate_series(1, 600) g(i) LEFT JOIN t ON t.id = 5000 + i * 7 % 500";
