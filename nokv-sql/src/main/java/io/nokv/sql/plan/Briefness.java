@@ -4,7 +4,9 @@ import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableDefinition;
 import io.nokv.sql.plan.physical.PlanNode;
+import io.nokv.sql.plan.rel.VolatileColumns;
 import io.nokv.sql.plan.rel.Volatility;
+import io.nokv.sql.typing.VolatileCall;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,16 +44,37 @@ final class Briefness {
     private static final Set<String> FUNCTIONS = Set.of("INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_FOR", "NOKV_TEXT",
             "NOKV_MOUNT_OF", "CURRENT_CATALOG", "CURRENT_TIMESTAMP", "NOW");
 
+    private static final Set<String> KEY_GENERATORS = Set.of("NEXTVAL", "GEN_RANDOM_UUID");
+
     private Briefness() {}
 
-    static boolean of(RelNode rel, PlanNode plan) {
+    /** @param isChange whether the plan computes the rows of a change, which may draw keys because no event loop attempts it */
+    static boolean of(RelNode rel, PlanNode plan, boolean isChange) {
         for (PlanNode at = plan.usual(); at != null; at = at.inputs().isEmpty()
                 ? null
                 : at.inputs().getFirst().usual()) {
-            if (at.inputs().size() > 1 || !OPERATORS.contains(at.name()) || at.rows() > MOST_VALUES) {
+            boolean isKnown = OPERATORS.contains(at.name()) || (isChange && at.name().equals("Volatile"));
+            if (at.inputs().size() > 1 || !isKnown || at.rows() > MOST_VALUES) {
                 return false;
             }
         }
+        return hasBriefExpressions(rel);
+    }
+
+    /** Returns whether a query only computes brief expressions from the rows of one table, as most RETURNING clauses do. */
+    static boolean isProjection(RelNode rel) {
+        return (rel instanceof Project project ? project.getInput() : rel) instanceof TableScan
+                && hasBriefExpressions(rel);
+    }
+
+    private static boolean drawsKey(RexCall call) {
+        return call.getOperator().equals(VolatileColumns.NEW_ROW)
+                || (call.getOperator().getName().equals("CAST")
+                        && call.getOperands().getFirst() instanceof RexCall key && drawsKey(key))
+                || (call.getOperator() instanceof VolatileCall drawn && KEY_GENERATORS.contains(drawn.functionName()));
+    }
+
+    private static boolean hasBriefExpressions(RelNode rel) {
         Expressions expressions = new Expressions();
         rel.accept(expressions);
         return expressions.brief;
@@ -102,7 +125,7 @@ final class Briefness {
         private final RexShuttle calls = new RexShuttle() {
             @Override
             public RexNode visitCall(RexCall call) {
-                brief &= isBrief(call);
+                brief &= isBrief(call) || drawsKey(call);
                 return super.visitCall(call);
             }
 
@@ -116,6 +139,9 @@ final class Briefness {
         @Override
         public RelNode visit(RelNode rel) {
             rel.accept(calls);
+            if (rel instanceof VolatileColumns columns) {
+                columns.expressions().forEach(expression -> expression.accept(calls));
+            }
             return super.visit(rel);
         }
     }

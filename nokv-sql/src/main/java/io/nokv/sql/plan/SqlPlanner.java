@@ -256,7 +256,7 @@ public final class SqlPlanner {
                 changes = inRunningOrder(withItems, main).stream().map(Part::runnable).toList();
             }
             return new PlannedStatement(sql, main.columns, parameters, runnable.query(), slots, runnable.change(),
-                    main.rows.brief && runnable.returning() == null && withItems.isEmpty(),
+                    main.isBrief && withItems.isEmpty(),
                     runnable.change() == null ? ResultColumns.padded(main.rows.type) : List.of());
         }
 
@@ -266,7 +266,8 @@ public final class SqlPlanner {
          * @param name null for the main statement
          * @param columns those of a query, or of RETURNING
          */
-        private record Part(@Nullable String name, ChangePart runnable, Converted rows, List<Column> columns) {}
+        private record Part(@Nullable String name, ChangePart runnable, Converted rows, List<Column> columns,
+                boolean isBrief) {}
 
         /** Plans the changes in a WITH clause, and replaces each with a query of its result. */
         private List<Part> changesInWith(ParsedStatement.Planned parsed) {
@@ -294,7 +295,7 @@ public final class SqlPlanner {
             if (change == null) {
                 List<Column> columns = columns(rows, parsed.tree());
                 return new Part(name, new ChangePart(null, ResultColumns.conform(query, columns, rows.type)), rows,
-                        columns);
+                        columns, rows.brief);
             }
             if (!Changes.isTransactional(change) && (name != null || !parsed.changesInWith().isEmpty())) {
                 throw SqlState.NOT_SUPPORTED.failure("changes to table " + change.tableName()
@@ -304,7 +305,7 @@ public final class SqlPlanner {
             Operator checks = checks(change);
             if (parsed.returning() == null) {
                 return new Part(name, new ChangePart(change, query, null, checks,
-                        isPlainInsert && change.table() == null, name == null, null), rows, List.of());
+                        isPlainInsert && change.table() == null, name == null, null), rows, List.of(), rows.brief);
             }
             int count = parsed.parameters().length();
             List<Column.Type> joined = rows.type == null
@@ -322,7 +323,7 @@ public final class SqlPlanner {
                     : new ChangePart(change, query, row.plan.operator(), checks, false, false,
                             TableDefinition.Relation.returned(name.toLowerCase(Locale.ROOT),
                                     RelOptUtil.getFieldTypeList(row.type))),
-                    rows, columns);
+                    rows, columns, rows.brief && row.isProjection);
         }
 
         /** Plans the CHECK constraints of the rows that a change writes. Returns null if there are none. */
@@ -447,7 +448,7 @@ public final class SqlPlanner {
 
         /** @param inputs the tables of the changes in WITH that it reads */
         private record Converted(PlanNode plan, Lowering lowering, RelDataType type, List<List<String>> origins,
-                boolean brief, Set<TableDefinition.Relation> inputs) {}
+                boolean brief, boolean isProjection, Set<TableDefinition.Relation> inputs) {}
 
         private Converted planned(ChangeRewriter.Rewritten rewritten) {
             GivenRows rows = rewritten.rows();
@@ -456,11 +457,11 @@ public final class SqlPlanner {
             }
             Converted shared = rewritten.query() == null
                     ? new Converted(null, new Lowering(grammar.types(), rel -> rel, plain), null, List.of(), false,
-                            new HashSet<>())
+                            false, new HashSet<>())
                     : convert(rewritten, declared);
             parameters = GivenValues.parameters(rows, parameters, declared, grammar.types());
             return new Converted(GivenValues.plan(rows, shared.plan, parameters, grammar.types()), shared.lowering,
-                    null, List.of(), false, shared.inputs);
+                    null, List.of(), false, false, shared.inputs);
         }
 
         private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given) {
@@ -532,7 +533,8 @@ public final class SqlPlanner {
             deadline.check();
             slots = lowering.slots();
             return new Converted(plan, lowering, type, origins,
-                    scoped.guards().isEmpty() && Briefness.of(optimised, plan),
+                    scoped.guards().isEmpty() && Briefness.of(optimised, plan, rewritten.change() != null),
+                    scoped.guards().isEmpty() && Briefness.isProjection(optimised),
                     WithQueries.changesReadBy(converted.rel));
         }
 

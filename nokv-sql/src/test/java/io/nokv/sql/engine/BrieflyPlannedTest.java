@@ -13,6 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BrieflyPlannedTest {
     private static boolean isBrief(String sql) {
         try (SqlUnderTest under = SqlUnderTest.open(TestStore.REFERENCE)) {
+            under.update("CREATE TABLE t (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, a text)");
+            under.update("CREATE TABLE u (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), n serial, a text,"
+                    + " at timestamptz DEFAULT now())");
             return under.session.prepare(sql).isBrief();
         }
     }
@@ -38,6 +41,22 @@ class BrieflyPlannedTest {
             "DELETE FROM entries WHERE parent = 1"})
     @Tag(Tier.INTEGRATION)
     void everythingElseMayTakeLong(String sql) {
+        assertEquals(false, isBrief(sql));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO t (a) VALUES (?)", "INSERT INTO t (a) VALUES (?) RETURNING id",
+            "INSERT INTO u (a) VALUES (?) RETURNING *", "UPDATE t SET a = ? WHERE id = ? RETURNING id + 1, a",
+            "DELETE FROM t WHERE id = ? RETURNING *"})
+    void changesOfFewRowsMayDrawKeysAndReturnColumns(String sql) {
+        assertEquals(true, isBrief(sql));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT nextval('u_n_seq')", "INSERT INTO t (a) SELECT name FROM entries RETURNING id",
+            "INSERT INTO t (a) VALUES (CAST(pg_sleep(1) AS text))", "DELETE FROM t RETURNING id",
+            "INSERT INTO t (a) VALUES (?) RETURNING repeat(a, 100000000)"})
+    void otherDrawsAndReturnedValuesMayTakeLong(String sql) {
         assertEquals(false, isBrief(sql));
     }
 
