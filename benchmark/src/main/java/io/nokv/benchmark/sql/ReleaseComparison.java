@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +21,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The cost of point queries and of planning in this build and in an earlier release. Both run embedded in this JVM, in turns. */
-@Command(name = "sql-release", mixinStandardHelpOptions = true, sortOptions = false, description = "Point queries and planning beside an earlier release; median CPU time of the calling thread.")
+/** The cost of point queries, of single writes and of planning in this build and in an earlier release. Both run embedded in this JVM, in turns. */
+@Command(name = "sql-release", mixinStandardHelpOptions = true, sortOptions = false, description = "Point queries, single writes and planning beside an earlier release; median CPU time of the calling thread.")
 public final class ReleaseComparison implements Callable<Integer> {
     private static final int FILES = 1_000;
     private static final long ROOT = 16_777_216;
@@ -97,11 +98,35 @@ public final class ReleaseComparison implements Callable<Integer> {
         }));
         workloads.add(new Workload("a point query as text, with a cached plan", 500,
                 (build, _) -> requireRow(build.plain.executeQuery(POINT + "'f7'"))));
+        workloads.add(prepared("a file by path", "SELECT size FROM files WHERE path = ?"));
+        workloads.add(prepared("a row by an index", "SELECT label FROM boxes WHERE path = ?"));
+        workloads.add(prepared("a file joined with its rows",
+                "SELECT f.size, b.label FROM files f JOIN boxes b ON b.path = f.path WHERE f.path = ?"));
+        workloads.add(prepared("an update of a file by path", "UPDATE files SET size = size + 1 WHERE path = ?"));
+        workloads.add(prepared("an insert of one row", "INSERT INTO added (path) VALUES (?)"));
         for (Map.Entry<String, String> statement : PLANNED) {
             workloads.add(new Workload("planning " + statement.getKey(), 10, (build, number) -> build.connection
                     .prepareStatement(statement.getValue().replace("#", Integer.toString(FILES + number))).close()));
         }
         return workloads;
+    }
+
+    /** Returns the workload of a prepared statement whose parameter is the path of a file. */
+    private static Workload prepared(String title, String sql) {
+        Map<Connection, PreparedStatement> statements = new IdentityHashMap<>();
+        return new Workload(title, 500, (build, number) -> {
+            PreparedStatement statement = statements.get(build.connection);
+            if (statement == null) {
+                statement = build.connection.prepareStatement(sql);
+                statements.put(build.connection, statement);
+            }
+            statement.setString(1, StatementWorkload.path(number % FILES));
+            if (statement.execute()) {
+                requireRow(statement.getResultSet());
+            } else if (statement.getUpdateCount() != 1) {
+                throw new IllegalStateException(sql + " changed " + statement.getUpdateCount() + " rows");
+            }
+        });
     }
 
     private static void requireRow(ResultSet rows) throws SQLException {
@@ -139,6 +164,14 @@ public final class ReleaseComparison implements Callable<Integer> {
         Statement plain = connection.createStatement();
         plain.executeUpdate("INSERT INTO entries (parent, name, size) SELECT " + ROOT + ", 'f' || CAST(i AS VARCHAR), i"
                 + " FROM generate_series(0, " + (FILES - 1) + ") g (i)");
+        plain.execute("CREATE TABLE boxes (id bigint PRIMARY KEY, path text NOT NULL, label text)");
+        plain.execute("CREATE INDEX ON boxes (path)");
+        plain.execute("CREATE TABLE added (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, path text)");
+        for (int file = 0; file < FILES; file++) {
+            String path = "'" + StatementWorkload.path(file) + "'";
+            plain.execute("INSERT INTO files (path, size) VALUES (" + path + ", 0)");
+            plain.execute("INSERT INTO boxes VALUES (" + file + ", " + path + ", 'cat')");
+        }
         return new Build(loader, connection, connection.prepareStatement(POINT + "?"), plain);
     }
 }

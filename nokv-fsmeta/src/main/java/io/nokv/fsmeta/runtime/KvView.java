@@ -58,6 +58,9 @@ final class KvView implements View {
 
     @Override
     public List<Versioned> multiGetVersioned(List<byte[]> keys) {
+        if (keys.size() == 1) {
+            return Arrays.asList(getVersioned(keys.getFirst()));
+        }
         Versioned[] out = new Versioned[keys.size()];
         Row[] rows = rows(keys);
         for (int i = 0; i < rows.length; i++) {

@@ -224,14 +224,16 @@ public final class ColumnReader {
         EntryBlock block = EntryBlock.window(fields);
         @Nullable
         Entry[] found = new Entry[keys.size()];
-        List<Integer> missing = new ArrayList<>();
+        List<EntryKey> missing = new ArrayList<>();
+        int[] positions = new int[keys.size()];
         for (int i = 0; i < found.length; i++) {
             EntryKey key = keys.get(i);
             Chunk chunk = Inodes.mayBeDirectory(key.parent())
                     ? covering(chunks, Inodes.group(key.parent()), mask)
                     : null;
             if (chunk == null || !find(from, mount, chunk, key, reads.view.version(), mask, withDirectories, block)) {
-                missing.add(i);
+                positions[missing.size()] = i;
+                missing.add(key);
                 continue;
             }
             if (chunk.usedNanos != now) {
@@ -242,10 +244,9 @@ public final class ColumnReader {
                     : block.entry(0, key.parent(), key.name());
         }
         if (!missing.isEmpty()) {
-            List<Entry> read = EntryBatch.entries(reads,
-                    EntryBatch.dentries(reads, missing.stream().map(keys::get).toList()), withDirectories);
+            List<Entry> read = EntryBatch.entries(reads, EntryBatch.dentries(reads, missing), withDirectories);
             for (int i = 0; i < read.size(); i++) {
-                found[missing.get(i)] = read.get(i);
+                found[positions[i]] = read.get(i);
             }
             missed(from, reads, fields, missing.size());
         }

@@ -37,6 +37,7 @@ public final class FileReader {
     private static final int CACHE_ENTRY_BYTES = 64;
     private static final long ABSENT = 0;
     static final Set<Field> OF_DIRECTORIES = EnumSet.of(Field.INODE, Field.TYPE);
+    private static final Map<String, Long> WHOLE_MOUNT = Map.of("", Namespace.ROOT_INODE);
     private static final Jsonb NO_XATTRS = Jsonb.parse("{}");
 
     private record Key(long version, String mount) {}
@@ -46,7 +47,7 @@ public final class FileReader {
     private final boolean restricted;
     /** Null if the user sees the whole mount. */
     private final @Nullable Set<Long> granted;
-    /** Null until {@link #roots} is called. */
+    /** Null for a user with directory grants until {@link #roots} is called. */
     private @Nullable Map<String, Long> roots;
     private final BoundedCache<String, Long> inodes = new BoundedCache<>(MAX_CACHED_BYTES,
             (path, _) -> CACHE_ENTRY_BYTES + path.length());
@@ -64,6 +65,7 @@ public final class FileReader {
         this.mount = mount;
         this.granted = view.grantedDirectories(mount);
         this.restricted = granted != null;
+        this.roots = restricted ? null : WHOLE_MOUNT;
     }
 
     /** Returns the reader that an operator uses for the rest of an execution. */
@@ -77,12 +79,8 @@ public final class FileReader {
     Map<String, Long> roots() {
         if (roots == null) {
             Map<String, Long> found = new HashMap<>();
-            if (granted == null) {
-                found.put("", Namespace.ROOT_INODE);
-            } else {
-                view.pathsOf(mount, granted).forEach((directory, path) -> found
-                        .put(directory == Namespace.ROOT_INODE ? "" : NameEscapes.escape(path), directory));
-            }
+            view.pathsOf(mount, Objects.requireNonNull(granted)).forEach((directory, path) -> found
+                    .put(directory == Namespace.ROOT_INODE ? "" : NameEscapes.escape(path), directory));
             roots = found;
         }
         return roots;
@@ -164,8 +162,12 @@ public final class FileReader {
         resolve(directories.values(), false);
         fetch(lookups, columns, rows);
         // A directory in which nothing was found may have been removed, and another one may have its path.
-        Collection<Directory> doubtful = directories.values();
-        doubtful.removeIf(directory -> directory.isVerified);
+        List<Directory> doubtful = new ArrayList<>();
+        for (Directory directory : directories.values()) {
+            if (!directory.isVerified) {
+                doubtful.add(directory);
+            }
+        }
         if (!doubtful.isEmpty()) {
             resolve(doubtful, true);
             fetch(lookups.stream().filter(lookup -> lookup.directory.isReplaced).toList(), columns, rows);
