@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.TimeZone;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.calcite.avatica.AvaticaStatement;
@@ -39,6 +40,7 @@ final class NokvConnection extends RefusingConnection {
     private volatile String database;
     /** Null until it is needed. */
     private Boolean isPostgresMode;
+    private final TimeZone avaticaZone = super.getTimeZone();
     private final AtomicInteger lastSavepoint = new AtomicInteger();
     private final ClientInfo clientInfo = new ClientInfo(this);
 
@@ -63,6 +65,12 @@ final class NokvConnection extends RefusingConnection {
         properties.put(InternalProperty.QUOTED_CASING, Casing.UNCHANGED);
         properties.put(InternalProperty.QUOTING, Quoting.DOUBLE_QUOTE);
         setNetworkTimeout(null, ConnectionUrl.number(parsed.properties(), "networkTimeoutMillis", 0));
+    }
+
+    /** Returns the zone in which Avatica converts values. Its own method parses the connection's properties for each result. */
+    @Override
+    public TimeZone getTimeZone() {
+        return avaticaZone;
     }
 
     void open(Map<String, String> info) {

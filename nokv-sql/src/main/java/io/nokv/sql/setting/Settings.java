@@ -30,6 +30,7 @@ public final class Settings {
     private final Map<String, String> values;
     private final ZoneId zone;
     private final boolean readOnly;
+    private final boolean isPostgresMode;
     private final boolean requestsRepeatableRead;
     private final boolean grantsReadCommitted;
     private final long timeoutMillis;
@@ -41,6 +42,7 @@ public final class Settings {
         this.values = Collections.unmodifiableMap(values);
         this.zone = zone;
         readOnly = get(READ_ONLY).equals("on");
+        isPostgresMode = get(SettingRegistry.POSTGRES_MODE).equals("on");
         requestsRepeatableRead = REPEATABLE_READ.equals(values.get(ISOLATION));
         grantsReadCommitted = !get(ISOLATION).equals(REPEATABLE_READ)
                 && get(SettingRegistry.READ_COMMITTED).equals("on");
@@ -73,7 +75,7 @@ public final class Settings {
     }
 
     public boolean isPostgresMode() {
-        return get(SettingRegistry.POSTGRES_MODE).equals("on");
+        return isPostgresMode;
     }
 
     /** Applies the values of the server's configuration. The dialect {@code nokv} stays unset, so that LIKE keeps the escapes of its protocol. */

@@ -221,17 +221,18 @@ public final class ColumnReader {
         int mask = FieldMasks.of(fields) | FieldMasks.INODE;
         boolean withDirectories = BlockScan.readsDirectories(fields);
         long now = from.nowNanos();
-        EntryBlock block = EntryBlock.window(fields);
+        EntryBlock block = null;
         @Nullable
         Entry[] found = new Entry[keys.size()];
-        List<EntryKey> missing = new ArrayList<>();
+        List<EntryKey> missing = new ArrayList<>(keys.size());
         int[] positions = new int[keys.size()];
         for (int i = 0; i < found.length; i++) {
             EntryKey key = keys.get(i);
             Chunk chunk = Inodes.mayBeDirectory(key.parent())
                     ? covering(chunks, Inodes.group(key.parent()), mask)
                     : null;
-            if (chunk == null || !find(from, mount, chunk, key, reads.view.version(), mask, withDirectories, block)) {
+            block = block == null && chunk != null ? EntryBlock.window(fields) : block;
+            if (chunk == null || block == null || !find(from, mount, chunk, key, reads.view.version(), mask, withDirectories, block)) {
                 positions[missing.size()] = i;
                 missing.add(key);
                 continue;

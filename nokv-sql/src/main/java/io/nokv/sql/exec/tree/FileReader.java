@@ -49,10 +49,11 @@ public final class FileReader {
     private final @Nullable Set<Long> granted;
     /** Null for a user with directory grants until {@link #roots} is called. */
     private @Nullable Map<String, Long> roots;
-    private final BoundedCache<String, Long> inodes = new BoundedCache<>(MAX_CACHED_BYTES,
-            (path, _) -> CACHE_ENTRY_BYTES + path.length());
-    private final BoundedCache<Long, String> paths = new BoundedCache<>(MAX_CACHED_BYTES,
-            (_, path) -> CACHE_ENTRY_BYTES + path.length());
+    /** The two caches are created on their first use, because most statements look up one batch. */
+    private @Nullable BoundedCache<String, Long> inodes;
+    private @Nullable BoundedCache<Long, String> paths;
+    /** The directories of the last {@link #lookUp}, which the next one adds to {@link #inodes}. */
+    private Collection<Directory> lastDirectories = List.of();
     private final RowMemory.Slot xattrMemory;
     private final RowMemory.Slot pathMemory;
     private final RowMemory.Slot inodeMemory;
@@ -93,8 +94,8 @@ public final class FileReader {
             return "";
         }
         try {
-            String path = paths.get(directory, _ -> NameEscapes.escape(view.pathOf(mount, directory)));
-            pathMemory.track(paths);
+            String path = paths().get(directory, _ -> NameEscapes.escape(view.pathOf(mount, directory)));
+            pathMemory.track(paths());
             return path;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
@@ -102,6 +103,13 @@ public final class FileReader {
             }
             return null;
         }
+    }
+
+    private BoundedCache<Long, String> paths() {
+        if (paths == null) {
+            paths = new BoundedCache<>(MAX_CACHED_BYTES, (_, path) -> CACHE_ENTRY_BYTES + path.length());
+        }
+        return paths;
     }
 
     /** Returns the row of an entry that the view has returned. */
@@ -132,11 +140,11 @@ public final class FileReader {
     /** Caches the paths of some existing directories. A cluster has their ancestors in its cache, so that is cheaper even for a single one. */
     private void loadPaths(Collection<Long> directories) {
         List<Long> unknown = directories.stream().distinct()
-                .filter(directory -> directory != Namespace.ROOT_INODE && paths.get(directory) == null).toList();
+                .filter(directory -> directory != Namespace.ROOT_INODE && paths().get(directory) == null).toList();
         if (unknown.size() > (view.hasRegions() ? 0 : 1)) {
             view.pathsOfExisting(mount, unknown)
-                    .forEach((directory, path) -> paths.put(directory, NameEscapes.escape(path)));
-            pathMemory.track(paths);
+                    .forEach((directory, path) -> paths().put(directory, NameEscapes.escape(path)));
+            pathMemory.track(paths());
         }
     }
 
@@ -147,7 +155,8 @@ public final class FileReader {
 
     /** Returns the row of each path, or null where there is none. With the directories in the server's cache, it needs one round of reads. */
     public List<@Nullable FileRow> lookUp(List<String> wanted, FileColumns columns) {
-        Map<String, Directory> directories = new LinkedHashMap<>();
+        cacheLastDirectories();
+        Map<String, Directory> directories = new LinkedHashMap<>(2 * wanted.size());
         List<Lookup> lookups = new ArrayList<>(wanted.size());
         for (int i = 0; i < wanted.size(); i++) {
             String path = wanted.get(i);
@@ -172,7 +181,24 @@ public final class FileReader {
             resolve(doubtful, true);
             fetch(lookups.stream().filter(lookup -> lookup.directory.isReplaced).toList(), columns, rows);
         }
+        lastDirectories = directories.values();
         return rows;
+    }
+
+    private void cacheLastDirectories() {
+        if (lastDirectories.isEmpty()) {
+            return;
+        }
+        if (inodes == null) {
+            inodes = new BoundedCache<>(MAX_CACHED_BYTES, (path, _) -> CACHE_ENTRY_BYTES + path.length());
+        }
+        for (Directory directory : lastDirectories) {
+            if (directory.isVerified && !directory.isCached) {
+                inodes.put(directory.path, directory.inode);
+            }
+        }
+        lastDirectories = List.of();
+        inodeMemory.track(inodes);
     }
 
     /** A path whose row belongs at {@code index}. */
@@ -181,16 +207,18 @@ public final class FileReader {
     /** The directory of some paths. */
     private final class Directory {
         private final String path;
+        private final boolean isCached;
         private long inode;
         private boolean isVerified;
         /** Whether a verification has found another directory at the path. */
         private boolean isReplaced;
 
         Directory(String path) {
-            Long cached = inodes.get(path);
+            Long cached = inodes == null ? null : inodes.get(path);
             this.path = path;
             this.inode = cached == null ? ABSENT : cached;
-            this.isVerified = cached != null;
+            this.isCached = cached != null;
+            this.isVerified = isCached;
         }
 
         /** Returns the way from the deepest root above the directory, or null if there is none. */
@@ -209,22 +237,15 @@ public final class FileReader {
                     : KeyRanges.namesShownAs(path, deepest.getKey().length(), path.length());
             return deepest == null || names == null ? null : new DirectoryPath(deepest.getValue(), names);
         }
-
-        void verified() {
-            if (!isVerified) {
-                isVerified = true;
-                inodes.put(path, inode);
-            }
-        }
     }
 
     private void resolve(Collection<Directory> directories, boolean verifies) {
-        List<Directory> open = new ArrayList<>();
-        List<DirectoryPath> ways = new ArrayList<>();
+        List<Directory> open = new ArrayList<>(directories.size());
+        List<DirectoryPath> ways = new ArrayList<>(directories.size());
         for (Directory directory : directories) {
             DirectoryPath way = directory.isVerified ? null : directory.fromRoot();
             if (way == null) {
-                directory.verified();
+                directory.isVerified = true;
             } else {
                 open.add(directory);
                 ways.add(way);
@@ -238,7 +259,7 @@ public final class FileReader {
             directory.isReplaced = verifies && directory.inode != found.get(i).inode();
             directory.inode = found.get(i).inode();
             if (found.get(i).isVerified()) {
-                directory.verified();
+                directory.isVerified = true;
             }
         }
     }
@@ -262,10 +283,9 @@ public final class FileReader {
             if (found.get(i) != null) {
                 Lookup lookup = possible.get(i);
                 into.set(lookup.index, new FileRow(lookup.path, found.get(i), null));
-                lookup.directory.verified();
+                lookup.directory.isVerified = true;
             }
         }
-        inodeMemory.track(inodes);
     }
 
     /**
