@@ -58,6 +58,14 @@ class OutageWire:
         raise _wire.Failure("UNAVAILABLE", "connection reset" if self.minutes > self.first_lost else "failed to connect to all addresses")
 
 
+class BusyWire(OutageWire):
+    """Rejects every call after a minute, unless its timeout ends first."""
+
+    def call(self, server, method, request, metadata, timeout):
+        self.minutes += min(1, timeout / 60)
+        raise _wire.Failure("UNAVAILABLE", "any text", "OVERLOADED") if timeout >= 60 else _wire.Failure("DEADLINE_EXCEEDED", "too late")
+
+
 def losing_client(losses, **options):
     client = nokv.Client(SERVERS, **{**OPTIONS, **options})
     wire = client._connection._wires[os.getpid()] = LosingWire(CLIENT._connection._wire(), losses)
@@ -181,6 +189,13 @@ class ClientTest(Case):
         self.assertEqual(4, minutes("UNKNOWN_OUTCOME", 60, lambda client: client.apply(step, request_id=os.urandom(16))))
         self.assertEqual(60, minutes("IO_ERROR", 60, lambda client: client.apply(step)))
         self.assertEqual(60, minutes("IO_ERROR", 0, lambda client: client.stat(self.top)))
+
+    def test_a_queued_change_is_not_resent_if_the_deadline_would_cut_it_short(self):
+        client = nokv.Client(SERVERS, **{**OPTIONS, "timeout": 330, "leader_routing": False})
+        wire = client._connection._wires[os.getpid()] = BusyWire(0)
+        with mock.patch("nokv._connection.time", wire):
+            self.assertReason("OVERLOADED", client.apply, steps.create(self.top + "/f"))
+        self.assertEqual(5, wire.minutes)
 
     def test_an_unreachable_server_is_skipped(self):
         with socket.socket() as closed:

@@ -216,6 +216,7 @@ class Connection:
             if not may_have_happened:
                 window_start = time.monotonic()
             metadata = self._headers() + extra + (_RETRY if may_have_happened else ())
+            began = time.monotonic()
             try:
                 return self._wire().call(server, method, request, metadata, max(0.001, min(patience, deadline - time.monotonic())))
             except Failure as failure:
@@ -228,8 +229,10 @@ class Connection:
                     patience *= 2
                 attempt += 1
                 pause = backoff(attempt // len(self.servers))
+                # The next attempt may wait as long in a queue. If the deadline cut it short, its outcome would be unknown.
+                queued = time.monotonic() - began if failure.reason == "OVERLOADED" and repeat is not Repeat.ALWAYS else 0.0
                 if (not transient or (lost and repeat is Repeat.NEVER)
-                        or time.monotonic() + pause >= deadline
+                        or time.monotonic() + pause + queued >= deadline
                         or (may_have_happened and time.monotonic() + pause >= window_start + window)):
                     last = as_error(failure, server)
                     if may_have_happened and (failure.reason is None or failure.reason in _INCONCLUSIVE_REASONS):

@@ -7,7 +7,7 @@ package io.nokv.kv;
  * @param safePointIntervalMillis how often the safe point is moved
  * @param timestampWindowMillis how far ahead timestamps are fenced, at least 1; a restart after a crash may begin so far
  *        ahead of the clock
- * @param lockTtlMillis how long a home region works on a commit before it gives up and releases the locks
+ * @param lockTtlMillis how long a commit waits for a lock or for a silent leader before it gives up and releases its own locks
  * @param latchStripes how finely writers of different keys are kept apart; a power of two
  * @param deadRunRows so many deleted rows in a row are remembered by the scan that passes them, so that the next need not; at least 1
  * @param bufferedWrites a client's transaction with more writes moves them to a temporary file and commits in stages; at least 1

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A client's knowledge of the servers of releases 0.1.0 to 0.7.0, which announce no capabilities. No other class matches
- * the text of a namespace's error. Released clients match the same texts, so servers must keep them.
+ * A client's knowledge of the servers of releases 0.1.0 to 0.7.0, which announce no capabilities. Apart from
+ * {@code AdmissionRejected}, no other class matches the text of a namespace's error. Released clients match the same texts, so servers must keep them.
  */
 public final class EarlierReleases {
     /** One read-only RPC that each release has added, newest first. */

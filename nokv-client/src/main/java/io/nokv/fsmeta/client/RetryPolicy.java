@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.client;
 
+import io.nokv.base.error.AdmissionRejected;
 import io.nokv.base.retry.Backoff;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -18,13 +19,15 @@ import java.util.function.Function;
  */
 public final class RetryPolicy {
     /** The policy of a new client. */
-    static final RetryPolicy DEFAULT = new RetryPolicy(0);
+    static final RetryPolicy DEFAULT = new RetryPolicy(0, false);
     private static final Backoff BACKOFF = Backoff.withFullJitter(20_000_000L, 1_000_000_000L);
 
     private final long timeoutNanos;
+    private final boolean outlastsOverload;
     private volatile boolean isStopped;
 
-    private RetryPolicy(long timeoutNanos) {
+    private RetryPolicy(long timeoutNanos, boolean outlastsOverload) {
+        this.outlastsOverload = outlastsOverload;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -34,7 +37,17 @@ public final class RetryPolicy {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the timeout of a retry policy must not be negative, but is " + timeout);
         }
-        return new RetryPolicy(timeout.toNanos());
+        return new RetryPolicy(timeout.toNanos(), false);
+    }
+
+    /** Creates a {@linkplain #persistent persistent} policy whose timeout starts again whenever a busy cluster has had no room for the call. */
+    public static RetryPolicy forLoads(Duration timeout) {
+        return new RetryPolicy(persistent(timeout).timeoutNanos, true);
+    }
+
+    /** Returns whether the timeout starts again after an error with this message. */
+    boolean restartsAfter(String message) {
+        return outlastsOverload && AdmissionRejected.matches(message);
     }
 
     /** Returns whether a failure means that the database is unavailable or busy, and not that the request is invalid. */
@@ -70,6 +83,7 @@ public final class RetryPolicy {
             try {
                 return call.apply(namespace);
             } catch (NamespaceException e) {
+                startNanos = restartsAfter(e.getMessage()) ? System.nanoTime() : startNanos;
                 long pauseNanos = pauseNanos(failures);
                 if (!hadNoEffect(e.reason()) || !persistsAfter(System.nanoTime() + pauseNanos - startNanos)
                         || Thread.currentThread().isInterrupted()) {

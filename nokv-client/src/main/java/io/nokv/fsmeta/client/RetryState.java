@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.client;
 
+import io.nokv.base.error.AdmissionRejected;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.Reason;
@@ -21,8 +22,8 @@ final class RetryState {
     private final Rpc.Kind kind;
     private final boolean isRetryOfCaller;
     private final LongSupplier clockNanos;
-    private final long startNanos;
-    private final long deadlineNanos;
+    private final long timeoutNanos;
+    private volatile long startNanos;
 
     private int attempts = 1;
     private long attemptStartNanos;
@@ -31,6 +32,8 @@ final class RetryState {
     private boolean mayHaveHappened;
     /** Whether an attempt has found the cluster without a leader. Any later OVERLOADED then counts as part of its recovery. */
     private boolean isInOutage;
+    /** Whether the last rejection came from the admission control of a cluster. */
+    private boolean wasQueued;
 
     /**
      * @param isRetryOfCaller whether the caller has sent the change before, with an unknown outcome
@@ -42,7 +45,7 @@ final class RetryState {
         this.isRetryOfCaller = isRetryOfCaller;
         this.clockNanos = clockNanos;
         this.startNanos = clockNanos.getAsLong();
-        this.deadlineNanos = startNanos + timeoutNanos;
+        this.timeoutNanos = timeoutNanos;
         this.attemptStartNanos = startNanos;
         this.windowStartNanos = startNanos;
     }
@@ -52,7 +55,7 @@ final class RetryState {
     }
 
     long remainingNanos() {
-        return deadlineNanos - clockNanos.getAsLong();
+        return startNanos + timeoutNanos - clockNanos.getAsLong();
     }
 
     boolean changes() {
@@ -77,10 +80,14 @@ final class RetryState {
     /** Returns whether the server's error is retried. */
     boolean retriesRejection(Refusal error, boolean isRegionUnavailable) {
         Reason reason = error.reason();
+        wasQueued = AdmissionRejected.matches(error.message());
+        if (policy.restartsAfter(error.message())) {
+            startNanos = clockNanos.getAsLong();
+        }
         if (reason == Reason.OVERLOADED) {
             isInOutage |= isRegionUnavailable || EarlierReleases.isFromIsolatedNode(error.message())
                     || clockNanos.getAsLong() - attemptStartNanos >= LEADER_WAIT_NANOS;
-            return isInOutage || persists();
+            return isInOutage || wasQueued || persists();
         }
         if (reason == Reason.UNKNOWN_OUTCOME) {
             return isRepeatable();
@@ -108,7 +115,9 @@ final class RetryState {
      * UNKNOWN_OUTCOME.
      */
     long reserveNanos() {
-        return Math.min(MAX_RESERVE_NANOS, MIN_RESERVE_NANOS + 2 * (clockNanos.getAsLong() - attemptStartNanos));
+        long tookNanos = clockNanos.getAsLong() - attemptStartNanos;
+        // The next attempt may wait as long for its admission, and then still has to run.
+        return (wasQueued ? tookNanos : 0) + Math.min(MAX_RESERVE_NANOS, MIN_RESERVE_NANOS + 2 * tookNanos);
     }
 
     /**
@@ -139,7 +148,8 @@ final class RetryState {
             windowStartNanos = start;
         }
         long windowNanos = isRetryOfCaller ? CALLER_RETRY_WINDOW_NANOS : RequestId.RETRY_WINDOW.toNanos();
-        if (start - deadlineNanos >= 0 || (kind == Rpc.Kind.CHANGE && start - windowStartNanos >= windowNanos)) {
+        if (start - startNanos >= timeoutNanos
+                || (kind == Rpc.Kind.CHANGE && start - windowStartNanos >= windowNanos)) {
             return false;
         }
         mayHaveHappened = isUnknown;

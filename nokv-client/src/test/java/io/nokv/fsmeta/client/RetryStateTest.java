@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.error.AdmissionRejected;
 import io.nokv.base.error.NodeIsolated;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.Reason;
@@ -99,6 +100,29 @@ class RetryStateTest {
         assertTrue(call.next(call.reserveNanos()) >= 0);
         seconds += 2;
         assertEquals(-1, call.next(call.reserveNanos()));
+    }
+
+    /** Returns the minutes for which a call is repeated, up to an hour, if a busy cluster rejects each attempt after five seconds. */
+    private long minutesInAQueue(RetryPolicy policy) {
+        seconds = 0;
+        RetryState call = call(policy, Kind.CHANGE);
+        Refusal queued = new Refusal(Reason.OVERLOADED, new AdmissionRejected().getMessage());
+        do {
+            assertTrue(call.remainingNanos() > TimeUnit.SECONDS.toNanos(6), "the deadline would cut the attempt short");
+            seconds += 5;
+        } while (call.retriesRejection(queued, false) && call.next(call.reserveNanos()) >= 0 && seconds < 3_600);
+        return seconds / 60;
+    }
+
+    @Test
+    void onlyALoadWaitsForItsAdmissionBeyondItsDeadline() {
+        assertEquals(19, minutesInAQueue(RetryPolicy.DEFAULT));
+        assertEquals(19, minutesInAQueue(persistent));
+        assertEquals(60, minutesInAQueue(RetryPolicy.forLoads(TIMEOUT)));
+
+        RetryState load = call(RetryPolicy.forLoads(TIMEOUT), Kind.CHANGE);
+        seconds += TIMEOUT.toSeconds();
+        assertFalse(load.retriesRejection(BUSY, true) && load.next(0) >= 0, "an outage still ends a load");
     }
 
     @Test

@@ -49,6 +49,11 @@ final class LeaderProbe {
                 : Math.max(INTERVAL_NANOS, answeredNanos + TRUST_NANOS - clock.monotonicNanos());
     }
 
+    /** Returns the time of the last response. */
+    synchronized long answeredNanos() {
+        return answeredNanos;
+    }
+
     /** Returns whether the last probe failed, or the present one is overdue. */
     synchronized boolean isSilent() {
         return hasFailed || (isInFlight && clock.monotonicNanos() - begunNanos > SILENCE_NANOS);

@@ -35,6 +35,8 @@ public final class RouteCache {
     /** A route that was not requested for this long starts again with the shortest interval. */
     private static final long ASK_MEMORY_NANOS = 1_000_000_000L;
     private static final long ASK_TIMEOUT_NANOS = 1_000_000_000L;
+    /** An overdue probe already counts as silence. Its late response still shows that the leader is only slow. */
+    private static final long PROBE_TIMEOUT_NANOS = 3_000_000_000L;
 
     private record Asked(long atNanos, long intervalNanos) {}
 
@@ -161,7 +163,7 @@ public final class RouteCache {
         byte[] key = route.region().range().from();
         LeaderProbe probe = probeOf(route);
         if (probe.begin()) {
-            rpc.send(route.leader(), LOCATE, key, ASK_TIMEOUT_NANOS).whenDone((found, _) -> {
+            rpc.send(route.leader(), LOCATE, key, PROBE_TIMEOUT_NANOS).whenDone((found, _) -> {
                 probe.end(found != null);
                 if (found != null) {
                     found.forEach(this::learn);
@@ -183,6 +185,11 @@ public final class RouteCache {
     /** Returns whether the leader of {@code route} has failed to respond to the last probe of {@link #hasMoved}. */
     public boolean isSilent(Route route) {
         return probeOf(route).isSilent();
+    }
+
+    /** Returns the monotonic time at which the leader of {@code route} last responded to a probe of {@link #hasMoved}. */
+    long answeredNanos(Route route) {
+        return probeOf(route).answeredNanos();
     }
 
     private LeaderProbe probeOf(Route route) {

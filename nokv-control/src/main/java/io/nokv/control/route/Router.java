@@ -1,6 +1,7 @@
 package io.nokv.control.route;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.AdmissionRejected;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.error.RegionUnavailable;
@@ -43,6 +44,15 @@ public final class Router {
 
         /** Sends the request once. */
         public A once(Route route, Q request, Patience patience) {
+            return send(route, request, patience, false);
+        }
+
+        /** Sends the request once, and extends {@code patience} while the leader responds to probes. Use it where giving up would discard work. */
+        public A onceWhileResponsive(Route route, Q request, Patience patience) {
+            return send(route, request, patience, true);
+        }
+
+        private A send(Route route, Q request, Patience patience, boolean waitsWhileResponsive) {
             RegionDescriptor region = route.region();
             if (isLocal(route)) {
                 return handler.handle(region.id(), region.epoch().version(), request);
@@ -51,6 +61,9 @@ public final class Router {
             Promise<A> answer = rpc.send(route.leader(), call,
                     new Addressed<>(region.id(), region.epoch().version(), request));
             while (!patience.await(answer, routes.checkNanos(route))) {
+                if (waitsWhileResponsive) {
+                    patience.extendFrom(routes.answeredNanos(route));
+                }
                 if (routes.hasMoved(route) || patience.isOver()
                         || (routes.isSilent(route) && outages.isHopeless(region, patience))) {
                     answer.fail(Rpc.noAnswer(route.leader()));
@@ -146,6 +159,10 @@ public final class Router {
             throw failure;
         }
         WaitFree.refuse();
+        if (AdmissionRejected.matches(failure.getMessage())) {
+            // The leader is working through its queue, in which the request keeps its place.
+            patience.restart();
+        }
         boolean isBetter = routes.refresh(key, failed);
         Route now = routes.get(key);
         if (now != null) {

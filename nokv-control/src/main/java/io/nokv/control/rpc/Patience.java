@@ -17,31 +17,63 @@ public final class Patience {
     public static final long CLIENT_NANOS = 10_000_000_000L;
     private static final Backoff BACKOFF = new Backoff(1_000_000L, 40_000_000L, 0.5, 1);
 
+    /** Heartbeats extend a wait to at most this many times its length, because a node that responds may still have lost the request. */
+    private static final int MAX_EXTENSION = 10;
+
     private final Ports ports;
     private final BooleanSupplier givenUp;
     private final long startNanos;
-    private final long endNanos;
+    private final long lengthNanos;
+    /** The time from the start to the caller's {@link TimeLimit}. */
+    private final long limitNanos;
+    private long endNanos;
+    private long latestEndNanos;
     private int pauses;
 
     /** @param givenUp whether waiting has become pointless */
     public Patience(Ports ports, BooleanSupplier givenUp, long nanos) {
-        this(ports, givenUp, ports.clock().monotonicNanos(), nanos);
+        this(ports, givenUp, ports.clock().monotonicNanos(), nanos, Long.MAX_VALUE);
     }
 
-    private Patience(Ports ports, BooleanSupplier givenUp, long startNanos, long nanos) {
+    private Patience(Ports ports, BooleanSupplier givenUp, long startNanos, long nanos, long limitNanos) {
         this.ports = ports;
         this.givenUp = givenUp;
         this.startNanos = startNanos;
-        this.endNanos = startNanos + nanos;
+        this.lengthNanos = Math.min(nanos, limitNanos);
+        this.limitNanos = limitNanos;
+        this.endNanos = startNanos + lengthNanos;
+        this.latestEndNanos = startNanos + MAX_EXTENSION * lengthNanos;
     }
 
     /** Returns the patience of a client's call, which also ends at the {@link TimeLimit} of the calling flow. */
     public static Patience ofClient(Ports ports, BooleanSupplier givenUp) {
-        return new Patience(ports, givenUp, Math.min(CLIENT_NANOS, TimeLimit.leftNanos()));
+        return ofClient(ports, givenUp, CLIENT_NANOS);
+    }
+
+    /** Works like {@link #ofClient(Ports, BooleanSupplier)}, with another deadline. */
+    public static Patience ofClient(Ports ports, BooleanSupplier givenUp, long nanos) {
+        return new Patience(ports, givenUp, ports.clock().monotonicNanos(), nanos, TimeLimit.leftNanos());
     }
 
     public Patience copy() {
-        return new Patience(ports, givenUp, startNanos, endNanos - startNanos);
+        Patience copy = new Patience(ports, givenUp, startNanos, lengthNanos, limitNanos);
+        copy.endNanos = endNanos;
+        copy.latestEndNanos = latestEndNanos;
+        return copy;
+    }
+
+    /** Gives an operation that has had no effect its whole time again, as far as the caller's {@link TimeLimit} allows. */
+    public void restart() {
+        long waitedNanos = waitedNanos();
+        endNanos = startNanos + Math.min(waitedNanos + lengthNanos, limitNanos);
+        latestEndNanos = startNanos + waitedNanos + MAX_EXTENSION * lengthNanos;
+    }
+
+    /** Counts the wait for a request in flight from a later time, at which its server was seen to work. */
+    public void extendFrom(long nanos) {
+        if (nanos + lengthNanos - endNanos > 0) {
+            endNanos = nanos + lengthNanos - latestEndNanos > 0 ? latestEndNanos : nanos + lengthNanos;
+        }
     }
 
     /** Returns the time since the operation began. */

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.grpc;
 
+import io.nokv.fsmeta.grpc.wire.Rpc;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -13,22 +14,25 @@ import java.util.concurrent.TimeUnit;
  * @param threads virtual ones, for calls that are over soon: they run until they wait
  * @param longThreads platform threads, for calls that want a core for milliseconds or more; further ones wait
  * @param requests has the requests of such calls, those included that wait
+ * @param admitsTransactions whether the namespace has admission control, which queues large transactions and then gives them threads
  */
-record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMemory requests) {
+record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMemory requests,
+        boolean admitsTransactions) {
+
     /** What a call is told that comes while the server closes. */
     static final String CLOSING = "the server is shutting down; the call was not started";
 
     private static final int LONG_THREADS_PER_CORE = 4;
     private static final long IDLE_SECONDS = 10;
 
-    static CallThreads start(RequestMemory requests) {
+    static CallThreads start(RequestMemory requests, boolean admitsTransactions) {
         int most = LONG_THREADS_PER_CORE * Runtime.getRuntime().availableProcessors();
         ThreadPoolExecutor longThreads = new ThreadPoolExecutor(most, most, IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("nokv-rpc-long-", 0).factory());
         longThreads.allowCoreThreadTimeOut(true);
         return new CallThreads(
                 new PacedExecutor(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("nokv-rpc").factory())),
-                longThreads, requests);
+                longThreads, requests, admitsTransactions);
     }
 
     /** Whether {@code task} will run: false when the server closes, and then the caller answers its call. */
@@ -42,7 +46,7 @@ record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMe
      * @param takesLong whether the task works for long without a wait
      * @param size of its request, which {@link RequestMemory#admit} has let in
      */
-    boolean start(boolean takesLong, int size, Runnable task) {
+    boolean start(Rpc<?, ?> rpc, boolean takesLong, int size, Runnable task) {
         Runnable releasing = size == 0 ? task : () -> {
             try {
                 task.run();
@@ -50,7 +54,10 @@ record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMe
                 requests.release(size);
             }
         };
-        boolean started = takesLong ? startLong(releasing) : start(releasing);
+        // A transaction that waits for its admission, here or at another node, must not occupy one of the few threads for long reads.
+        boolean started = takesLong && !(admitsTransactions && rpc == Rpc.TRANSACT)
+                ? startLong(releasing)
+                : start(releasing);
         if (!started) {
             requests.release(size);
         }

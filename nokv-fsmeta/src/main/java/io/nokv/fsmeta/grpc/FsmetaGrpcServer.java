@@ -164,7 +164,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         HealthReporter health = new HealthReporter(isReady);
         RequestMemory requests = new RequestMemory(options.maxLargeRequestsBytes(), memory.requests());
         AnswerMemory answers = new AnswerMemory(options.maxAnswersBytes(), memory.responses());
-        CallThreads threads = CallThreads.start(requests);
+        CallThreads threads = CallThreads.start(requests, hints != null);
         EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("nokv-grpc-accept", true),
                 NioIoHandler.newFactory());
         LegacyJavaClients legacy = new LegacyJavaClients();

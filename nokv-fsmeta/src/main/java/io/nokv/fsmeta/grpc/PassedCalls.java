@@ -20,10 +20,10 @@ public final class PassedCalls implements AutoCloseable {
     private final ServerServiceDefinition service;
 
     private PassedCalls(ForwardedOperations operations, LongSupplier readVersion, GrpcServerOptions options,
-            ServerMemory memory) {
+            ServerMemory memory, boolean isOfCluster) {
         // Nodes receive as much as the Java client.
         GrpcServerOptions forNodes = options.toBuilder().maxResponseBytes(GrpcServerOptions.MAX_RESPONSE_BYTES).build();
-        threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes(), memory.requests()));
+        threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes(), memory.requests()), isOfCluster);
         RpcMetrics metrics = new RpcMetrics(new SystemClock());
         Failures failures = new Failures(new SystemEntropy());
         ServerServiceDefinition.Builder methods = ServerServiceDefinition.builder(FSMetadataGrpc.SERVICE_NAME);
@@ -34,7 +34,7 @@ public final class PassedCalls implements AutoCloseable {
 
     /** Creates the service of a cluster node. Only the limits of {@code options} are used. */
     public static PassedCalls of(ForwardedOperations operations, GrpcServerOptions options, ServerMemory memory) {
-        return new PassedCalls(operations, null, options, memory);
+        return new PassedCalls(operations, null, options, memory, true);
     }
 
     /**
@@ -44,7 +44,7 @@ public final class PassedCalls implements AutoCloseable {
      */
     public static PassedCalls of(ForwardedOperations operations, LongSupplier reloadUsers, GrpcServerOptions options,
             ServerMemory memory) {
-        return new PassedCalls(operations, reloadUsers, options, memory);
+        return new PassedCalls(operations, reloadUsers, options, memory, false);
     }
 
     public ServerServiceDefinition service() {

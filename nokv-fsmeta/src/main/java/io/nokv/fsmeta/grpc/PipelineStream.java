@@ -176,7 +176,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
             send();
         };
         Runnable start = () -> {
-            if (!server.threads().start(takesLong, size, task)) {
+            if (!server.threads().start(bound.rpc(), takesLong, size, task)) {
                 notStarted(one);
                 if (charge != null) {
                     charge.release();

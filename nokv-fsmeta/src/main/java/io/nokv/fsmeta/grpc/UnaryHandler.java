@@ -120,7 +120,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         }
 
         private void start(boolean takesLong, int size) {
-            if (!threads.start(takesLong, size, this)) {
+            if (!threads.start(bound.rpc(), takesLong, size, this)) {
                 metrics.leaveRequest();
                 refuse(Reason.CLOSED, CallThreads.CLOSING);
             }

@@ -35,7 +35,7 @@ class LateCallsTest {
     private final Calls calls = new Calls(namespace, GrpcServerOptions.defaults(), metrics, failures,
             SlowCalls.NONE, Admission.ALL);
     private final CallThreads gone = new CallThreads(new PacedExecutor(closed()), closed(),
-            new RequestMemory(1_000, ServerMemory.unlimited().requests()));
+            new RequestMemory(1_000, ServerMemory.unlimited().requests()), false);
     private final Watches watches = new Watches(namespace, metrics, metrics.recorder(Rpc.WATCH_SUBTREE), failures,
             streams,
             gone, 10, Admission.ALL);

@@ -2,7 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.port.TimeLimit;
+import io.nokv.base.port.AdmissionControl.Priority;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -96,7 +96,9 @@ final class ClusterStaging implements Decisions {
         Patience patience = regions.patience(options.lockTtlMillis() * 1_000_000L);
         try (WaitingWriters.Writer writer = region.waitingWriters().writer()) {
             while (true) {
-                switch (region.staged().stage(request)) {
+                // The second pass has the counters, for which other transactions wait.
+                switch (regions.admitted(request.pass() == 0 ? Priority.STAGING : Priority.LOCK_HOLDER,
+                        request.mutations(), request.startTs(), () -> region.staged().stage(request))) {
                     case Prewrite.Outcome.Prewritten _ -> {
                         // A repeated request may have written nothing.
                         region.requireLease();
@@ -211,7 +213,7 @@ final class ClusterStaging implements Decisions {
             try {
                 return regions
                         .forEach(mutations, Mutation::key,
-                                regions.patience(Math.min(STAGE_NANOS, TimeLimit.leftNanos())),
+                                regions.clientPatience(STAGE_NANOS),
                                 Router::isTransient,
                                 (group, own) -> stage.once(group.route(),
                                         new StageRequest(startTs, readTs, pass, group.items()), own))

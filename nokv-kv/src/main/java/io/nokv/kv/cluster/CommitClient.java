@@ -62,10 +62,12 @@ final class CommitClient {
             Route via = relay == null || (hasFailed && !relay.isRequired())
                     ? null
                     : relayed.choose(relay, home.route(), patience);
+            // Each attempt has the whole time, because giving up on it would leave the outcome unknown.
+            Patience inFlight = regions.clientPatience();
             try {
                 CommitAnswer answer = via == null || relay == null
-                        ? homes.send(home.route(), attempt, patience)
-                        : relayed.send(via, relay, home.route(), attempt, patience);
+                        ? homes.send(home.route(), attempt, inFlight)
+                        : relayed.send(via, relay, home.route(), attempt, inFlight);
                 if (answer == null) {
                     return new CommitAnswer.Busy(attempt.primary());
                 }
@@ -74,7 +76,7 @@ final class CommitClient {
                 }
                 patience.pause();
             } catch (NokvException e) {
-                Timestamp commitTs = e.code() == FailureCode.UNKNOWN_OUTCOME ? outcome(attempt, e, patience) : null;
+                Timestamp commitTs = e.code() == FailureCode.UNKNOWN_OUTCOME ? outcome(attempt, e, inFlight) : null;
                 if (commitTs != null) {
                     return new CommitAnswer.Committed(commitTs);
                 }
@@ -131,6 +133,7 @@ final class CommitClient {
                 if (status instanceof CheckTxnStatus.Outcome.RolledBack) {
                     return null;
                 }
+                patience.extendFrom(regions.ports().clock().monotonicNanos());
                 if (status instanceof CheckTxnStatus.Outcome.Forgotten || patience.isOver()) {
                     break;
                 }

@@ -2,6 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.AdmissionControl.Priority;
 import io.nokv.base.port.Promise;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.route.Route;
@@ -65,7 +66,8 @@ final class HomeCommits {
         this.counters = counters;
         this.deadlineNanos = options.lockTtlMillis() * 1_000_000L;
         this.commit = regions.endpoint(COMMIT,
-                (home, attempt) -> home.writes().whileRunning(attempt.startTs, () -> coordinate(home, attempt)));
+                (home, attempt) -> home.writes().whileRunning(attempt.startTs, () -> regions.admitted(Priority.COMMIT,
+                        attempt.writes.mutations(), attempt.age, () -> coordinate(home, attempt))));
         this.prewrite = regions.endpoint(PREWRITE, this::lock);
     }
 
@@ -76,15 +78,18 @@ final class HomeCommits {
     CommitAnswer send(Route home, Attempt attempt, Patience patience) {
         // The first of a batch works for all in it, so it must be able to wait.
         WaitFree.requireWaitingThread();
-        return commit.once(home, attempt, patience);
+        return commit.onceWhileResponsive(home, attempt, patience);
     }
 
     private CommitAnswer coordinate(LedRegion home, Attempt attempt) {
+        if (home.isClosed()) {
+            // The leadership has ended while the attempt waited for its admission.
+            throw Router.notLeader(home.region().id());
+        }
         WriteSet writes = attempt.writes;
-        Patience patience = regions.patience(deadlineNanos);
         if (home.keys().contains(writes.mutations().getFirst().key())
                 && home.keys().contains(writes.mutations().getLast().key())) {
-            return decide(home, attempt, writes, Timestamp.ZERO, patience);
+            return decide(home, attempt, writes, Timestamp.ZERO);
         }
         List<Mutation> here = writes.mutations().stream().filter(mutation -> home.keys().contains(mutation.key()))
                 .toList();
@@ -93,8 +98,8 @@ final class HomeCommits {
         List<byte[]> locked = Mutation.keysOf(elsewhere);
         CommitAnswer answer;
         try {
-            answer = prewriteAll(attempt, elsewhere, patience).orElseGet(() -> decide(home, attempt,
-                    new WriteSet(writes.readTs(), here, writes.annotation(), writes.topics()), attempt.age, patience));
+            answer = prewriteAll(attempt, elsewhere).orElseGet(() -> decide(home, attempt,
+                    new WriteSet(writes.readTs(), here, writes.annotation(), writes.topics()), attempt.age));
         } catch (NokvException e) {
             if (e.code() != FailureCode.UNKNOWN_OUTCOME) {
                 rollBack(locked, attempt);
@@ -111,14 +116,12 @@ final class HomeCommits {
     }
 
     /** Returns why the keys could not all be locked. */
-    private Optional<CommitAnswer> prewriteAll(Attempt attempt, List<Mutation> mutations, Patience patience) {
+    private Optional<CommitAnswer> prewriteAll(Attempt attempt, List<Mutation> mutations) {
+        Patience patience = regions.patience(deadlineNanos);
         try {
             return regions
                     .forEach(mutations, Mutation::key, patience, failure -> failure.code() == FailureCode.OVERLOADED,
-                            (group, own) -> prewrite.once(group.route(),
-                                    new Prewrite.Request(attempt.primary, attempt.startTs,
-                                            attempt.age, attempt.writes.readTs(), group.items()),
-                                    own))
+                            (group, own) -> sendPrewrite(attempt, group, own))
                     .stream().flatMap(List::stream).findFirst();
         } catch (NokvException e) {
             // Whatever became of the prewrite, the transaction's outcome is certain.
@@ -128,12 +131,23 @@ final class HomeCommits {
         }
     }
 
+    /** Only a bulk attempt waits beyond its deadline. A short one passes all queues, and is cheaper to repeat than its locks are to keep. */
+    private List<CommitAnswer> sendPrewrite(Attempt attempt, Regions.Group<Mutation> group, Patience patience) {
+        Prewrite.Request request = new Prewrite.Request(attempt.primary, attempt.startTs, attempt.age,
+                attempt.writes.readTs(), group.items());
+        return regions.isBulk(attempt.writes.mutations())
+                ? prewrite.onceWhileResponsive(group.route(), request, patience)
+                : prewrite.once(group.route(), request, patience);
+    }
+
     private List<CommitAnswer> lock(LedRegion region, Prewrite.Request request) {
-        Patience patience = regions.patience(deadlineNanos);
-        region.waitingWriters().letPass(request.mutations(), patience);
+        region.waitingWriters().letPass(request.mutations(), regions.patience(deadlineNanos));
+        Patience patience = null;
         try (WaitingWriters.Writer writer = region.waitingWriters().writer()) {
             while (true) {
-                switch (region.writes().prewrite(request)) {
+                // The wait for a lock is not admitted work, because its holder may need this priority.
+                switch (regions.admitted(Priority.LOCK_HOLDER, request.mutations(), null,
+                        () -> region.writes().prewrite(request))) {
                     case Prewrite.Outcome.Prewritten _ -> {
                         counters.prewrites.increment();
                         return List.of();
@@ -143,6 +157,7 @@ final class HomeCommits {
                     }
                     case Prewrite.Outcome.Locked(byte[] key, LockRecord lock) -> {
                         writer.waitsFor(key, lock);
+                        patience = lockWait(patience);
                         if (!resolver.await(region, key, lock, request.age(), patience)) {
                             return List.of(new CommitAnswer.Busy(key));
                         }
@@ -153,7 +168,8 @@ final class HomeCommits {
     }
 
     /** @param age of the transaction if it holds locks, else {@link Timestamp#ZERO} */
-    private CommitAnswer decide(LedRegion home, Attempt attempt, WriteSet writes, Timestamp age, Patience patience) {
+    private CommitAnswer decide(LedRegion home, Attempt attempt, WriteSet writes, Timestamp age) {
+        Patience patience = null;
         try (WaitingWriters.Writer writer = home.waitingWriters().writer()) {
             while (true) {
                 switch (home.writes().commit(writes, attempt.primary, attempt.startTs)) {
@@ -168,6 +184,7 @@ final class HomeCommits {
                     }
                     case Decision.Locked(byte[] key, LockRecord lock) -> {
                         writer.waitsFor(key, lock);
+                        patience = lockWait(patience);
                         if (!resolver.await(home, key, lock, age, patience)) {
                             return new CommitAnswer.Busy(key);
                         }
@@ -175,6 +192,11 @@ final class HomeCommits {
                 }
             }
         }
+    }
+
+    /** Returns the deadline of a step's waits for locks. It starts at the first lock, so that time in a queue does not count. */
+    private Patience lockWait(@Nullable Patience started) {
+        return started != null ? started : regions.patience(deadlineNanos);
     }
 
     private void rollBack(List<byte[]> keys, Attempt attempt) {

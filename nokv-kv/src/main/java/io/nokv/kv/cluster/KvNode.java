@@ -187,6 +187,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             opened.regions().stream().filter(status -> status.region() != null)
                     .forEach(status -> routes.learn(Route.of(status, opened.storeId())));
             leaderships.start(opened);
+            ports.admission().watchReplication(new ReplicationLag(activity, ports.clock())::isHigh);
             repeat("progress", ProgressWatch.PERIOD_NANOS, ProgressWatch.PERIOD_NANOS, () -> progress.check(opened));
         }
         long collectNanos = options.safePointIntervalMillis() * 1_000_000L;

@@ -5,6 +5,8 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.AdmissionControl;
+import io.nokv.base.port.AdmissionControl.Priority;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -87,12 +89,14 @@ final class RegionExports {
                 out.u64(page.next.value()).u64(page.floor.value());
             }, in -> new ChangePage(RowLists.CODEC.read(in), Wire.TIMESTAMP.read(in), Wire.TIMESTAMP.read(in))));
 
+    private final AdmissionControl admission;
     private final LockResolver resolver;
     private final Router.Endpoint<Boolean, SafePoints> safePoints;
     private final Router.Endpoint<Versions, VersionPage> versions;
     private final Router.Endpoint<Changes, ChangePage> changes;
 
     RegionExports(Regions regions, LockResolver resolver) {
+        this.admission = regions.ports().admission();
         this.resolver = resolver;
         this.safePoints = regions.endpoint(SAFE_POINTS, (region, _) -> fences(region).safePoints());
         this.versions = regions.endpoint(VERSIONS, this::serve);
@@ -122,6 +126,10 @@ final class RegionExports {
 
     private VersionPage serve(LedRegion region, Versions request) {
         region.complete(region.keys(), request.version, resolver.forReader(region, request.version));
+        return admission.run(Priority.BACKGROUND, request.page.maxBytes(), null, () -> read(region, request));
+    }
+
+    private static VersionPage read(LedRegion region, Versions request) {
         KeyRange range = request.page.range().intersect(region.region().range());
         Engine engine = region.engine().applied();
         RetainedVersions retained = new RetainedVersions(request.wanted.readable(), request.version);

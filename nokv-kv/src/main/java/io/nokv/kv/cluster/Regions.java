@@ -1,6 +1,7 @@
 package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.AdmissionControl.Priority;
 import io.nokv.base.port.Ports;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
@@ -9,6 +10,7 @@ import io.nokv.control.rpc.Parallel;
 import io.nokv.control.rpc.Patience;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.raft.region.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +19,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The regions of the cluster by user key, as one node sees them: those that it leads, and the way to all others. Thread-safe. */
 final class Regions {
     /** Items whose keys lie in one region. */
     record Group<T>(Route route, List<T> items) {}
+
+    /** The approximate size of a version or a lock, besides its key and value. */
+    private static final long RECORD_BYTES = 64;
 
     private final Router router;
     private final Ports ports;
@@ -52,6 +58,27 @@ final class Regions {
 
     Patience clientPatience() {
         return Patience.ofClient(ports, givenUp);
+    }
+
+    Patience clientPatience(long nanos) {
+        return Patience.ofClient(ports, givenUp, nanos);
+    }
+
+    /** Runs a step that writes {@code mutations}, once this node's admission control has room for them. */
+    <T> T admitted(Priority priority, List<Mutation> mutations, @Nullable Object request, Supplier<T> step) {
+        return ports.admission().run(priority, bytesOf(mutations), request, step);
+    }
+
+    boolean isBulk(List<Mutation> mutations) {
+        return ports.admission().isBulk(bytesOf(mutations));
+    }
+
+    private static long bytesOf(List<Mutation> mutations) {
+        long bytes = 0;
+        for (Mutation mutation : mutations) {
+            bytes += mutation.payloadBytes() + RECORD_BYTES;
+        }
+        return bytes;
     }
 
     Patience patience(long nanos) {

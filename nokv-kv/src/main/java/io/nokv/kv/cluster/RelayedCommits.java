@@ -65,7 +65,8 @@ final class RelayedCommits {
     @Nullable
     CommitAnswer send(Route via, CommitRelay relay, Route home, HomeCommits.Attempt attempt, Patience patience) {
         WaitFree.requireWaitingThread();
-        List<CommitAnswer> response = endpoint.once(via, new Request(relay.request(), home, attempt), patience);
+        List<CommitAnswer> response = endpoint.onceWhileResponsive(via, new Request(relay.request(), home, attempt),
+                patience);
         if (response.isEmpty()) {
             relay.rejected();
             return null;

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * and sets the times of the finished directories. At most two windows are in memory.
  */
 public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
-    /** The policy of imports and loads, which should outlast an election or a restart of the server. */
-    public static final RetryPolicy RETRIES = RetryPolicy.persistent(Duration.ofMinutes(1));
+    /** The policy of imports and loads, which should outlast an election, a restart of the server, and any overload. */
+    public static final RetryPolicy RETRIES = RetryPolicy.forLoads(Duration.ofMinutes(1));
 
     /** An entry weighs one per step, and one per this many bytes. */
     private static final int BYTES_PER_WEIGHT = 1024;

@@ -56,7 +56,7 @@ public final class NetSnapshotTransfer implements SnapshotTransfer {
         this.options = options;
         this.staging = new Staging(ports.vfs(), options.directory());
         this.asking = new Throttle(ports.clock(), options.bytesPerSecond());
-        this.offers = new Offers(staging, options, ports.scheduler(), ports.clock(), counters, this::send);
+        this.offers = new Offers(staging, options, ports, counters, this::send);
     }
 
     /**

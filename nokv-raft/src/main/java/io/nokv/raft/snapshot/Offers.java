@@ -1,9 +1,13 @@
 package io.nokv.raft.snapshot;
 
+import io.nokv.base.error.AdmissionRejected;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.AdmissionControl;
+import io.nokv.base.port.AdmissionControl.Priority;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Net;
+import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
@@ -30,6 +34,7 @@ final class Offers {
 
     private final Staging staging;
     private final SnapshotTransferOptions options;
+    private final AdmissionControl admission;
     private final Scheduler scheduler;
     private final Clock clock;
     private final Throttle throttle;
@@ -40,12 +45,13 @@ final class Offers {
     private boolean sending;
     private boolean closed;
 
-    Offers(Staging staging, SnapshotTransferOptions options, Scheduler scheduler, Clock clock,
-            TransferCounters counters, BiConsumer<Long, TransferMessage> out) {
+    Offers(Staging staging, SnapshotTransferOptions options, Ports ports, TransferCounters counters,
+            BiConsumer<Long, TransferMessage> out) {
         this.staging = staging;
         this.options = options;
-        this.scheduler = scheduler;
-        this.clock = clock;
+        this.admission = ports.admission();
+        this.scheduler = ports.scheduler();
+        this.clock = ports.clock();
         this.throttle = new Throttle(clock, options.bytesPerSecond());
         this.counters = counters;
         this.out = out;
@@ -250,10 +256,15 @@ final class Offers {
         }
         TransferMessage answer;
         try {
-            byte[] bytes = read(staging.vfs(), offer, place, length);
+            byte[] bytes = admission.run(Priority.BACKGROUND, length, null,
+                    () -> read(staging.vfs(), offer, place, length));
             answer = new TransferMessage.Piece(offer.id, place, Manifest.crc(bytes, 0, length), bytes);
             counters.piecesSent.increment();
             counters.bytesSent.add(length);
+        } catch (AdmissionRejected _) {
+            // The receiver requests the chunk again.
+            counters.asksDropped.increment();
+            return;
         } catch (NokvException e) {
             synchronized (this) {
                 offer.broken = e;

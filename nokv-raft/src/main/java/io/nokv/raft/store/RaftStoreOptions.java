@@ -22,7 +22,7 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
      * @param pendingRequests requests that wait for one loop; more are refused
      * @param applyBacklogBytes entries handed to the applier and not applied; above, no proposals are taken
      * @param frameBytes raft messages that go to one store in one frame, roughly
-     * @param proposalTicks after so many a proposal ends as unknown
+     * @param proposalTicks a proposal ends as unknown after so many in which its region has committed nothing
      */
     public record Limits(long inboxBytes, int pendingRequests, long applyBacklogBytes, int frameBytes,
             int proposalTicks) {}

@@ -3,6 +3,7 @@ package io.nokv.server.cluster;
 import io.grpc.Channel;
 import io.grpc.InsecureChannelCredentials;
 import io.nokv.base.error.Closer;
+import io.nokv.base.port.AdmissionQueue;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemEntropy;
@@ -96,6 +97,7 @@ final class NodeDatabase implements OpenDatabase {
     /** Whether this is a gateway inside another program, which opens no ports for clients or operators. */
     private final boolean isEmbedded;
     private final Ports ports;
+    private final AdmissionQueue admission;
     private final Closer opened;
     private final Nodes nodes;
     private final RaftNode raft;
@@ -110,13 +112,15 @@ final class NodeDatabase implements OpenDatabase {
     private final PassedCalls passedCalls;
     private volatile boolean hasPorts;
 
-    private NodeDatabase(ServerSupervisor server, NodeStorage storage, Nodes nodes, Ports ports, Closer opened,
+    private NodeDatabase(ServerSupervisor server, NodeStorage storage, Nodes nodes, Ports ports,
+            AdmissionQueue admission, Closer opened,
             boolean isEmbedded) {
         this.server = server;
         this.config = storage.config();
         this.directory = server.directory().toAbsolutePath().normalize();
         this.isEmbedded = isEmbedded;
         this.ports = ports;
+        this.admission = admission;
         this.opened = opened;
         this.nodes = nodes;
         this.raft = storage.raft();
@@ -162,15 +166,16 @@ final class NodeDatabase implements OpenDatabase {
             ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
                     ThreadPriority::lower);
             opened.register(scheduler);
+            AdmissionQueue admission = new AdmissionQueue(clock, scheduler);
             Ports ports = new Ports(clock, new SystemEntropy(), scheduler,
                     config.cluster().isGateway() ? new DisklessFiles() : new RealVfs(directory),
-                    MemoryPlan.budgetOfProcess());
+                    MemoryPlan.budgetOfProcess(), admission);
             server.trustPeers(config.cluster()::hosts);
             ServerTls tls = server.tls();
             Nodes nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
             opened.register(nodes);
             NodeStorage storage = NodeStorage.open(isEmbedded ? null : directory, config, nodes, ports, opened);
-            NodeDatabase node = new NodeDatabase(server, storage, nodes, ports, opened, isEmbedded);
+            NodeDatabase node = new NodeDatabase(server, storage, nodes, ports, admission, opened, isEmbedded);
             server.trustPeers(node::peerHosts);
             node.runtime.listen();
             return node;
@@ -313,6 +318,7 @@ final class NodeDatabase implements OpenDatabase {
                 + ClusterMetrics.nodes(ClusterTopology.nodes(service.members(true)))
                 + ClusterMetrics.regions(store == null ? List.of() : store.regions(),
                         region -> LeaderWatch.leaderOf(store, region) != 0, id -> runtime.kv().led(id) != null)
+                + ClusterMetrics.admission(admission, runtime.kv().stats().rollbacksTotal())
                 + CoordinatorMetrics.ofNode(runtime.control().node(), rootEvents.revision(), service);
     }
 

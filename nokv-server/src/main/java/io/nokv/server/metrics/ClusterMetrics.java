@@ -1,9 +1,11 @@
 package io.nokv.server.metrics;
 
+import io.nokv.base.port.AdmissionQueue;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.sql.api.Topology.Node;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -52,6 +54,23 @@ public final class ClusterMetrics {
             ToDoubleFunction<RegionStatus> value) {
         out.metric(metric);
         regions.forEach(region -> out.sample(value.applyAsDouble(region), "region", Long.toString(region.regionId())));
+    }
+
+    /** Returns the metrics of bulk work. */
+    public static String admission(AdmissionQueue queue, long rollbacks) {
+        Exposition out = new Exposition().value(Metric.ADMISSION_LIMIT_BYTES, queue.limitBytes());
+        List<AdmissionQueue.Stats> stats = queue.stats();
+        eachPriority(out, stats, Metric.ADMISSION_RUNNING_BYTES, AdmissionQueue.Stats::runningBytes);
+        eachPriority(out, stats, Metric.ADMISSION_QUEUED_BYTES, AdmissionQueue.Stats::queuedBytes);
+        eachPriority(out, stats, Metric.ADMISSION_REJECTED_TOTAL, AdmissionQueue.Stats::rejectedTotal);
+        return out.value(Metric.CLUSTER_COMMIT_ROLLBACKS_TOTAL, rollbacks).toString();
+    }
+
+    private static void eachPriority(Exposition out, List<AdmissionQueue.Stats> stats, Metric metric,
+            ToDoubleFunction<AdmissionQueue.Stats> value) {
+        out.metric(metric);
+        stats.forEach(one -> out.sample(value.applyAsDouble(one), "priority",
+                one.priority().name().toLowerCase(Locale.ROOT)));
     }
 
     /** @param pending operators by kind, as {@code completed} */

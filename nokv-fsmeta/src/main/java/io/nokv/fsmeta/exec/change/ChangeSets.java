@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** The factory of {@link ChangeSet}s. It holds the state that all changes of a namespace share. Thread-safe. */
 public final class ChangeSets {
     final TxnRunner runner;
-    final Ports ports;
+    public final Ports ports;
     public final ExecutorOptions options;
     public final ExecutorCounters counters;
     final MountSettings settings;

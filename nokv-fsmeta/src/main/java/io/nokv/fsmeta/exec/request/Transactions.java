@@ -1,5 +1,10 @@
 package io.nokv.fsmeta.exec.request;
 
+import io.nokv.base.port.AdmissionControl;
+import io.nokv.base.port.AdmissionControl.Priority;
+import io.nokv.base.port.Ports;
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Entry;
@@ -45,6 +50,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Runs one or several operations as one transaction until it commits, once per request id: the answers are written with
@@ -53,10 +59,13 @@ import java.util.function.Predicate;
 public final class Transactions {
     /** A longer transaction rarely stays in one region, and would lose more work than the request for a version costs. */
     private static final int MAX_SPECULATIVE_STEPS = 3;
+    /** The size with which a step is admitted: about the heap of its request, rows, event and result. Long values count at the commit. */
+    private static final long BYTES_PER_STEP = 1 << 10;
 
     /** The answers of a run, and the version they were given at when an earlier run gave them. */
     private record Answers(List<MutationResult> results, long earlierVersion) {}
 
+    private final Ports ports;
     private final TxnRunner runner;
     private final ExecutorOptions options;
     private final long asyncLeader;
@@ -72,6 +81,7 @@ public final class Transactions {
     public Transactions(TxnRunner runner, ExecutorOptions options, ReadViews reads, ExecutorCounters counters,
             Attempts attempts, Mounts mounts, EarlierAnswers earlierAnswers, AsynchronousChanges asynchronous,
             ChangeSets changeSets, Function<View, NamespaceView> views, DirectoryCache directories, Claims claims) {
+        this.ports = changeSets.ports;
         this.claims = claims;
         this.runner = runner;
         this.options = options;
@@ -90,7 +100,31 @@ public final class Transactions {
             throw new NamespaceException(Reason.TOO_LARGE,
                     "transaction of " + steps.size() + " steps exceeds the limit of " + NamespaceLimits.MAX_STEPS);
         }
-        return runCall(steps, false, id);
+        long bytes = BYTES_PER_STEP * steps.size();
+        if (!ports.admission().isBulk(bytes)) {
+            return runCall(steps, false, id);
+        }
+        return ports.admission().run(Priority.CALL, bytes,
+                CallContext.current().isRetry() ? AdmissionControl.FIRST : id,
+                () -> asLongWork(() -> runCall(steps, false, id)));
+    }
+
+    /** Runs a call where it does not keep heartbeats and short calls from their threads. */
+    private <T> T asLongWork(Supplier<T> call) {
+        Scheduler scheduler = ports.scheduler();
+        if (scheduler.mayWorkLong()) {
+            return call.get();
+        }
+        CallContext context = CallContext.current();
+        Promise<T> result = scheduler.promise();
+        scheduler.executeLong("bulk-transaction", () -> {
+            try {
+                result.complete(context.call(call));
+            } catch (RuntimeException | Error e) {
+                result.fail(e);
+            }
+        });
+        return result.await();
     }
 
     /** A rename of a directory; NOT_A_DIRECTORY when the source is something else at the moment of the change. */

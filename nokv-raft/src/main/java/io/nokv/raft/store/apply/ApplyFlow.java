@@ -242,9 +242,11 @@ public final class ApplyFlow {
                 }
                 health.stopped(region.owner, e);
             }
-        }
-        if (batch.payloadBytes() >= BATCH_BYTES) {
-            writeOut();
+            if (batch.payloadBytes() >= BATCH_BYTES) {
+                writeOut();
+                // A follower with a backlog would otherwise keep its core from the heartbeats.
+                scheduler.yieldToOthers();
+            }
         }
     }
 

@@ -423,6 +423,7 @@ public final class HostedRegion implements LogSource {
                 autoSplit.asked(leased);
                 hibernation.busy();
             }
+            requests.noteCommitIndex(replica.committed(), loop.ticks() + options.limits().proposalTicks());
             int expired = requests.expire(loop.ticks());
             counters.timedOut.add(expired);
             hibernation.tick();

@@ -42,6 +42,9 @@ public final class Requests {
     /** Wait for the state machine whoever leads, in any order. */
     private final ArrayList<Following> following = new ArrayList<>(0);
     private long contexts;
+    private long lastCommitted;
+    /** No proposal expires before this tick. */
+    private long graceTick;
 
     public boolean isEmpty() {
         return proposals.isEmpty() && asked.isEmpty() && confirmed.isEmpty();
@@ -78,10 +81,18 @@ public final class Requests {
         return out;
     }
 
+    /** Keeps all proposals until {@code deadlineTick} if the commit index has advanced, because their quorum is then only slow. */
+    public void noteCommitIndex(long committed, long deadlineTick) {
+        if (committed != lastCommitted) {
+            lastCommitted = committed;
+            graceTick = deadlineTick;
+        }
+    }
+
     /** Ends those whose time is over; how many. */
     public int expire(long tick) {
         int count = 0;
-        while (!proposals.isEmpty() && proposals.peek().deadlineTick <= tick) {
+        while (!proposals.isEmpty() && Math.max(proposals.peek().deadlineTick, graceTick) <= tick) {
             proposals.poll().unknown("no quorum answered in time");
             count++;
         }

@@ -42,6 +42,15 @@ class RequestsTest {
                 OneStore.region(7, new KeyRange(new byte[0], null), new RegionEpoch(version, 1)), index);
     }
 
+    @Test
+    void aProposalExpiresOnlyAfterItsRegionHasStoppedCommitting() {
+        requests.proposed(new Requests.Proposal(9, 1, 30, scheduler.promise()));
+        requests.noteCommitIndex(7, 50);
+        requests.noteCommitIndex(7, 70);
+        assertEquals(0, requests.expire(49));
+        assertEquals(1, requests.expire(50));
+    }
+
     private Read read(long version) {
         return new Read(version, scheduler.promise());
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.cluster.namespace;
 
+import io.nokv.base.error.AdmissionRejected;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
@@ -70,7 +71,10 @@ public final class ForwardedCalls implements Leaders {
                             : callThere(route, call));
                 } catch (NamespaceException e) {
                     mayHaveHappened |= e.reason() == Reason.UNKNOWN_OUTCOME && retry == Retry.BY_REQUEST_ID;
-                    if (!ELSEWHERE.contains(e.reason()) || Thread.currentThread().isInterrupted()
+                    // The client repeats a call that was not admitted, because only the client knows its deadline.
+                    if (!ELSEWHERE.contains(e.reason())
+                            || (!mayHaveHappened && AdmissionRejected.matches(e.getMessage()))
+                            || Thread.currentThread().isInterrupted()
                             || (router.isLocal(route) && !e.reason().retryable())) {
                         throw mayHaveHappened && !e.reason().isConclusive() ? unknownOutcome(e) : e;
                     }

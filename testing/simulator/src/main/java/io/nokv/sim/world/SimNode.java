@@ -1,5 +1,8 @@
 package io.nokv.sim.world;
 
+import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.port.AdmissionControl;
+import io.nokv.base.port.AdmissionQueue;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ public final class SimNode {
     private final Vfs vfs;
     private final SimProcessor processor;
     private final List<Runnable> onKill = new ArrayList<>();
+    private AdmissionControl admission = AdmissionControl.NONE;
     private boolean alive = true;
     private boolean frozen;
 
@@ -64,7 +68,14 @@ public final class SimNode {
 
     /** The same with another disk, for a wrapper that needs this node's scheduler. */
     public Ports ports(Vfs disk) {
-        return new Ports(clock, entropy, scheduler, disk);
+        return new Ports(clock, entropy, scheduler, disk, ServerMemory.unlimited(), admission);
+    }
+
+    /** Gives the ports that are created from now on the admission control of a cluster's node, and returns it. */
+    public AdmissionQueue controlAdmission() {
+        AdmissionQueue queue = new AdmissionQueue(clock, scheduler);
+        admission = queue;
+        return queue;
     }
 
     public boolean isAlive() {

@@ -46,6 +46,14 @@ public final class SimScheduler implements Scheduler {
         return promise;
     }
 
+    /** Queues the task behind the others if the node has a CPU. Otherwise no task waits for it. */
+    @Override
+    public void yieldToOthers() {
+        if (node.processor() != null) {
+            pause(0);
+        }
+    }
+
     @Override
     public Waiter currentWaiter() {
         return world.currentFlow();

@@ -2,6 +2,7 @@ package io.nokv.sim.cluster;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.format.FormatGate;
+import io.nokv.base.port.AdmissionQueue;
 import io.nokv.cluster.recovery.ReplicaSync;
 import io.nokv.cluster.region.NodeRegions;
 import io.nokv.control.coordinator.Coordinator;
@@ -62,6 +63,7 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     private final SimulatedCluster cluster;
     private final long id;
     private final SimNode node;
+    private final AdmissionQueue admission;
     final VersionFilter filter = new VersionFilter();
     private Engine engine;
     private Rpc rpc;
@@ -80,6 +82,11 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         this.cluster = cluster;
         this.id = id;
         this.node = node;
+        this.admission = node.controlAdmission();
+    }
+
+    AdmissionQueue admission() {
+        return admission;
     }
 
     SimNode node() {
@@ -131,7 +138,7 @@ class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public Applier applier() {
-        return cluster.bug().applier(new WriteApplier());
+        return cluster.wrappedApplier(new WriteApplier());
     }
 
     @Override

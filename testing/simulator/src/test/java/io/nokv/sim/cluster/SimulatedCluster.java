@@ -23,6 +23,7 @@ import io.nokv.kv.leader.LedRegion;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RegionStatus;
@@ -112,6 +113,7 @@ class SimulatedCluster {
     private int activeFormat = StorageFormat.NEWEST;
     private UnaryOperator<RegionScans.Program> fragmentWrapper;
     private UnaryOperator<TxnRunner> runners = runner -> runner;
+    private UnaryOperator<Applier> appliers = applier -> applier;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
     SimulatedCluster(World world, Settings settings, PlantedBug bug) {
@@ -172,6 +174,15 @@ class SimulatedCluster {
     /** Wraps the Raft store of each process that starts from now on. */
     void wrapRaftStores(BiFunction<RaftStore, SimNode, RaftStore> by) {
         wrapper = by;
+    }
+
+    /** Wraps the applier of each process that starts from now on. */
+    void wrapAppliers(UnaryOperator<Applier> by) {
+        appliers = by;
+    }
+
+    Applier wrappedApplier(Applier applier) {
+        return appliers.apply(bug.applier(applier));
     }
 
     /** Wraps the transactional store of each namespace that opens from now on. */

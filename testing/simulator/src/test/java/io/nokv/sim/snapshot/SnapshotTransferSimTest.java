@@ -17,6 +17,7 @@ import io.nokv.sim.disk.Fault;
 import io.nokv.sim.disk.FaultPlan;
 import io.nokv.sim.disk.FaultyVfs;
 import io.nokv.sim.snapshot.TransferStore.Fetched;
+import io.nokv.sim.world.Knobs;
 import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimNet;
 import io.nokv.sim.world.World;
@@ -71,6 +72,31 @@ class SnapshotTransferSimTest {
         Seeds.run(SnapshotTransferSimTest.class, test, count, (seed, replay) -> {
             World world = new World(seed, replay);
             world.run(() -> story.accept(world));
+        });
+    }
+
+    @Test
+    void aCongestedSenderPausesBetweenChunks() {
+        World world = new World(1, Knobs.calm(), "run the test again", null);
+        world.run(() -> {
+            TransferStore sender = new TransferStore(world, 1, SnapshotTransferOptions.of(TransferStore.DIRECTORY));
+            TransferStore receiver = new TransferStore(world, 2, SnapshotTransferOptions.of(TransferStore.DIRECTORY));
+            sender.start();
+            receiver.start();
+            Map<String, byte[]> files = Map.of("000001.sst", new byte[5 << 20]);
+            sender.admission.watchReplication(() -> true);
+            byte[] offer = sender.offer(7, files);
+            long began = world.nowNanos();
+            assertNull(receiver.fetch(1, offer, SECOND).failure());
+            long freeNanos = world.nowNanos() - began;
+
+            // The first sample has found the congestion by now, and another transfer follows while the node stays busy.
+            offer = sender.offer(8, files);
+            pause(world, 50 * MILLI);
+            began = world.nowNanos();
+            assertNull(receiver.fetch(1, offer, SECOND).failure());
+            long pausedNanos = world.nowNanos() - began;
+            assertTrue(pausedNanos > 18 * 20 * MILLI && freeNanos < 100 * MILLI, freeNanos + " and " + pausedNanos);
         });
     }
 

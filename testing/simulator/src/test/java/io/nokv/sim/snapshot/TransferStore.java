@@ -1,6 +1,7 @@
 package io.nokv.sim.snapshot;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.AdmissionQueue;
 import io.nokv.base.port.Net;
 import io.nokv.base.port.Promise;
 import io.nokv.base.vfs.Vfs;
@@ -27,6 +28,7 @@ final class TransferStore {
     private final SnapshotTransferOptions options;
     private SimNode node;
     NetSnapshotTransfer transfer;
+    AdmissionQueue admission;
 
     TransferStore(World world, long id, SnapshotTransferOptions options) {
         this(world, id, options, new MemVfs());
@@ -42,6 +44,7 @@ final class TransferStore {
     /** Starts a process and waits until it is ready. */
     void start() {
         SimNode life = disk.boot("s" + id);
+        admission = life.controlAdmission();
         Promise<NetSnapshotTransfer> ready = world.driver().scheduler().promise();
         life.scheduler().execute("open", () -> {
             NetSnapshotTransfer opened = NetSnapshotTransfer.open(id, world.net().of(life), life.ports(), options);
