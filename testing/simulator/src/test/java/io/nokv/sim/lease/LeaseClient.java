@@ -2,6 +2,7 @@ package io.nokv.sim.lease;
 
 import static io.nokv.sim.lease.LeaseBackend.MILLI;
 import static io.nokv.sim.lease.LeaseBackend.MOUNT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
@@ -115,9 +116,16 @@ final class LeaseClient implements LeaseHost {
             return;
         }
         Entry entry = found.entry();
-        observations.add(user, entry == null ? "missing name" : "name", parent + "/" + name,
-                entry == null ? Observations.MISSING : Observations.show(entry.attributes()), from,
-                Observations.lookup(parent, name));
+        if (entry != null && !unreturned.isEmpty()) {
+            // An own rename need not be seen before it returns, but a later own change of the attributes may have returned already.
+            observations.add(user, "name", parent + "/" + name, Long.toString(entry.inode()), from,
+                    (truth, version) -> Long.toString(truth.lookup(MOUNT, parent, name, version).inode()));
+            observeAttributes(entry.attributes(), from);
+        } else {
+            observations.add(user, entry == null ? "missing name" : "name", parent + "/" + name,
+                    entry == null ? Observations.MISSING : Observations.show(entry.attributes()), from,
+                    Observations.lookup(parent, name));
+        }
         NameLoan loan = found.loan();
         if (loan != null) {
             Dentry dentry = kernel.compute(new Place(parent, name),
@@ -147,9 +155,14 @@ final class LeaseClient implements LeaseHost {
         long from = oldestAllowed();
         Attributes attributes = leases.attributes(inode);
         if (attributes != null) {
-            observations.add(user, "attributes", "inode " + inode, Observations.show(attributes), from,
-                    (truth, version) -> Observations.show(truth.getAttr(MOUNT, inode, version)));
+            assertEquals(inode, attributes.inode());
+            observeAttributes(attributes, from);
         }
+    }
+
+    private void observeAttributes(Attributes attributes, long from) {
+        observations.add(user, "attributes", "inode " + attributes.inode(), Observations.show(attributes), from,
+                (truth, version) -> Observations.show(truth.getAttr(MOUNT, attributes.inode(), version)));
     }
 
     void xattrs(long inode) {
