@@ -97,7 +97,7 @@ final class ScaleCluster implements AutoCloseable {
         awaitStores();
     }
 
-    /** Restores a backup onto the first {@code count} stores, and waits until all of them serve. */
+    /** Restores a backup onto the first {@code count} stores, and waits until their ports are open. */
     void addRestored(Path backup, int count) throws IOException {
         List<int[]> ports = new ArrayList<>();
         StringJoiner members = new StringJoiner(", ");
@@ -323,6 +323,20 @@ final class ScaleCluster implements AutoCloseable {
     Duration awaitRest(Duration limit) throws IOException {
         awaitRest(limit.toNanos(), false);
         return Duration.ofNanos(QUIET_NANOS);
+    }
+
+    /** Waits until every store serves clients. A restored store opens its ports before the restore is complete. */
+    void awaitServing(Duration limit) throws IOException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        for (StoreProcess store : stores) {
+            Node node = nodes.ask(store.nodeAddress());
+            for (; node == null || !node.getNotReady().isEmpty(); node = nodes.ask(store.nodeAddress())) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new IOException("the store " + store.nodeAddress() + " did not become ready: " + node);
+                }
+                Pause.millis(200);
+            }
+        }
     }
 
     /** Waits until every region has a leader and enough replicas. */

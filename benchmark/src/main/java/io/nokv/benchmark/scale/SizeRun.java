@@ -89,9 +89,10 @@ final class SizeRun {
         }
         try (Steps steps = new Steps("restored")) {
             steps.logFailure(steps::restore);
+        } finally {
+            System.out.println();
+            footprints.forEach(System.out::println);
         }
-        System.out.println();
-        footprints.forEach(System.out::println);
         return usages;
     }
 
@@ -244,6 +245,7 @@ final class SizeRun {
         void restore() throws IOException, SQLException {
             step("Restore onto five stores, until the regions are at rest", () -> {
                 cluster.addRestored(backup, STORES);
+                cluster.awaitServing(REST_LIMIT);
                 awaitRest();
             });
             footprints.add("After the restore: " + cluster.layout() + "; " + liveHeaps());
