@@ -2,9 +2,9 @@ package io.nokv.benchmark.datasets;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
+import io.nokv.benchmark.files.MinioServer;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
-import io.nokv.benchmark.spark.MinioServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

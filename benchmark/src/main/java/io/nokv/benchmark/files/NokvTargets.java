@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.benchmark.process.DelayedNetwork;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
-import io.nokv.benchmark.spark.MinioServer;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.client.NamespaceClient;

@@ -1,6 +1,5 @@
 package io.nokv.benchmark.files;
 
-import io.nokv.benchmark.spark.MinioServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.nokv.benchmark.files;
 
-import io.nokv.benchmark.spark.MinioServer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;

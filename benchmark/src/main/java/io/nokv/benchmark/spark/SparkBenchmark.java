@@ -1,6 +1,7 @@
 package io.nokv.benchmark.spark;
 
 import com.google.common.collect.Lists;
+import io.nokv.benchmark.files.MinioServer;
 import io.nokv.benchmark.process.NokvProgram;
 import io.nokv.benchmark.process.ServerProcess;
 import io.nokv.benchmark.raft.Scratch;

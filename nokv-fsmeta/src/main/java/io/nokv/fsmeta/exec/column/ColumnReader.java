@@ -232,7 +232,8 @@ public final class ColumnReader {
                     ? covering(chunks, Inodes.group(key.parent()), mask)
                     : null;
             block = block == null && chunk != null ? EntryBlock.window(fields) : block;
-            if (chunk == null || block == null || !find(from, mount, chunk, key, reads.view.version(), mask, withDirectories, block)) {
+            if (chunk == null || block == null
+                    || !find(from, mount, chunk, key, reads.view.version(), mask, withDirectories, block)) {
                 positions[missing.size()] = i;
                 missing.add(key);
                 continue;

@@ -1,4 +1,4 @@
-package io.nokv.benchmark.spark;
+package io.nokv.benchmark.files;
 
 import io.nokv.benchmark.namespace.ChildProcess;
 import io.nokv.content.s3.S3Clients;
@@ -59,7 +59,7 @@ public record MinioServer(ChildProcess process, URI endpoint, Path data) impleme
      * Creates objects of one byte. It uploads the first one, and copies its file on MinIO's disk for the others, because 100,000 uploads take minutes. That
      * file does not contain the object's name.
      */
-    void createObjects(List<String> keys) throws IOException {
+    public void createObjects(List<String> keys) throws IOException {
         try (S3Clients s3 = S3Clients
                 .open(S3Settings.DEFAULT.withEndpoint(endpoint).withRegion(REGION).withKeys(ACCESS_KEY, SECRET_KEY))) {
             s3.client().putObject(request -> request.bucket(BUCKET).key(keys.getFirst()), RequestBody.fromString("x"));
