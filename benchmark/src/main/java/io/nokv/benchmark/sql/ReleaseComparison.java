@@ -113,7 +113,7 @@ public final class ReleaseComparison implements Callable<Integer> {
 
     /** Returns the workload of a prepared statement whose parameter is the path of a file. */
     private static Workload prepared(String title, String sql) {
-        Map<Connection, PreparedStatement> statements = new IdentityHashMap<>();
+        IdentityHashMap<Connection, PreparedStatement> statements = new IdentityHashMap<>();
         return new Workload(title, 500, (build, number) -> {
             PreparedStatement statement = statements.get(build.connection);
             if (statement == null) {

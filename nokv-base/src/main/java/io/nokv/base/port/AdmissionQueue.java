@@ -109,6 +109,7 @@ public final class AdmissionQueue implements AdmissionControl {
 
     @SuppressWarnings("ReferenceEquality") // FIRST is a marker.
     private synchronized Ticket enqueue(Priority priority, long bytes, @Nullable Object request) {
+        @SuppressWarnings("EnumOrdinal") // The lanes are in the order of the priorities.
         Lane lane = lanes.get(priority.ordinal());
         if (!lane.queue.isEmpty() && lane.queuedBytes + bytes > MAX_QUEUED_BYTES) {
             lane.rejected++;

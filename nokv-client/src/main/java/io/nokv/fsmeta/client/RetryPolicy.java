@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The policy that decides which failures of a call are retried, and for how long. Thread-safe.
@@ -46,7 +47,7 @@ public final class RetryPolicy {
     }
 
     /** Returns whether the timeout starts again after an error with this message. */
-    boolean restartsAfter(String message) {
+    boolean restartsAfter(@Nullable String message) {
         return outlastsOverload && AdmissionRejected.matches(message);
     }
 

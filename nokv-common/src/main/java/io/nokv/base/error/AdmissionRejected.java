@@ -1,5 +1,7 @@
 package io.nokv.base.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** The failure of bulk work that has not had its turn at a busy node. Nothing happened, and the same request keeps its place if it is repeated. */
 public final class AdmissionRejected extends NokvException {
 
@@ -11,8 +13,8 @@ public final class AdmissionRejected extends NokvException {
         super(FailureCode.OVERLOADED, MESSAGE);
     }
 
-    /** Returns whether an error with this message, which may be null, is such a rejection. */
-    public static boolean matches(String message) {
+    /** Returns whether an error with this message is such a rejection. */
+    public static boolean matches(@Nullable String message) {
         return message != null && message.endsWith(MESSAGE);
     }
 }

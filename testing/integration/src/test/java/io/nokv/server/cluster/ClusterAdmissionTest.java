@@ -89,6 +89,6 @@ class ClusterAdmissionTest {
     }
 
     private static AdmissionQueue.Stats calls(AdmissionQueue queue) {
-        return queue.stats().get(Priority.CALL.ordinal());
+        return queue.stats().stream().filter(each -> each.priority() == Priority.CALL).findFirst().orElseThrow();
     }
 }

@@ -68,7 +68,8 @@ class AdmissionQueueTest {
     }
 
     private long runningBytes(Priority priority) {
-        return queue.stats().get(priority.ordinal()).runningBytes();
+        return queue.stats().stream().filter(each -> each.priority() == priority).findFirst().orElseThrow()
+                .runningBytes();
     }
 
     @Test
@@ -155,7 +156,8 @@ class AdmissionQueueTest {
             submit("unknown", Priority.CALL, MIB, AdmissionControl.FIRST, 0);
             pause(3 * SECOND);
             assertEquals(List.of("running", "unknown", "early", "late"), started);
-            assertEquals(new AdmissionQueue.Stats(Priority.CALL, 0, 0, 1), queue.stats().get(Priority.CALL.ordinal()));
+            assertEquals(new AdmissionQueue.Stats(Priority.CALL, 0, 0, 1),
+                    queue.stats().stream().filter(each -> each.priority() == Priority.CALL).findFirst().orElseThrow());
         });
     }
 

@@ -66,7 +66,8 @@ class AdmittedWorkTest {
     }
 
     private static long rejections(ThreeRegions c, long node, Priority priority) {
-        return c.cluster.process(node).admission().stats().get(priority.ordinal()).rejectedTotal();
+        return c.cluster.process(node).admission().stats().stream().filter(each -> each.priority() == priority)
+                .findFirst().orElseThrow().rejectedTotal();
     }
 
     @Test

@@ -185,7 +185,11 @@ class OverloadSimTest {
             long end = cluster.world().nowNanos() + 20 * SECOND;
             clients.execute("arrivals", () -> {
                 while (cluster.world().nowNanos() < end) {
-                    offered.add(cluster.world().driver().scheduler().start("batch", newBatch()::getAsBoolean));
+                    BooleanSupplier batch = newBatch();
+                    offered.add(cluster.world().driver().scheduler().start("batch", () -> {
+                        // A rejected batch is not offered again.
+                        var _ = batch.getAsBoolean();
+                    }));
                     clients.pause(random.around((long) (SECOND / (10 * capacity))));
                 }
             });
