@@ -18,5 +18,7 @@ class LeasesTest(Case):
         self.assertEqual((), client.renew_directory_leases(holder, released=[(directory, 1)]).recalled)
         self.assertEqual(0, client.renew_directory_leases(holder, action="end").holder)
 
-    def test_a_cluster_grants_none(self):
-        self.assertReason("UNSUPPORTED", CLIENT.renew_directory_leases)
+    def test_a_cluster_registers_holders(self):
+        holder = CLIENT.renew_directory_leases().holder
+        self.assertNotEqual(0, holder)
+        self.assertEqual(0, CLIENT.renew_directory_leases(holder, action="end").holder)

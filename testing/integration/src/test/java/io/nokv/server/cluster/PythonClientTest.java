@@ -125,7 +125,7 @@ class PythonClientTest {
             Tier.requireAll();
         }
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
-        Path project = release.unpack(directory.resolve("release")).resolve("clients/python");
+        Path project = release.pythonProject(directory.resolve("release"));
         // Its stubs are compared with the schema of its own release.
         Path descriptor = directory.resolve("released-descriptor");
         run(PYTHON, "-B", "-c", "import sys; sys.path.insert(0, sys.argv[1]); from nokv.fsmeta.v1 import fsmeta_pb2;"

@@ -25,6 +25,8 @@ public final class Differences {
         DRIVER,
         /** The module and the name of a Python test, which is not run. */
         PYTHON,
+        /** The same for a test that expects the server to lack a capability. It is not run with its own release's package either. */
+        CAPABILITY,
         /** A page of the manual, and {@code OLD => NEW}. */
         PAGE;
 

@@ -126,8 +126,20 @@ public record Release(String version, String commit) {
 
     /** Unpacks the release into {@code tree}, and returns the directory of its Python tests. Disables those that are listed as outdated. */
     public Path pythonTests(Path tree) throws IOException, InterruptedException {
-        Path tests = unpack(tree).resolve("clients/python/tests");
-        for (String line : Differences.listed(this, Differences.Kind.PYTHON)) {
+        Path tests = pythonProject(tree).resolve("tests");
+        disable(tests, Differences.Kind.PYTHON);
+        return tests;
+    }
+
+    /** Unpacks the release into {@code tree}, and returns its Python project. Disables the tests that expect the server to lack a capability. */
+    public Path pythonProject(Path tree) throws IOException, InterruptedException {
+        Path project = unpack(tree).resolve("clients/python");
+        disable(project.resolve("tests"), Differences.Kind.CAPABILITY);
+        return project;
+    }
+
+    private void disable(Path tests, Differences.Kind kind) throws IOException {
+        for (String line : Differences.listed(this, kind)) {
             String[] words = line.split(" ", -1);
             Path module = tests.resolve(words[0] + ".py");
             String source = Files.readString(module);
@@ -135,7 +147,6 @@ public record Release(String version, String commit) {
             assertTrue(source.contains(definition), "no such test: " + line);
             Files.writeString(module, source.replace(definition, "def outdated_" + words[1] + "("));
         }
-        return tests;
     }
 
     /** Returns the lines of a page of the manual, with the listed corrections of its results. */
