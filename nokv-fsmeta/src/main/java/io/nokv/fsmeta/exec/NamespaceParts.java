@@ -157,12 +157,12 @@ final class NamespaceParts {
         snapshots = new Snapshots(runner, expiry, attempts, mounts, led, directories, journaled);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
-        directoryLeases = new DirectoryLeases(runner, given, attempts, mounts, () -> !users.isOutdated());
+        AncestorCache ancestors = new AncestorCache(runner);
+        directoryLeases = new DirectoryLeases(runner, given, attempts, mounts, ancestors, () -> !users.isOutdated());
         schedules = new SnapshotSchedules(runner, expiry, attempts, mounts, led, snapshots, users);
         restoreCompletion = new RestoreCompletion(runner, ports, expiry, attempts, policies.numbering());
         users.beforeChange(restoreCompletion::diverge);
         migration = new MigrationState(runner, attempts);
-        AncestorCache ancestors = new AncestorCache(runner);
         TrashKnowledge trash = new TrashKnowledge(runner, ancestors);
         lockWaits = new LockWaits(ports.scheduler());
         rowLocks = policies.newRowLocks(ports, attempts, mounts);

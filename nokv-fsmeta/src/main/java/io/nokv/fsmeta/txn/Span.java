@@ -10,6 +10,11 @@ public record Span(byte[] from, byte[] to) {
         return new Span(prefix, Bytes.prefixEnd(prefix));
     }
 
+    /** Returns the span of one key. */
+    public static Span ofKey(byte[] key) {
+        return new Span(key, Bytes.successor(key));
+    }
+
     public boolean contains(byte[] key) {
         return Bytes.ORDER.compare(from, key) <= 0 && Bytes.ORDER.compare(key, to) < 0;
     }

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.DirectoryLease;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.support.Attempts;
@@ -27,6 +28,7 @@ public final class DirectoryLeases {
 
     private final TxnRunner runner;
     private final Mounts mounts;
+    private final AncestorCache ancestors;
     private final BooleanSupplier areUsersCurrent;
     /** Null if the store cannot have leases. */
     private final @Nullable LeaseDeployment deployment;
@@ -37,10 +39,11 @@ public final class DirectoryLeases {
      *
      * @param areUsersCurrent tests whether the cached users include all commits that this process has read
      */
-    public DirectoryLeases(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts,
+    public DirectoryLeases(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, AncestorCache ancestors,
             BooleanSupplier areUsersCurrent) {
         this.runner = runner;
         this.mounts = mounts;
+        this.ancestors = ancestors;
         this.areUsersCurrent = areUsersCurrent;
         LeaseDeployment found = deploymentOf(runner, ports, attempts);
         this.deployment = found;
@@ -86,7 +89,7 @@ public final class DirectoryLeases {
         NamespaceReads before = mounts.reads(leases.latest(), mount);
         before.requireDirectory(directory);
         List<Long> path = request.dependsOnAncestors()
-                ? Arrays.stream(before.ancestors().path(directory)).boxed().toList()
+                ? Arrays.stream(ancestors.ancestors(before).path(directory)).boxed().toList()
                 : List.of();
         // The trash has no name in the root, and other rows decide who sees its entries.
         int retryMillis = Inodes.isTrash(path.isEmpty() ? directory : path.getLast())
@@ -97,7 +100,6 @@ public final class DirectoryLeases {
         if (retryMillis == LeaseTable.GRANTED && !areUsersCurrent.getAsBoolean()) {
             retryMillis = LeaseTable.RETRY_SOON_MILLIS; // The caller's check of the rights would miss an admitted change.
         }
-        reads.requireDirectory(directory);
         return LeasedPages.read(reads, request, retryMillis);
     }
 

@@ -18,6 +18,7 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.inode.DentryRecord;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +38,13 @@ public final class DirectoryListing {
     /** Entries after {@code after} (null: from the start), at most {@code limit}. NOT_FOUND, NOT_A_DIRECTORY. */
     public static Page read(NamespaceReads reads, long directory, FileName after, int limit) {
         return from(reads, directory, after == null ? Bytes.EMPTY : Bytes.successor(after.bytes()), limit);
+    }
+
+    /** Returns the keys of a directory's entries after a name, or of all its entries for null. */
+    public static Span spanAfter(long mount, long directory, FileName after) {
+        byte[] prefix = Keys.kindPrefix(mount, Inodes.group(directory), RowKind.DENTRY);
+        return new Span(after == null ? prefix : Bytes.concat(prefix, Bytes.successor(after.bytes())),
+                Keys.kindEnd(mount, Inodes.group(directory), RowKind.DENTRY));
     }
 
     /** As {@link #read}, from {@code start} on, which need not be a name. */

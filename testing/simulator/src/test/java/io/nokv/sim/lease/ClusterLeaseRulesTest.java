@@ -24,6 +24,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
@@ -34,6 +35,7 @@ import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -361,6 +363,35 @@ class ClusterLeaseRulesTest {
         }
         System.out.println("calls of a create, a mkdir and a rename: " + calls);
         return calls;
+    }
+
+    @Test
+    void theReadsOfAFirstLookupDependOnNeitherTheDepthNorTheEntries() {
+        run(() -> {
+            List<Long> chain = new ArrayList<>(List.of(first));
+            cluster.administer(executor -> {
+                for (int depth = 1; depth <= 12; depth++) {
+                    long parent = chain.getLast();
+                    chain.add(mkdir(executor, parent));
+                    for (int i = 0; i < depth; i++) {
+                        long file = executor.apply(fileIn(parent), null).entry().inode();
+                        executor.apply(new Mutation.SetXattr(MOUNT, file, XattrName.of("user.tag"), new byte[1],
+                                Mutation.XattrMode.CREATE), null);
+                    }
+                }
+            });
+            pause(2 * TERM);
+            world.net().setUsual(new SimNet.Link(0, 0, 0));
+            LeaseClient mount = leasing("member", first);
+            List<List<String>> calls = new ArrayList<>();
+            for (long directory : chain.subList(1, 12)) {
+                calls.add(cluster.nodes.callsDuring(() -> assertNull(mount.leases.lookup(directory, NAME, false).entry())));
+            }
+            Set<String> reads = Set.of("GET", "SCAN", "READ_RANGES");
+            assertEquals(List.of(9L),
+                    calls.stream().map(each -> each.stream().filter(reads::contains).count()).distinct().toList(),
+                    calls::toString);
+        });
     }
 
     @Test
