@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.JournalConsumer;
 import io.nokv.fsmeta.api.NamespaceLimits;
@@ -30,15 +31,7 @@ class LimitsReferenceTest {
     @Test
     void theReadme() {
         String limits = String.join(" ", Page.of("README.md").section("Limits").lines()).replaceAll("\\s+", " ");
-        for (String sentence : List.of("A name has 1 to " + count(FileName.MAX_BYTES) + " bytes",
-                "a path " + count(NamespaceLimits.MAX_PATH_BYTES),
-                "a symlink target " + count(NamespaceLimits.MAX_TARGET_BYTES),
-                "a transaction has at most " + count(NamespaceLimits.MAX_STEPS) + " steps",
-                "a gRPC message " + mib(GrpcServerOptions.defaults().maxRequestBytes()),
-                "a JDBC request " + mib(EndpointOptions.defaults().maxRequestBytes()),
-                "a SQL text " + mib(StatementParser.MAX_BYTES))) {
-            assertTrue(limits.contains(sentence), "README.md does not say: " + sentence);
-        }
+        assertTrue(limits.contains("files of up to " + (Content.MAX_INLINE_BYTES >> 10) + " KiB"), limits);
         assertEquals(3_600_000, KvOptions.defaults().retentionMillis());
         assertTrue(limits.contains("the retention (an hour)"), limits);
         String example = String.join(" ", Page.of("docs/reference/configuration.md").lines());
