@@ -42,6 +42,8 @@ public final class RestoreCompletion {
     /** The amount by which each restore raises the fencing tokens of file locks: the versions of one day. */
     public static final long TOKEN_MARGIN = 86_400_000L << TxnRunner.LOGICAL_BITS;
 
+    private static final System.Logger LOG = System.getLogger(RestoreCompletion.class.getName());
+    private static final long LOG_NANOS = 30_000_000_000L;
     private static final int BATCH_ROWS = 2_000;
     private static final long POLL_NANOS = 100_000_000L;
     /** A waiting node takes over after this many polls without progress. */
@@ -54,6 +56,7 @@ public final class RestoreCompletion {
     private final Attempts attempts;
     private final Numbering numbering;
     private volatile long tokenOffset;
+    private volatile long loggedNanos;
     private volatile boolean isUnchangedCopy;
 
     public RestoreCompletion(TxnRunner runner, Ports ports, ExpiryClock expiry, Attempts attempts,
@@ -67,9 +70,11 @@ public final class RestoreCompletion {
 
     /** Completes a restore, if one is pending. The rows of earlier formats must have been converted. */
     public void run() {
+        loggedNanos = ports.clock().monotonicNanos();
         View view = runner.latest();
         for (; Restores.isPending(view); view = runner.latest()) {
             long seen = view.versionOf(Keys.restore());
+            logProgress(view);
             if (!attempts.runContended(txn -> stepUnlessAdvanced(txn, seen)).value()) {
                 awaitOtherNode();
             }
@@ -82,6 +87,18 @@ public final class RestoreCompletion {
         }
         if (isUnchangedCopy && hasClientWritesAfter(view.getVersioned(Keys.restore()).version())) {
             diverge();
+        }
+    }
+
+    /** Logs the position of a pending restore, unless it was logged recently. */
+    private void logProgress(View view) {
+        long now = ports.clock().monotonicNanos();
+        RestoreRecord.Progress at = now - loggedNanos < LOG_NANOS ? null : Restores.last(view).progress();
+        if (at != null) {
+            loggedNanos = now;
+            LOG.log(System.Logger.Level.INFO,
+                    "the database opens when the restore has updated every directory; it has reached inode "
+                            + Inodes.directory(at.group()) + " of mount " + at.mount());
         }
     }
 
@@ -102,6 +119,7 @@ public final class RestoreCompletion {
             if (!Restores.isPending(view)) {
                 return;
             }
+            logProgress(view);
             long version = view.versionOf(Keys.restore());
             stalled = version == seen ? stalled + 1 : 0;
             seen = version;

@@ -22,6 +22,8 @@ public final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoClos
     private final Ports ports;
     private final BooleanSupplier isIsolated;
     private final Promise<NamespaceExecutor> opened;
+    /** Whether the cluster has responded to the current attempt to open the executor. */
+    private volatile boolean isOpening;
 
     NodeExecutor(Ports ports, BooleanSupplier isIsolated) {
         this.ports = ports;
@@ -37,6 +39,7 @@ public final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoClos
                 try {
                     open(runner, options, prepare);
                 } catch (RuntimeException e) {
+                    isOpening = false;
                     if (!NamespaceException.isRetryable(e) && !opened.isDone() && !logged.equals(e.toString())) {
                         logged = e.toString();
                         LOG.log(System.Logger.Level.WARNING, "this node cannot open the database yet: {0}", logged);
@@ -49,6 +52,7 @@ public final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoClos
 
     private void open(TxnRunner runner, ExecutorOptions options, Consumer<NamespaceExecutor> prepare) {
         runner.readVersion();
+        isOpening = true;
         NamespaceExecutor executor = NamespaceExecutor.start(runner, ports, options);
         boolean kept = false;
         try {
@@ -78,7 +82,9 @@ public final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoClos
             Patience patience = Patience.ofClient(ports, isIsolated);
             while (!patience.await(opened, RETRY_NANOS)) {
                 if (patience.isOver()) {
-                    throw NamespaceException.of(patience.failure("the cluster has no leader"));
+                    throw NamespaceException.of(patience.failure(isOpening
+                            ? "this node is still opening the database, which takes longer after a restore; its log shows the progress"
+                            : "the cluster has no leader"));
                 }
             }
         }

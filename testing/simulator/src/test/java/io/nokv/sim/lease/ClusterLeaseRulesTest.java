@@ -385,7 +385,8 @@ class ClusterLeaseRulesTest {
             LeaseClient mount = leasing("member", first);
             List<List<String>> calls = new ArrayList<>();
             for (long directory : chain.subList(1, 12)) {
-                calls.add(cluster.nodes.callsDuring(() -> assertNull(mount.leases.lookup(directory, NAME, false).entry())));
+                calls.add(cluster.nodes
+                        .callsDuring(() -> assertNull(mount.leases.lookup(directory, NAME, false).entry())));
             }
             Set<String> reads = Set.of("GET", "SCAN", "READ_RANGES");
             assertEquals(List.of(9L),
