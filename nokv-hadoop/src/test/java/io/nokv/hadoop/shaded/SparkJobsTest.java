@@ -138,6 +138,13 @@ class SparkJobsTest {
     }
 
     @Test
+    void theReferenceOverwritesATable() throws IOException {
+        String page = Files.readString(SourceTree.resolve("docs/reference/spark.md"));
+        assertEquals(page.replaceFirst("(?s).*?```text\n(.*?)\n```.*", "$1"),
+                spark.run(page.replaceFirst("(?s).*?```python\n(.*?)```.*", "$1")));
+    }
+
+    @Test
     void theGuideScoresAnnotatedFiles() throws IOException {
         spark.run(guide("python").get(2));
         spark.run("execute(\"\"\"" + guide("sql").getFirst() + "\"\"\")");

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.gateway.ManualExamples;
 import io.nokv.testing.SourceTree;
 import io.nokv.testing.Tier;
 import java.io.BufferedReader;
@@ -30,6 +31,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -184,6 +186,11 @@ class S3KeysTest {
             t.put("proxied", "key", "");
             assertTrue(next(events).contains("s3:ObjectCreated:Put"));
         }
+    }
+
+    @Test
+    void theExamplesOfTheManualRunAsWritten() throws Exception {
+        ManualExamples.run("docs/reference/s3.md", Map.of("127.0.0.1:9000", "127.0.0.1:" + anonymous.port()), "");
     }
 
     @Test

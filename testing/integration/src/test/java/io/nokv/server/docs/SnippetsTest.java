@@ -94,6 +94,16 @@ class SnippetsTest {
     }
 
     @Test
+    void theJdbcReferenceInsertsABatch() throws Exception {
+        List<Page.Block> blocks = Page.of("docs/reference/sql/jdbc.md").section("Connection URLs").blocks();
+        Path program = Files.writeString(directory.resolve("Example.java"),
+                "import java.sql.*; void main() throws SQLException {" + blocks.getFirst().text() + "}");
+        Ended ended = run(Jvm.of(program.toString()).command().command().toArray(String[]::new));
+        assertEquals(0, ended.code(), ended.out());
+        assertTrue(ended.out().contains(blocks.get(1).text()), ended.out());
+    }
+
+    @Test
     void node() throws Exception {
         Programs.require("Node.js with @grpc/grpc-js", "node", "-e",
                 "require('@grpc/grpc-js'); require('@grpc/proto-loader')");

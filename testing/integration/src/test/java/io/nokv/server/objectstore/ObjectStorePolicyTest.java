@@ -202,6 +202,18 @@ class ObjectStorePolicyTest {
     }
 
     @Test
+    void theManualImportsWithACredentialsFile() throws IOException {
+        String page = Files.readString(SourceTree.resolve("docs/reference/object-stores.md"));
+        Path credentials = Files.writeString(directory.resolve("keys"),
+                page.replaceFirst("(?s).*?```ini\n(.*?)```.*", "$1")
+                        .replace("ACCESS_KEY", Minio.ACCESS_KEY).replace("SECRET_KEY", Minio.SECRET_KEY));
+        String command = page.replaceFirst("(?s).*?```sh\nnokv (.*?) credentials\n.*", "$1")
+                .replace("s3://photos", "s3://" + bucket).replace("http://localhost:9000", minio.endpoint().toString());
+        CapturedRun.of((command + " " + credentials + " --addr " + server.grpcAddress()).split(" ", -1)).expect(0);
+        assertTrue(exists("/photos/in/a"));
+    }
+
+    @Test
     void aWriteThroughTheGatewayOutlastsThrottling() throws Exception {
         URI object = gateway(contents());
         proxy.inject("GET .*/owner", Collections.nCopies(Tier.size(5, 12), THROTTLE));
