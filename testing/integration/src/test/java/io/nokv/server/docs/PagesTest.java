@@ -2,6 +2,7 @@ package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.testing.SourceTree;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -29,6 +31,10 @@ class PagesTest {
     private static final Pattern DECISION_STATUS = Pattern
             .compile("Status: (accepted(; .+ superseded by \\[\\d{4}\\].+)?|superseded by \\[\\d{4}\\].+)");
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
+    /** The pages whose examples need a fixture such as a mount or a bucket, each with the test that runs them. */
+    private static final Map<String, String> TESTS_WITH_FIXTURES = Map.of("docs/reference/fuse.md", "FuseReferenceTest",
+            "docs/reference/s3.md", "S3KeysTest", "docs/reference/spark.md", "SparkJobsTest",
+            "docs/reference/object-stores.md", "ObjectStorePolicyTest", "docs/reference/sql/jdbc.md", "SnippetsTest");
 
     @Test
     void theArchitecturePageHasTheModulesOfTheBuild() throws IOException {
@@ -112,6 +118,28 @@ class PagesTest {
             }
         }
         return false;
+    }
+
+    @Test
+    void everyReferencePageHasAnExampleThatATestRuns() throws IOException {
+        List<Page> pages = new ArrayList<>(Page.allIn("docs/reference"));
+        pages.addAll(Page.allIn("docs/reference/commands"));
+        pages.removeIf(page -> page.blocks().stream().anyMatch(ReferenceExamplesTest::isExample));
+        Page.allIn("docs/reference/sql").stream().filter(page -> !hasSqlBlock(page)).forEach(pages::add);
+        assertEquals(new TreeSet<>(TESTS_WITH_FIXTURES.keySet()),
+                new TreeSet<>(pages.stream().map(Page::name).toList()),
+                "the pages without a block that ReferenceExamplesTest or SqlReferenceTest runs");
+        List<Path> sources = sources();
+        for (Map.Entry<String, String> entry : TESTS_WITH_FIXTURES.entrySet()) {
+            Path test = sources.stream().filter(file -> file.endsWith(entry.getValue() + ".java")).findFirst()
+                    .orElseThrow();
+            assertTrue(Files.readString(test).contains('"' + entry.getKey() + '"'),
+                    test + " does not read " + entry.getKey());
+        }
+    }
+
+    private static boolean hasSqlBlock(Page page) {
+        return page.blocks().stream().anyMatch(block -> block.info().matches("sql( .*)?"));
     }
 
     @Test
