@@ -73,6 +73,7 @@ public record NokvProgram(List<String> command, Map<String, String> environment)
     /** Runs the benchmark's own classes with the JVM options that the launcher gives a server. */
     public static NokvProgram server(List<String> javaOptions) throws IOException {
         List<String> options = new ArrayList<>(javaOptions);
+        options.addFirst("-XX:SweeperThreshold=80");
         if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
             options.addFirst("-XX:+UseTransparentHugePages");
         }

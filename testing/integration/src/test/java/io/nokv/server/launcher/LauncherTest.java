@@ -151,6 +151,7 @@ class LauncherTest {
         Path config = Files.writeString(machine.resolve("c.json"), "{ \"memoryBytes\": \"1G\" }");
         List<String> plain = started(Map.of(), "server");
         assertFalse(plain.contains("-Xmx7m"), plain.toString());
+        assertTrue(plain.contains("-XX:SweeperThreshold=80"), plain.toString());
         for (List<String> options : List.of(started(Map.of(), "server", "--memory", "1G"),
                 started(Map.of(), "server", "--config", config.toString()),
                 started(Map.of(), "server", "--config=" + config),
