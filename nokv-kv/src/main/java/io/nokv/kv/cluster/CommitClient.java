@@ -63,7 +63,10 @@ final class CommitClient {
                     ? null
                     : relayed.choose(relay, home.route(), patience);
             // Each attempt has the whole time, because giving up on it would leave the outcome unknown.
-            Patience inFlight = regions.clientPatience();
+            // The home may queue a bulk attempt for seconds, so the caller's time limit only prevents the next one.
+            Patience inFlight = regions.isBulk(attempt.writes().mutations())
+                    ? regions.patience(Patience.CLIENT_NANOS)
+                    : regions.clientPatience();
             try {
                 CommitAnswer answer = via == null || relay == null
                         ? homes.send(home.route(), attempt, inFlight)

@@ -39,6 +39,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of bulk work waits for the admission of a region's leader, and the sending node repeats it after a rejection. */
 @Tag(Tier.INTEGRATION)
@@ -83,10 +85,12 @@ class AdmittedWorkTest {
         });
     }
 
-    @Test
-    void aCommitThatWaitsAtItsTimeLimitFailsWithoutAnEffect() {
+    /** The last attempt begins with much less time left than it waits in the queue. */
+    @ParameterizedTest
+    @ValueSource(longs = {500, 10_500, 13_000})
+    void aCommitThatWaitsAtItsTimeLimitFailsWithoutAnEffect(long limitMillis) {
         ThreeRegions.run(c -> {
-            long end = c.cluster.world().nowNanos() + 13 * SECOND;
+            long end = c.cluster.world().nowNanos() + limitMillis * MILLI;
             Promise<CommitAnswer> commit = startBlocked(c, A_LEADER, Priority.COMMIT, 17,
                     () -> c.cluster.start(c.cluster.process(CLIENT),
                             process -> TimeLimit.within(() -> end - c.cluster.world().nowNanos(),
