@@ -50,8 +50,8 @@ public final class SessionCalls implements SessionRegistry.Peers {
         SignalSqlSessionRequest.Builder builder = SignalSqlSessionRequest.newBuilder().setId(id)
                 .setTerminate(signal == SessionRegistry.Signal.TERMINATE);
         SignalSqlSessionRequest request = (principal == null ? builder : builder.setPrincipal(principal)).build();
-        Map<Long, SignalSqlSessionResponse> responses = nodes.askAll(others.get(),
-                node -> node.signalSqlSession(request));
+        Map<Long, SignalSqlSessionResponse> responses = nodes.askUntil(others.get(),
+                node -> node.signalSqlSession(request), SignalSqlSessionResponse::getFound);
         return new SessionRegistry.Delivery(
                 responses.values().stream().filter(Objects::nonNull).anyMatch(SignalSqlSessionResponse::getFound),
                 silentNodes(responses));

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -51,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -255,14 +257,35 @@ public final class Nodes implements Peers {
     /** The same with another question. */
     public <I extends Comparable<I>, A> Map<I, A> askAll(Map<I, String> addresses,
             Function<ClusterNodeBlockingStub, A> question) {
-        Map<I, Future<A>> answers = new TreeMap<>();
+        return askUntil(addresses, question, _ -> false);
+    }
+
+    /** Works like {@link #askAll(Map, Function)}, but abandons the other requests at the first sufficient response. The result omits their nodes. */
+    public <I extends Comparable<I>, A> Map<I, A> askUntil(Map<I, String> addresses,
+            Function<ClusterNodeBlockingStub, A> question, Predicate<A> isSufficient) {
+        Map<I, A> responses = new TreeMap<>();
+        CompletableFuture<Map<I, A>> result = new CompletableFuture<>();
         try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
-            addresses.forEach(
-                    (id, address) -> answers.put(id, asking.submit(() -> ask(address, ANSWER_MILLIS, question))));
+            addresses.forEach((id, address) -> asking.execute(() -> {
+                try {
+                    A response = ask(address, ANSWER_MILLIS, question);
+                    synchronized (responses) {
+                        responses.put(id, response);
+                        if (responses.size() == addresses.size() || (response != null && isSufficient.test(response))) {
+                            result.complete(new TreeMap<>(responses));
+                        }
+                    }
+                } catch (RuntimeException | Error e) {
+                    result.completeExceptionally(e);
+                }
+            }));
+            try {
+                return addresses.isEmpty() ? new TreeMap<>() : result.join();
+            } finally {
+                // An interrupt cancels a call in flight.
+                asking.shutdownNow();
+            }
         }
-        Map<I, A> all = new TreeMap<>();
-        answers.forEach((id, answer) -> all.put(id, answer.resultNow()));
-        return all;
     }
 
     @Override

@@ -5,9 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.InsecureChannelCredentials;
+import io.nokv.server.cluster.admin.SessionCalls;
+import io.nokv.server.cluster.transport.Nodes;
+import io.nokv.sql.api.SessionRegistry;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +24,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,6 +139,21 @@ class ClusterSessionsTest {
             SQLException failure = assertThrows(SQLException.class, () -> text(bob, "SELECT 1"));
             assertEquals("08003", failure.getSQLState());
             assertTrue(failure.getMessage().contains("pg_terminate_backend"), failure.getMessage());
+        }
+    }
+
+    /** A statement that ends many sessions would otherwise wait for the hung node once for each. */
+    @Test
+    void aDeliveredSignalDoesNotWaitForAHungNode() throws Exception {
+        try (Connection ada = connect("jdbc", cluster.node(1), "ada");
+                ServerSocket hung = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
+            SessionCalls calls = new SessionCalls(
+                    () -> Map.of(0L, "127.0.0.1:" + hung.getLocalPort(), 1L, cluster.storeAddresses().getFirst()),
+                    nodes);
+
+            assertEquals(new SessionRegistry.Delivery(true, List.of()),
+                    calls.signal(Long.parseLong(idOf(ada)), SessionRegistry.Signal.CANCEL, null));
         }
     }
 
