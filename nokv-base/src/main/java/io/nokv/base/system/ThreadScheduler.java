@@ -3,6 +3,7 @@ package io.nokv.base.system;
 import io.nokv.base.port.CallBatch;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.port.TimeLimit;
 import io.nokv.base.port.Waiter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -127,7 +128,8 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
             return work.get();
         }
         Promise<T> end = promise();
-        execute(name, () -> settle(end, work));
+        BooleanSupplier isCancelled = TimeLimit.cancellation();
+        execute(name, () -> TimeLimit.untilCancelled(isCancelled, () -> settle(end, work)));
         return end.await();
     }
 

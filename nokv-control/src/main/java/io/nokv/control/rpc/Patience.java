@@ -26,21 +26,24 @@ public final class Patience {
     private final long lengthNanos;
     /** The time from the start to the caller's {@link TimeLimit}. */
     private final long limitNanos;
+    private final BooleanSupplier isCancelled;
     private long endNanos;
     private long latestEndNanos;
     private int pauses;
 
     /** @param givenUp whether waiting has become pointless */
     public Patience(Ports ports, BooleanSupplier givenUp, long nanos) {
-        this(ports, givenUp, ports.clock().monotonicNanos(), nanos, Long.MAX_VALUE);
+        this(ports, givenUp, ports.clock().monotonicNanos(), nanos, Long.MAX_VALUE, () -> false);
     }
 
-    private Patience(Ports ports, BooleanSupplier givenUp, long startNanos, long nanos, long limitNanos) {
+    private Patience(Ports ports, BooleanSupplier givenUp, long startNanos, long nanos, long limitNanos,
+            BooleanSupplier isCancelled) {
         this.ports = ports;
         this.givenUp = givenUp;
         this.startNanos = startNanos;
         this.lengthNanos = Math.min(nanos, limitNanos);
         this.limitNanos = limitNanos;
+        this.isCancelled = isCancelled;
         this.endNanos = startNanos + lengthNanos;
         this.latestEndNanos = startNanos + MAX_EXTENSION * lengthNanos;
     }
@@ -52,20 +55,21 @@ public final class Patience {
 
     /** Works like {@link #ofClient(Ports, BooleanSupplier)}, with another deadline. */
     public static Patience ofClient(Ports ports, BooleanSupplier givenUp, long nanos) {
-        return new Patience(ports, givenUp, ports.clock().monotonicNanos(), nanos, TimeLimit.leftNanos());
+        return new Patience(ports, givenUp, ports.clock().monotonicNanos(), nanos, TimeLimit.leftNanos(),
+                TimeLimit.cancellation());
     }
 
     public Patience copy() {
-        Patience copy = new Patience(ports, givenUp, startNanos, lengthNanos, limitNanos);
+        Patience copy = new Patience(ports, givenUp, startNanos, lengthNanos, limitNanos, isCancelled);
         copy.endNanos = endNanos;
         copy.latestEndNanos = latestEndNanos;
         return copy;
     }
 
-    /** Gives an operation that has had no effect its whole time again, as far as the caller's {@link TimeLimit} allows. */
+    /** Gives an operation that has had no effect its whole time again, as far as the caller's {@link TimeLimit} allows. A cancelled operation gets no time. */
     public void restart() {
         long waitedNanos = waitedNanos();
-        endNanos = startNanos + Math.min(waitedNanos + lengthNanos, limitNanos);
+        endNanos = startNanos + Math.min(waitedNanos + (isCancelled.getAsBoolean() ? 0 : lengthNanos), limitNanos);
         latestEndNanos = startNanos + waitedNanos + MAX_EXTENSION * lengthNanos;
     }
 

@@ -283,12 +283,12 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
-        public void commit() {
+        public void commit(long statementId) {
             long start = System.nanoTime();
-            Statements.Running running = statements.begin("COMMIT", options, this, () -> false);
+            Statements.Running running = statements.begin("COMMIT", options, this, () -> executor.cancel(statementId));
             SqlFailure failure = null;
             try {
-                executor.commit();
+                executor.commit(statementId);
             } catch (SqlFailure e) {
                 failure = e;
                 throw e;

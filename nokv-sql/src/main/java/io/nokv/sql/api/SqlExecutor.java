@@ -73,8 +73,8 @@ public interface SqlExecutor extends AutoCloseable {
     /** Returns whether the open transaction has taken its version. */
     boolean hasVersion();
 
-    /** Commits the open transaction. A commit that fails also ends it. */
-    void commit();
+    /** Commits the open transaction. A commit that fails or is cancelled also ends it. */
+    void commit(long statementId);
 
     void rollback();
 

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.exec.Cancellation;
@@ -52,6 +53,22 @@ final class ActiveStatements {
         }
         try {
             cancellation.sleep(nanos);
+        } finally {
+            running.remove(statementId, cancellation);
+        }
+    }
+
+    /** Commits a transaction, and lets a cancellation of the statement end that commit. */
+    void commit(long statementId, Ports ports, NamespaceTxn txn) {
+        Cancellation ofResult = running.get(statementId);
+        if (ofResult != null) {
+            ofResult.commit(txn);
+            return;
+        }
+        Cancellation cancellation = new Cancellation(ports.clock(), ports.scheduler(), 0);
+        register(statementId, cancellation);
+        try {
+            cancellation.commit(txn);
         } finally {
             running.remove(statementId, cancellation);
         }

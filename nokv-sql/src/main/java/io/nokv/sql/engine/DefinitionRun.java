@@ -100,10 +100,10 @@ final class DefinitionRun {
                     return changed;
                 }, true);
                 if (transaction.isDirty()) {
-                    withExecution(execution -> txn().prepare(execution.cancellation()::tickOfWait));
+                    withExecution(execution -> execution.cancellation().prepare(txn()));
                 }
                 context.advisoryLocks.requireNotLost();
-                transaction.end(true);
+                transaction.commit(statementId, ports);
                 return new UpdateResult(count);
             } catch (RuntimeException e) {
                 SqlFailure failure = SqlErrors.of(e);
@@ -112,7 +112,7 @@ final class DefinitionRun {
                 }
             } finally {
                 isAlone = false;
-                transaction.end(false);
+                transaction.rollback();
             }
             context.active.pause(statementId, ports,
                     1 + Math.floorMod(ports.entropy().nextLong(), BACKOFF_NANOS << Math.min(attempt, 5)));

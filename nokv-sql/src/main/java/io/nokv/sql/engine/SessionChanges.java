@@ -122,7 +122,7 @@ final class SessionChanges {
                         escalation.isFirstTransaction() ? Timing.WITH_COMMIT : Timing.AT_ONCE,
                         each -> statement.apply(each, alone));
                 context.advisoryLocks.requireNotLost();
-                alone.commit();
+                context.active.commit(run.statementId(), ports, alone);
                 return result;
             } catch (RuntimeException e) {
                 if (result != null) {
@@ -187,7 +187,7 @@ final class SessionChanges {
                     run.plan().parts().getFirst().returning(), execution, into, ports.clock());
             try {
                 if (commits) {
-                    into.prepare(execution.cancellation()::tickOfWait);
+                    execution.cancellation().prepare(into);
                 }
                 return done;
             } catch (RuntimeException | Error e) {
@@ -323,7 +323,7 @@ final class SessionChanges {
                     try (ChangeParts running = new ChangeParts(execution, base, ports.clock(), constraints::enforcer)) {
                         written.set(running.run(parts));
                         if (commits) {
-                            ((NamespaceTxn) view).prepare(execution.cancellation()::tickOfWait);
+                            execution.cancellation().prepare((NamespaceTxn) view);
                         }
                         return running.takeResult();
                     }

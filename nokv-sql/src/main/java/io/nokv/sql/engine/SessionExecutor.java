@@ -494,18 +494,18 @@ final class SessionExecutor implements SqlExecutor {
     }
 
     @Override
-    public void commit() {
+    public void commit(long statementId) {
         // The version of an earlier preparation lacks this commit.
         lastPrepared = null;
         translated(() -> new StatementScope().run(() -> {
-            transaction.end(true);
+            transaction.commit(statementId, engine.ports());
             return true;
         }));
     }
 
     @Override
     public void rollback() {
-        translated(() -> transaction.end(false));
+        translated(() -> transaction.rollback());
     }
 
     @Override

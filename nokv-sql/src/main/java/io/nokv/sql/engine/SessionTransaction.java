@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.error.Invariant;
+import io.nokv.base.port.Ports;
 import io.nokv.base.port.StatementScope;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
@@ -8,6 +9,7 @@ import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.sql.api.SessionState;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.foreignkey.PendingChecks;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -152,18 +154,27 @@ final class SessionTransaction {
         block = true;
     }
 
-    void end(boolean commit) {
+    void commit(long statementId, Ports ports) {
+        end(ending -> active.commit(statementId, ports, ending));
+    }
+
+    void rollback() {
+        end(null);
+    }
+
+    /** @param commit commits the changes of the namespace; null to roll back */
+    private void end(@Nullable Consumer<NamespaceTxn> commit) {
         NamespaceTxn ending = txn;
         try {
             if (ending != null) {
                 active.detachResults();
                 txn = null;
-                if (commit && dirty) {
+                if (commit != null && dirty) {
                     Invariant.check(pendingChecks.isEmpty(), "deferred constraints are checked before the commit");
-                    ending.commit();
+                    commit.accept(ending);
                 }
             }
-            if (commit) {
+            if (commit != null) {
                 temporary.commit();
             }
         } finally {

@@ -2,7 +2,10 @@ package io.nokv.sql.exec;
 
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.port.TimeLimit;
 import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import java.util.Comparator;
 import java.util.function.IntConsumer;
@@ -114,6 +117,25 @@ public final class Cancellation {
         for (long left = nanos; left > 0; left = nanos - (clock.monotonicNanos() - start)) {
             scheduler.pause(Math.min(left, SLEEP_SLICE_NANOS));
             tickOfWait();
+        }
+    }
+
+    /** Runs the long part of a commit, with check points between its batches. */
+    public void prepare(NamespaceTxn txn) {
+        whileQueued(() -> txn.prepare(this::tickOfWait));
+    }
+
+    /** Commits a transaction. A cancellation ends the commit between its batches, and whenever a cluster has had no room for it. */
+    public void commit(NamespaceTxn txn) {
+        prepare(txn);
+        whileQueued(txn::commit);
+    }
+
+    private void whileQueued(Runnable step) {
+        try {
+            TimeLimit.untilCancelled(this::wasCancelled, step);
+        } catch (RuntimeException e) {
+            throw cancelled && SqlErrors.of(e).reason().equals(SqlState.OVERLOADED.name()) ? cancelledFailure() : e;
         }
     }
 

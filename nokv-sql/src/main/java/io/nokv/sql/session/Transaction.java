@@ -509,7 +509,7 @@ public final class Transaction {
                 executions.run(id -> executor.checkConstraints(true, id, timeout(0)));
                 locks.requireNotLost();
                 executorBegun = false;
-                executor.commit();
+                executions.run(executor::commit);
             }
         } catch (RuntimeException | Error e) {
             rollback();
