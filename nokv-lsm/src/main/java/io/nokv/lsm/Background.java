@@ -285,6 +285,11 @@ final class Background {
         gate.awaitRoom(bytes, operations, ownBooks, freesLog);
     }
 
+    /** See {@link WriteGate#awaitRoomForTables}. */
+    void awaitRoomForTables(List<TableMeta> ingested) {
+        gate.awaitRoomForTables(ingested);
+    }
+
     /** Fails with NO_SPACE if the disk is too full for a write of this size. */
     void requireSpace(long bytes) {
         space.requireForWrite(bytes);

@@ -6,8 +6,10 @@ import io.nokv.lsm.event.Events;
 import io.nokv.lsm.event.StallReason;
 import io.nokv.lsm.event.StallSpan;
 import io.nokv.lsm.memtable.Memtable;
+import io.nokv.lsm.table.TableMeta;
 import io.nokv.lsm.version.Version;
 import io.nokv.lsm.wal.WriteAheadLog;
+import java.util.List;
 
 /** Where writers wait for background work: slowed down as it lags behind, stopped at its limits. Thread-safe. */
 final class WriteGate {
@@ -68,6 +70,31 @@ final class WriteGate {
             scheduler.pause(wait);
             events.end(span, StallReason.SLOWED);
         }
+    }
+
+    /**
+     * Makes an ingestion wait until its tables can enter level 0 without blocking writers. Writers may keep that level above the limits at which they are
+     * throttled, so the ingestion also proceeds after a compaction that has left enough room.
+     */
+    void awaitRoomForTables(List<TableMeta> tables) {
+        long bytes = TableMeta.bytes(tables);
+        int[] maxTables = {0};
+        progress.await(() -> {
+            log.check();
+            shared.checkOpen();
+            ReadState state = shared.current();
+            int count = state.version().level(0).size();
+            long levelBytes = state.version().levelBytes(0);
+            maxTables[0] = Math.max(maxTables[0], count);
+            // One more table has the deletion of the replaced rows.
+            boolean fits = count + tables.size() + 1 < levels.stopAt() && levelBytes + bytes < levels.stopBytes();
+            boolean hasRoom = state.waiting().stream().noneMatch(full -> full.memtable() instanceof IngestedTables)
+                    && ((count < levels.slowAt() && levelBytes < levels.slowBytes()) || (fits && count < maxTables[0]));
+            if (!hasRoom) {
+                space.check();
+            }
+            return hasRoom;
+        });
     }
 
     private void awaitLog() {

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Ports;
+import io.nokv.base.port.Promise;
 import io.nokv.lsm.event.EngineEvent;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Tier;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +27,7 @@ class WriteStallTest {
     private static final int VALUE_BYTES = 100;
     private static final int ENTRY_BYTES = 16 + VALUE_BYTES;
     private static final int BATCH = 8;
+    private static final int INGESTIONS = 12;
 
     private static EngineOptions options(AtomicLong longestCompaction) {
         EngineOptions usual = EngineOptions.defaults();
@@ -68,6 +72,34 @@ class WriteStallTest {
             if (failure.get() != null) {
                 throw new AssertionError(failure.get());
             }
+        });
+    }
+
+    /** A store that receives many replicas must still apply the Raft entries of its other regions. */
+    @Test
+    void ingestionsStopNoWrite() {
+        TestWorld.seeded(getClass(), random -> {
+            MovedBytes moved = new MovedBytes();
+            VirtualTime time = new VirtualTime(2, THREAD_BYTES_PER_SECOND, moved::soFar);
+            AtomicReference<EngineStats> stats = new AtomicReference<>();
+            time.run(() -> {
+                try (Engine engine = Engine.open("db", options(new AtomicLong()),
+                        new Ports(time, random, time, moved.over(new MemVfs())))) {
+                    load(engine, time, random, 1 << 20);
+                    engine.export("replica", Set.of(Family.WRITE), Range.ALL, null);
+                    IntStream.range(0, INGESTIONS).mapToObj(_ -> {
+                        Promise<Long> done = time.promise();
+                        time.execute("ingest", () -> done.complete(engine.ingest("replica", Ingest.LINKED)));
+                        return done;
+                    }).toList().forEach(done -> {
+                        done.await();
+                        load(engine, time, random, 1);
+                    });
+                    stats.set(engine.stats());
+                }
+            });
+            assertEquals(INGESTIONS, stats.get().transfers().ingests());
+            assertEquals(0, stats.get().stalls().stopped());
         });
     }
 
