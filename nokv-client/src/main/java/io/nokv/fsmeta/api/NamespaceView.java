@@ -279,6 +279,11 @@ public interface NamespaceView extends AutoCloseable {
         return null;
     }
 
+    /** Returns the counters of some directories in the same order, and reads them in one batch. It omits a number that is not a directory. */
+    default List<DirectoryCounters> countersOf(String mount, long[] directories) {
+        throw NamespaceException.notImplemented(this, "countersOf");
+    }
+
     /**
      * As {@link Namespace#du}.
      *

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.DirectoryCounters;
 import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
@@ -427,6 +428,13 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
             part.require(directory);
         }
         return all.totalsBelow(mount, directory, bytes, tick);
+    }
+
+    @Override
+    public List<DirectoryCounters> countersOf(String mount, long[] directories) {
+        SubtreeView part = part(mount);
+        return all.countersOf(mount,
+                part == null ? directories : Arrays.stream(directories).filter(part::lists).toArray());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.BlobUse;
 import io.nokv.fsmeta.api.ColumnIndex;
 import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.DirectoryCounters;
 import io.nokv.fsmeta.api.DirectoryPath;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
@@ -398,6 +399,11 @@ class ExecutorView implements NamespaceView {
     public final Rows<DirectoryCount> countBelow(String mount, long directory, int maxDepth) {
         checkDepth(maxDepth);
         return call(() -> DirectoryCounts.below(reads(mount), directory, maxDepth));
+    }
+
+    @Override
+    public final List<DirectoryCounters> countersOf(String mount, long[] directories) {
+        return call(() -> DirectoryCounts.of(reads(mount), directories));
     }
 
     @Override

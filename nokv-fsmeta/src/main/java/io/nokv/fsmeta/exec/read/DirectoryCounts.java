@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.read;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.DirectoryCounters;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.record.Inodes;
@@ -13,6 +14,7 @@ import io.nokv.fsmeta.record.inode.DirectoryState;
 import io.nokv.fsmeta.record.usage.DirectoryTotals;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -118,6 +120,22 @@ public final class DirectoryCounts {
         for (int i = 1; i < count; i++) {
             bounds.add(Inodes.directory(first + (past - first) * i / count));
         }
+    }
+
+    /** Implements {@link io.nokv.fsmeta.api.NamespaceView#countersOf}. */
+    public static List<DirectoryCounters> of(NamespaceReads reads, long[] numbers) {
+        long[] directories = Arrays.stream(numbers).filter(Inodes::mayBeDirectory).toArray();
+        List<byte[]> keys = Arrays.stream(directories).mapToObj(each -> Keys.directory(reads.mount, each)).toList();
+        List<byte[]> rows = keys.isEmpty() ? List.of() : reads.view.multiGet(keys);
+        List<DirectoryCounters> counters = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            if (rows.get(i) != null) {
+                DirectoryState state = NamespaceReads.decoded(keys.get(i), rows.get(i), DirectoryState::decode);
+                counters.add(new DirectoryCounters(directories[i], state.entries(), state.subdirectories(),
+                        state.bytes(), state.allocatedBytes(), state.entries() != state.inodes()));
+            }
+        }
+        return counters;
     }
 
     /** Of {@code root} and the directories below, whose entries are at most {@code maxDepth} levels down (0: no limit). */

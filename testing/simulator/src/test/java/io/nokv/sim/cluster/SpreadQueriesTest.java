@@ -47,6 +47,8 @@ final class SpreadQueriesTest {
         VIEW("space by owner, in a view", "SELECT uid, sum(size) FROM large GROUP BY uid ORDER BY uid"),
         LARGEST("ten largest", "SELECT path, size" + FILES + " ORDER BY size DESC, path LIMIT 10"),
         SEARCH("search by name", "SELECT path" + FILES + " AND name LIKE '%eedl%'"),
+        USAGE("DU", "SELECT files, directories, bytes FROM DU('/data')"),
+        USAGE_BY_CHILD("DU with a depth", "SELECT path, files, bytes FROM DU('/data', 1)"),
         PATH("file by path", "SELECT size FROM nokv.files WHERE path = '" + SpreadSqlCluster.TOP + "/p8/a/b/c/run/f1'"),
         JOIN("join by path", "SELECT count(*), sum(f.size) FROM labels l JOIN nokv.files f ON f.path = l.path"
                 + " WHERE l.id BETWEEN 2 AND 200 AND l.id % 2 = 0"),
@@ -102,8 +104,25 @@ final class SpreadQueriesTest {
                     name.contains(Query.JOIN.label) || name.contains(Query.INDEX_JOIN.label)
                             || cost.bytes <= MAX_BYTES_GROWTH * split.get(name).bytes,
                     () -> name + " moves " + cost.bytes + " bytes instead of " + split.get(name).bytes));
+            checkUsageWithHardLinks();
         });
         BUDGETS.check(trips);
+    }
+
+    /** The counters of a directory omit the files that were linked into it. The user with a uid cannot list project 1. */
+    private void checkUsageWithHardLinks() {
+        SqlClient admin = cluster.connect(cluster.gateway(), "admin");
+        SqlClient bea = cluster.connect(cluster.gateway(), "bea");
+        for (int source : List.of(1, 2)) {
+            var _ = cluster.run(admin, "INSERT INTO nokv.dentries (parent, name, inode) VALUES (INODE_OF('"
+                    + SpreadSqlCluster.TOP + "/p3/run'), 'link" + source + "', INODE_OF('" + SpreadSqlCluster.TOP + "/p"
+                    + source + "/run/f1'))");
+            List<List<Object>> expected = cluster.run(bea, "SELECT count(*), sum(size)::bigint FROM (SELECT DISTINCT"
+                    + " inode, size FROM nokv.files WHERE path LIKE '/data/%') f");
+            assertEquals(expected, cluster.run(bea, "SELECT files + directories - 1, bytes FROM DU('/data')"));
+            assertEquals(expected,
+                    cluster.run(bea, "SELECT files + directories - 1, bytes FROM DU('/data', 1) WHERE depth = 0"));
+        }
     }
 
     private static void requireSame(Map<String, Cost> before, Map<String, Cost> after) {
