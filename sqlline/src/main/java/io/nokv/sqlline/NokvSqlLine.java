@@ -185,7 +185,10 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private void executeOne(String command, boolean isTyped, DispatchCallback callback) {
         String mode = isTyped ? PsqlCommands.expandedMode(command) : null;
         String table = isTyped && currentConnection() != null ? PsqlCommands.describedTable(command) : null;
-        if (mode != null) {
+        // In a failed transaction, only !tables can list the tables.
+        if (isTyped && PsqlCommands.listsTables(command) && !transactionMark().equals("!")) {
+            executeTranslated(TableDescription.LIST, callback);
+        } else if (mode != null) {
             setExpanded(mode);
             callback.setToSuccess();
         } else if (table == null) {

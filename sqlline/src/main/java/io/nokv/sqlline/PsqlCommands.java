@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class PsqlCommands {
     private static final Pattern COMMAND = Pattern.compile("\\\\([a-z?]+)\\+?(?:\\s+(\\w+))?\\s*;?");
     private static final Pattern DESCRIBE = Pattern.compile("\\\\d\\+?\\s+([^\\s;][^;]*?)\\s*;?");
+    private static final Pattern LIST = Pattern.compile("\\\\dt?\\s*;?");
     private static final Pattern EXPANDED = Pattern.compile("\\\\x(?:\\s+(on|off|auto))?\\s*;?");
 
     private PsqlCommands() {}
@@ -17,6 +18,11 @@ final class PsqlCommands {
     static @Nullable String describedTable(String command) {
         Matcher parts = DESCRIBE.matcher(command);
         return parts.matches() ? parts.group(1) : null;
+    }
+
+    /** Returns whether a command is {@code \dt}, or {@code \d} without a table. */
+    static boolean listsTables(String command) {
+        return LIST.matcher(command).matches();
     }
 
     /** Returns the argument of {@code \x}, which is empty if it has none. Returns null for any other command. */

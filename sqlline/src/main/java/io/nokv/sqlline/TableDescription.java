@@ -6,8 +6,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import sqlline.DispatchCallback;
 
-/** The command {@code \d TABLE} of the interactive shell. It reads the system catalog, as psql does. */
+/** The commands {@code \d TABLE} and {@code \dt} of the interactive shell. They read the system catalog, as psql does. */
 final class TableDescription {
+    /** The statement of {@code \dt}. The built-in tables come first, so that the user's own tables stay on the screen. */
+    static final String LIST = """
+            SELECT nspname AS "schema", relname AS "name", CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END AS "type" \
+            FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace \
+            WHERE relkind IN ('r', 'v') AND nspname NOT IN ('pg_catalog', 'information_schema', 'all_mounts') \
+            ORDER BY nspname <> 'nokv', 1, 2;""";
     private static final String FIND = """
             SELECT CAST(coalesce(to_regclass(name), to_regclass('nokv.' || name)) AS bigint)
             FROM (VALUES (CAST(? AS text))) v (name)""";

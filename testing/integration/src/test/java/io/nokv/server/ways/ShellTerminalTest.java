@@ -123,6 +123,9 @@ final class ShellTerminalTest {
             assertShows("| state | text | | 'queued'", description);
             assertShows("jobs_pkey PRIMARY KEY (id)\n one UNIQUE (state) WHERE (state = 'running')", description);
             assertShows("| path |", shell.type("\\d files"));
+            String tables = shell.type("\\dt");
+            assertShows("| nokv | files | TABLE |", tables);
+            assertShows("| jobs | TABLE |", tables);
             assertShows("!quit", shell.type("help"));
 
             // With its borders, the first result has exactly 100 columns.
@@ -139,6 +142,7 @@ final class ShellTerminalTest {
             shell.awaitPrompt("nokv:default*>");
             shell.type("SELEKT 'with a password: hunter2';");
             shell.awaitPrompt("nokv:default!>");
+            assertShows("jobs", shell.type("\\dt"));
             shell.type("ROLLBACK;");
             shell.awaitPrompt("nokv:default>");
             shell.type("BEGIN; DELETE FROM jobs;");
