@@ -16,6 +16,7 @@ import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempSequence;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -61,18 +62,37 @@ final class Definitions {
 
     /** Executes any statement but CREATE TABLE AS. */
     SqlResult apply(RelationStatement written) {
-        RelationStatement statement = asViewStatement(plans.dropTargets().narrowed(written));
+        RelationStatement statement = plans.dropTargets().narrowed(written);
+        return statement instanceof RelationStatement.AlterTable alter && alter.alterations().size() == 1
+                && alter.alterations().getFirst() instanceof Alteration.RenameTable(String label)
+                        ? rename(alter, label)
+                        : execute(statement);
+    }
+
+    private SqlResult execute(RelationStatement statement) {
         return withTemporaryViews(statement, () -> dispatch(statement));
     }
 
-    /** As in PostgreSQL, ALTER TABLE also renames a view. */
-    private RelationStatement asViewStatement(RelationStatement statement) {
-        return statement instanceof RelationStatement.AlterTable(Name name, boolean ifExists, List<Alteration> actions)
-                && actions.size() == 1 && actions.getFirst() instanceof Alteration.RenameTable(String label)
-                && plans.table(name) == null
-                && (temporary.isTemporary(name) || (name.mayBeStored() && plans.hasStoredView(name.name())))
-                        ? new RelationStatement.RenameView(statement.tag(), name, ifExists, label)
-                        : statement;
+    /** Executes ALTER TABLE RENAME TO. As in PostgreSQL, it also renames a sequence, a view or an index. */
+    private SqlResult rename(RelationStatement.AlterTable statement, String label) {
+        Name name = statement.name();
+        boolean isTemporary = temporary.isTemporary(name);
+        if (!isTemporary && plans.hasStoredSequence(name)) {
+            return execute(new RelationStatement.AlterSequence(name, statement.ifExists(),
+                    new SequenceOptions(null, Map.of(), null, TableDraft.lower(label), null)));
+        }
+        if (plans.table(name) != null) {
+            return execute(statement);
+        }
+        if (isTemporary || (name.mayBeStored() && plans.hasStoredView(name.name()))) {
+            return execute(new RelationStatement.RenameView(statement.tag(), name, statement.ifExists(), label));
+        }
+        if (name.mayBeStored() && context
+                .read(view -> StoredTables.findByOtherName(view, context.options().mount(), name.name())) != null) {
+            return ofTables("rename an index",
+                    tables -> tables.rename(new IndexStatement.Rename(name.name(), statement.ifExists(), label)));
+        }
+        return execute(statement);
     }
 
     /** Executes a statement, and updates the session's views. Any of them can depend on a stored view to which the statement cascades. */

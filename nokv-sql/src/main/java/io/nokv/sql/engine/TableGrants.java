@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.StoredTable;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.TableReader;
+import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.DefinitionCodec;
 import io.nokv.sql.catalog.StoredTables;
@@ -39,6 +40,9 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         tables.forEach(table -> reader.require(table, StoredTable.OWN));
         for (StoredTable table : tables) {
             change(mount, table, grantees(statement.users()), statement.privileges(), statement.grant());
+        }
+        if (statement.grant()) {
+            warnOfUsersWithoutAccess(mount, statement.users());
         }
         if (statement.names().isEmpty() && (statement.privileges() & StoredTable.SELECT) != 0
                 && context.rules().isPostgresMode()) {
@@ -91,6 +95,20 @@ record TableGrants(SessionContext context, DefinitionRun run) {
         }
         for (String mount : statement.mounts().isEmpty() ? List.of(context.options().mount()) : statement.mounts()) {
             changeCreators(mount, grantees(statement.users()), statement.grant());
+            if (statement.grant()) {
+                warnOfUsersWithoutAccess(mount, statement.users());
+            }
+        }
+    }
+
+    /** Warns of the grantees who cannot open the mount, and so cannot use the privilege. It skips users whom the grantor may not see. */
+    private void warnOfUsersWithoutAccess(String mount, List<String> grantees) {
+        for (String name : grantees) {
+            User user = context.namespace.users().find(name);
+            if (user != null && user.login() && !user.sees(mount)) {
+                context.state().warn("user " + name + " cannot connect to database " + mount
+                        + " yet; a superuser must also grant SELECT ON MOUNT or ON DIRECTORY");
+            }
         }
     }
 

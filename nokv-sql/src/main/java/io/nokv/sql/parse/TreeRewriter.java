@@ -146,8 +146,11 @@ final class TreeRewriter extends SqlShuttle {
                     : SqlStdOperatorTable.AS.createCall(as.getParserPosition(), as.operand(0), as.operand(1),
                             as.operand(1));
         }
-        boolean scalar = function.getOperator() instanceof SqlUnresolvedFunction
-                && CatalogFunctions.withBuiltins(Dialect.NOKV).find(function.getOperator().getName()) != null;
+        String name = function.getOperator().getName();
+        boolean scalar = name.equalsIgnoreCase(FunctionOperator.INODE_OF.getName())
+                || name.equalsIgnoreCase(FunctionOperator.PATH_OF.getName())
+                || (function.getOperator() instanceof SqlUnresolvedFunction
+                        && CatalogFunctions.withBuiltins(Dialect.NOKV).find(name) != null);
         return scalar ? oneRow(as, function, lateral) : as;
     }
 

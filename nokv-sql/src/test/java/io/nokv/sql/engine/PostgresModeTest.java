@@ -312,6 +312,51 @@ final class PostgresModeTest {
     }
 
     @Test
+    void aGrantWarnsIfItsUserCannotOpenTheMount() {
+        enable();
+        execute("CREATE USER root SUPERUSER", "CREATE USER app", "CREATE ROLE team", "CREATE TABLE t (id int)");
+        List<String> warnings = new ArrayList<>();
+        session.sendNoticesTo(warnings::add);
+        execute("GRANT CREATE ON MOUNT m TO app", "GRANT ALL ON SCHEMA public TO app", "GRANT SELECT ON t TO app");
+        assertEquals(List.of(true, true, true),
+                warnings.stream().map(text -> text.contains("user app cannot connect to database m")).toList());
+        warnings.clear();
+        execute("REVOKE SELECT ON t FROM app", "REVOKE CREATE ON MOUNT m FROM app",
+                "GRANT SELECT ON t TO team, root, PUBLIC", "GRANT SELECT ON DIRECTORY '/' TO team", "GRANT team TO app",
+                "GRANT CREATE ON MOUNT m TO app");
+        assertEquals(List.of(), warnings);
+    }
+
+    /** peewee renames a table's sequence in this way when it renames the table. */
+    @Test
+    void alterTableRenamesSequencesAndIndexes() {
+        enable();
+        execute("CREATE TABLE t (id serial PRIMARY KEY)", "CREATE SEQUENCE s", "INSERT INTO t DEFAULT VALUES",
+                "CREATE VIEW v AS SELECT last_value FROM s", "BEGIN", "ALTER TABLE t RENAME TO u",
+                "ALTER TABLE t_id_seq RENAME TO u_id_seq", "ALTER TABLE IF EXISTS public.t_pkey RENAME TO u_pkey",
+                "ALTER TABLE s RENAME TO S2", "COMMIT", "INSERT INTO u DEFAULT VALUES");
+        check("s2 u u_id_seq u_pkey v", "SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class"
+                + " WHERE relnamespace = 'public'::regnamespace");
+        check("3", "SELECT nextval('u_id_seq')");
+        check("1", "SELECT last_value FROM v");
+        check("42P07", "ALTER TABLE s2 RENAME TO u");
+        check("42P07", "ALTER TABLE u_pkey RENAME TO s2");
+        check("42P01", "ALTER TABLE t_pkey RENAME TO other");
+        execute("CREATE TEMP TABLE s2 (n int)", "ALTER TABLE s2 RENAME TO brief");
+        check("0", "SELECT count(*) FROM pg_temp.brief");
+    }
+
+    @Test
+    void pathFunctionsReturnOneRowInFrom() {
+        enable();
+        execute("INSERT INTO files (path, type) VALUES ('/called', 'DIRECTORY')");
+        check("/called", "SELECT path_of('m', result) FROM inode_of('/called') AS result");
+        check("/called", "SELECT * FROM path_of('m', inode_of('/called'))");
+        check("1", "SELECT count(*) FROM inode_of('/missing') WHERE inode_of IS NULL");
+        check("/called", "SELECT f.path FROM files f, inode_of(f.path) i WHERE f.inode = i AND f.name = 'called'");
+    }
+
+    @Test
     void charColumnsUseTheirIndexesAndEarlierOnesStayVarchar() {
         execute("CREATE TABLE earlier (c char(4))");
         enable();

@@ -8,6 +8,7 @@ import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.zaxxer.hikari.HikariDataSource;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -138,10 +139,11 @@ final class BothDriversTest {
 
     @Test
     void callsOfFunctions() throws Exception {
-        check("public\nAB\n2\n", (source, results) -> {
+        check("public\nAB\n2\ntrue\n", (source, results) -> {
             try (Connection connection = source.getConnection();
                     CallableStatement plain = connection.prepareCall("select current_schema()");
                     CallableStatement scalar = connection.prepareCall("{? = call upper(?)}");
+                    CallableStatement inode = connection.prepareCall("{? = call inode_of(?)}");
                     CallableStatement table = connection.prepareCall("{call generate_series(?, 2)}")) {
                 ResultSet schema = plain.executeQuery();
                 schema.next();
@@ -154,6 +156,10 @@ final class BothDriversTest {
                 ResultSet rows = table.executeQuery();
                 rows.next();
                 results.accept(rows.getInt(1));
+                inode.registerOutParameter(1, Types.BIGINT);
+                inode.setString(2, "/");
+                inode.execute();
+                results.accept(inode.getLong(1) == Namespace.ROOT_INODE);
             }
         });
     }

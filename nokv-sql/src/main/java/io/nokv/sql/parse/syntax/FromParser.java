@@ -6,7 +6,6 @@ import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.HistoricalTable;
 import io.nokv.sql.parse.OperatorTable;
 import io.nokv.sql.parse.TypeName;
@@ -294,8 +293,7 @@ final class FromParser {
         }
         if (!function.equals("unnest") && OperatorTable.named(function).stream()
                 .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction)
-                        || operator.getKind() == SqlKind.CAST
-                        || operator.equals(FunctionOperator.INODE_OF) || operator.equals(FunctionOperator.PATH_OF))) {
+                        || operator.getKind() == SqlKind.CAST)) {
             throw SqlState.UNDEFINED_FUNCTION
                     .failure(
                             function + " cannot be called in FROM; call it in the select list instead", start);
