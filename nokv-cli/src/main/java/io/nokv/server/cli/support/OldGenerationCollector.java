@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
  * A thread that requests a full garbage collection whenever the old generation has grown well beyond its live data. The JVM by itself lets that
  * generation grow towards the heap's limit, and a low limit would fail the imports that need much memory for hard links or one huge directory.
  */
-final class OldGenerationCollector {
+public final class OldGenerationCollector {
     /** The launcher sets this property unless the user has sized the heap. */
     private static final String PROPERTY = "nokv.collectOldGeneration";
     private static final long MIN_GARBAGE_BYTES = 80 << 20;
@@ -19,7 +19,7 @@ final class OldGenerationCollector {
     private OldGenerationCollector() {}
 
     /** Starts the thread, which runs until the process ends. */
-    static void startIfEnabled() {
+    public static void startIfEnabled() {
         if (Boolean.getBoolean(PROPERTY)) {
             Thread.ofPlatform().daemon().name("nokv-collect").start(OldGenerationCollector::run);
         }

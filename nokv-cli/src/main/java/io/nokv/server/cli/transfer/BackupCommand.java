@@ -23,6 +23,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Millis;
 import io.nokv.server.cli.support.NamespaceArguments;
+import io.nokv.server.cli.support.OldGenerationCollector;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
@@ -114,6 +115,7 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        OldGenerationCollector.startIfEnabled();
         if (keep != null && keep < 1) {
             throw new CommandFailure(ExitCode.USAGE, "--keep must be at least 1, not " + keep);
         }

@@ -12,6 +12,7 @@ import io.nokv.server.backup.RestorePoint;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
+import io.nokv.server.cli.support.OldGenerationCollector;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
@@ -72,6 +73,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        OldGenerationCollector.startIfEnabled();
         BlobRestore.Target blobStores = blobStores();
         if (blobStores == BlobRestore.Target.LOCAL) {
             s3.requireBucketIfGiven(directory);
