@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.BlobId;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -144,8 +146,7 @@ public final class DirectoryStore implements BlobStore {
                 force(shard);
             }
         } catch (IOException e) {
-            // Java reports an errno only as text.
-            if (!String.valueOf(e.getMessage()).matches("(?is).*(no space left|quota exceeded).*")) {
+            if (!meansFull(e)) {
                 throw e;
             }
             // The partial blob has taken the last free bytes.
@@ -154,27 +155,71 @@ public final class DirectoryStore implements BlobStore {
         }
     }
 
+    private static boolean meansFull(IOException failure) {
+        // Java reports an errno only as text.
+        return String.valueOf(failure.getMessage()).matches("(?is).*(no space left|quota exceeded).*");
+    }
+
     private void write(Path file, byte[] bytes, int length, boolean syncs) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            StoreAccount user = account;
-            if (user != null) {
-                user.adopt(file);
-            }
-            for (int done = 0; done < length;) {
-                done += channel.write(ByteBuffer.wrap(bytes, done, Math.min(length - done, TRANSFER_BYTES)));
-            }
+            adopt(file);
+            append(channel, bytes, length);
             if (syncs) {
                 channel.force(false);
             }
         }
     }
 
+    private void adopt(Path file) throws IOException {
+        StoreAccount user = account;
+        if (user != null) {
+            user.adopt(file);
+        }
+    }
+
+    private static void append(FileChannel channel, byte[] bytes, int length) throws IOException {
+        for (int done = 0; done < length;) {
+            done += channel.write(ByteBuffer.wrap(bytes, done, Math.min(length - done, TRANSFER_BYTES)));
+        }
+    }
+
+    /**
+     * Stores a copy of a blob durably. The blob appears only when it is complete, so other processes can read or install it meanwhile.
+     *
+     * @param replace whether to replace an existing blob, which otherwise stays
+     * @param source passes the chunks of the blob to its argument
+     */
+    public void install(BlobId blob, boolean replace, Consumer<Consumer<byte[]>> source) throws IOException {
+        Path draft = shard(blob).resolve(blob + "." + UUID.randomUUID() + ".tmp");
+        try {
+            Path file = prepare(blob);
+            try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW,
+                    StandardOpenOption.WRITE)) {
+                adopt(draft);
+                source.accept(chunk -> {
+                    try {
+                        append(channel, chunk, chunk.length);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+                channel.force(false);
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+            publish(draft, file, replace);
+        } catch (IOException e) {
+            throw meansFull(e) ? new StoreFullException(this, e) : e;
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        force(shard(blob));
+    }
+
     /** Completes and syncs a blob that has a prefix of these bytes, because an earlier write may have been interrupted. */
     public void rewrite(BlobId blob, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(prepare(blob), StandardOpenOption.WRITE)) {
-            for (int done = 0; done < bytes.length;) {
-                done += channel.write(ByteBuffer.wrap(bytes, done, Math.min(bytes.length - done, TRANSFER_BYTES)));
-            }
+            append(channel, bytes, bytes.length);
             channel.force(false);
         }
         force(shard(blob));
@@ -251,20 +296,27 @@ public final class DirectoryStore implements BlobStore {
         Path draft = root.resolve(OWNER + "." + UUID.randomUUID());
         try {
             write(draft, text, text.length, true);
-            if (replace) {
-                Files.move(draft, root.resolve(OWNER), StandardCopyOption.ATOMIC_MOVE);
-            } else {
-                publish(draft, root.resolve(OWNER));
-            }
-        } catch (FileAlreadyExistsException e) {
-            // The existing owner stays.
+            publish(draft, root.resolve(OWNER), replace);
         } finally {
             Files.deleteIfExists(draft);
         }
         force(root);
     }
 
-    private static void publish(Path draft, Path target) throws IOException {
+    /** Gives a complete file its name. Unless {@code replace} is set, an existing file of that name stays. */
+    private static void publish(Path draft, Path target, boolean replace) throws IOException {
+        if (replace) {
+            Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+            return;
+        }
+        try {
+            publishNew(draft, target);
+        } catch (FileAlreadyExistsException e) {
+            // Another process was faster.
+        }
+    }
+
+    private static void publishNew(Path draft, Path target) throws IOException {
         try {
             Files.createLink(target, draft);
         } catch (FileSystemException | UnsupportedOperationException e) {

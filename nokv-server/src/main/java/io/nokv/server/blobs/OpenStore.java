@@ -22,7 +22,6 @@ import io.nokv.server.s3.S3Connection;
 import io.nokv.server.s3.S3Upload;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,7 +29,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -269,7 +267,8 @@ public final class OpenStore implements AutoCloseable {
     }
 
     /**
-     * Stores a blob durably, and reads it back. A different one is replaced only after {@code bytes} has been read.
+     * Stores a blob durably, and reads it back. A different one is replaced only after {@code bytes} has been read. Several processes
+     * can store the same blob at once.
      *
      * @return false if an equal one was there
      */
@@ -281,23 +280,13 @@ public final class OpenStore implements AutoCloseable {
         }
         CRC32C checksum = new CRC32C();
         Consumer<byte[]> summed = checksum::update;
-        List<BlobId> replaced = existing == null || address.isBucket() ? List.of() : List.of(blob);
         run(() -> {
-            if (bytes.size() <= MAX_BUFFERED_BYTES) {
+            if (store instanceof DirectoryStore directory) {
+                directory.install(blob, existing != null, next -> bytes.read(summed.andThen(next)));
+            } else if (bytes.size() <= MAX_BUFFERED_BYTES) {
                 byte[] whole = new byte[(int) bytes.size()];
                 bytes.read(summed.andThen(ByteBuffer.wrap(whole)::put));
-                store.delete(replaced);
                 store.write(blob, whole, whole.length);
-            } else if (store instanceof DirectoryStore directory) {
-                Path draft = directory.root().resolve(blob + ".tmp");
-                Files.deleteIfExists(draft);
-                try (OutputStream out = Files.newOutputStream(draft, StandardOpenOption.CREATE_NEW)) {
-                    bytes.read(summed.andThen(chunk -> run(() -> out.write(chunk))));
-                    store.delete(replaced);
-                    directory.link(blob, draft);
-                } finally {
-                    Files.deleteIfExists(draft);
-                }
             } else {
                 upload(blob, bytes, summed);
             }
