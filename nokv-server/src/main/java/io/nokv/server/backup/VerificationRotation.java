@@ -37,7 +37,7 @@ final class VerificationRotation {
     }
 
     boolean skips(BlobId blob) {
-        return earlier.contains(blob) && stored.contains(blob) && Math.floorMod(blob.low(), ROUNDS) != round;
+        return earlier.contains(blob) && stored.contains(blob) && Math.floorMod(blob.high(), ROUNDS) != round;
     }
 
     /** Records a blob that was skipped, or was read without a finding. */

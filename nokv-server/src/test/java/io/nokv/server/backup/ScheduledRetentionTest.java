@@ -250,6 +250,28 @@ final class ScheduledRetentionTest {
         assertEquals(old.size() + 1, found.size());
     }
 
+    @Test
+    void eachRoundOfVerificationsReadsAShareOfTheOlderBlobs() throws IOException {
+        schedule("blobs", "true").poll();
+        List<BlobId> blobs = new ArrayList<>();
+        for (int i = 0; i < 4 * VerificationRotation.ROUNDS; i++) {
+            // The last bits of an id are the same for all blobs of a mount.
+            blobs.add(new BlobId(i, ((long) i << 39) | 2));
+            Path file = destination().resolve("blobs/" + BlobStore.name(blobs.getLast()));
+            Files.createDirectories(file.getParent());
+            Files.createFile(file);
+        }
+        try (BackupDirectory backups = BackupDirectory.open(destination())) {
+            for (int round = 0; round <= VerificationRotation.ROUNDS; round++) {
+                VerificationRotation rotation = new VerificationRotation(backups);
+                assertEquals(round == 0 ? blobs.size() : 4,
+                        blobs.stream().filter(blob -> !rotation.skips(blob)).count(), "round " + round);
+                blobs.forEach(rotation::addIntact);
+                rotation.finish();
+            }
+        }
+    }
+
     /** Runs the verification of a schedule, and returns the blobs that are marked as damaged. */
     private Set<BlobId> verifyInTurn() throws IOException {
         try (BackupDirectory backups = BackupDirectory.open(destination())) {
