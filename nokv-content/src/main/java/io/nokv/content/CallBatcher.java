@@ -35,12 +35,19 @@ final class CallBatcher<T> {
 
     private final int maxCalls;
     private final long maxBytes;
+    private final boolean failsQueue;
     private final Consumer<List<T>> call;
     private final Deque<Request> queue = new ArrayDeque<>();
     private int calls;
 
-    /** @param maxBytes the size beyond which no further request joins a call */
-    CallBatcher(int maxCalls, long maxBytes, Consumer<List<T>> call) {
+    /**
+     * Creates a batcher.
+     *
+     * @param maxBytes the size beyond which no further request joins a call
+     * @param failsQueue whether a temporary failure of a call also fails the queued requests. Each would otherwise wait for the outage again
+     */
+    CallBatcher(int maxCalls, long maxBytes, boolean failsQueue, Consumer<List<T>> call) {
+        this.failsQueue = failsQueue;
         this.maxCalls = maxCalls;
         this.maxBytes = maxBytes;
         this.call = call;
@@ -112,6 +119,13 @@ final class CallBatcher<T> {
             request.isAlone = true;
             if (!isDone && request.hasWaiter) {
                 queue.addFirst(request);
+            }
+        }
+        if (failsQueue && failure != null && RetryPolicy.isTemporary(failure.reason())
+                && !Thread.currentThread().isInterrupted()) {
+            for (Request request = queue.poll(); request != null; request = queue.poll()) {
+                request.isDone = true;
+                request.failure = failure;
             }
         }
         calls--;

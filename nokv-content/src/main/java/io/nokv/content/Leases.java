@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The upload leases of this process. It fetches blob ids in batches and renews the leases of the uploads in flight. Thread-safe. */
 final class Leases implements AutoCloseable {
@@ -33,6 +34,8 @@ final class Leases implements AutoCloseable {
     /** The size of the last batch. It starts small, because each unused id passes through the release queue. */
     private int batch;
     private String store = "";
+    /** The temporary failure of a call, until the server issues ids again. Each call can take the client's whole deadline, so uploads share the failure. */
+    private volatile @Nullable NamespaceException outage;
 
     Leases(Contents contents, String mount) {
         this.contents = contents;
@@ -40,12 +43,19 @@ final class Leases implements AutoCloseable {
     }
 
     /** Begins an upload to the store with this address. A move to another store aborts the prefetched ids. */
-    synchronized BlobId begin(long near, String address) {
-        if (!address.equals(store)) {
-            store = address;
-            prefetched.clear();
+    BlobId begin(long near, String address) {
+        NamespaceException earlier = outage;
+        synchronized (this) {
+            NamespaceException latest = outage;
+            if (latest != null && !latest.equals(earlier)) {
+                throw new NamespaceException(latest.reason(), latest.getMessage(), latest);
+            }
+            if (!address.equals(store)) {
+                store = address;
+                prefetched.clear();
+            }
+            return begin(near);
         }
-        return begin(near);
     }
 
     /** @param near the inode that will use the blob, or 0 */
@@ -54,7 +64,13 @@ final class Leases implements AutoCloseable {
         if (prefetched.isEmpty() || Math.abs(now - fetchedAtMillis) > RENEWAL.toMillis()) {
             int count = prefetched.isEmpty() ? Math.min(MAX_BATCH, 2 * batch + 1) : 1;
             prefetched.clear();
-            prefetched.addAll(contents.beginUploads(mount, near, count, Uploads.DEFAULT_LEASE_MILLIS).blobs());
+            try {
+                prefetched.addAll(contents.beginUploads(mount, near, count, Uploads.DEFAULT_LEASE_MILLIS).blobs());
+            } catch (NamespaceException e) {
+                recordOutage(e);
+                throw e;
+            }
+            outage = null;
             if (batch == 0) {
                 renewals.start();
             }
@@ -66,11 +82,17 @@ final class Leases implements AutoCloseable {
         return blob;
     }
 
+    private void recordOutage(NamespaceException failure) {
+        if (failure.reason().isTemporary() && !Thread.currentThread().isInterrupted()) {
+            outage = failure;
+        }
+    }
+
     void committed(List<BlobId> blobs) {
         blobs.forEach(inFlight::remove);
     }
 
-    /** Releases the blobs that no file refers to, so this is safe after a commit whose outcome is unknown. */
+    /** Releases the blobs that no file refers to, so this is safe after a commit whose outcome is unknown. During an outage, their leases just expire. */
     void abort(List<BlobId> blobs) {
         if (blobs.isEmpty()) {
             return;
@@ -78,10 +100,11 @@ final class Leases implements AutoCloseable {
         committed(blobs);
         dropPrefetched();
         try {
-            for (int i = 0; i < blobs.size(); i += Uploads.MAX_BLOBS) {
+            for (int i = 0; i < blobs.size() && outage == null; i += Uploads.MAX_BLOBS) {
                 contents.abortUploads(mount, blobs.subList(i, Math.min(blobs.size(), i + Uploads.MAX_BLOBS)));
             }
         } catch (NamespaceException e) {
+            recordOutage(e);
             LOG.log(Level.DEBUG, "cannot abort " + blobs.size() + " uploads; their leases will expire", e);
         }
     }

@@ -20,8 +20,9 @@ final class ServedBlobs {
     static final int LARGE_CALLS = 8;
 
     private record Lanes<T>(CallBatcher<T> small, CallBatcher<T> large) {
-        Lanes(Consumer<List<T>> call) {
-            this(new CallBatcher<>(SMALL_CALLS, CALL_BYTES, call), new CallBatcher<>(LARGE_CALLS, CALL_BYTES, call));
+        Lanes(boolean failsQueue, Consumer<List<T>> call) {
+            this(new CallBatcher<>(SMALL_CALLS, CALL_BYTES, failsQueue, call),
+                    new CallBatcher<>(LARGE_CALLS, CALL_BYTES, failsQueue, call));
         }
 
         void run(List<T> items, long bytes) throws IOException {
@@ -37,8 +38,9 @@ final class ServedBlobs {
     ServedBlobs(BlobTransfers server, String mount) {
         this.server = server;
         this.mount = mount;
-        reads = new Lanes<>(batch -> withoutContext(() -> server.read(mount, batch)));
-        writes = new Lanes<>(batch -> withoutContext(() -> server.write(mount, batch)));
+        // One unreadable blob fails like an outage, and must not fail the reads of other files.
+        reads = new Lanes<>(false, batch -> withoutContext(() -> server.read(mount, batch)));
+        writes = new Lanes<>(true, batch -> withoutContext(() -> server.write(mount, batch)));
     }
 
     /** Drops the identity of the calling thread, because a call also has the items of other threads. */

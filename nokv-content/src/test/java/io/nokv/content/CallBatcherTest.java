@@ -27,7 +27,7 @@ class CallBatcherTest {
     /** Lets each thread pass its number while the first call is in flight. */
     private void run(int rejected, Reason reason) throws InterruptedException {
         CompletableFuture<Void> first = new CompletableFuture<>();
-        CallBatcher<Integer> batcher = new CallBatcher<>(1, 5, batch -> {
+        CallBatcher<Integer> batcher = new CallBatcher<>(1, 5, true, batch -> {
             batchSizes.add(batch.size());
             first.join();
             if (batch.contains(rejected)) {
@@ -70,5 +70,12 @@ class CallBatcherTest {
         run(7, Reason.TIMEOUT);
         assertEquals(List.of(1, 5, 3), batchSizes);
         assertEquals(Set.of(6, 7, 8), Set.copyOf(failed));
+    }
+
+    @Test
+    void anOutageIsNotAwaitedAgainForTheQueue() throws InterruptedException {
+        run(0, Reason.TIMEOUT);
+        assertEquals(List.of(1), batchSizes);
+        assertEquals(THREADS, failed.size());
     }
 }
