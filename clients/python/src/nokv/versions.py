@@ -9,7 +9,7 @@ import time
 import warnings
 from typing import Any, Mapping
 
-from nokv import _discovery, _download, _folders, _pointers, _publish
+from nokv import _bases, _discovery, _download, _folders, _pointers, _publish
 from nokv._connection import _parse_servers
 from nokv._folders import Folder, Item, Tree
 from nokv._progress import ProgressLike
@@ -155,15 +155,14 @@ class Version:
                 replace: bool = False, progress: ProgressLike = None) -> Version:
         """Publishes a local folder or file as a child of this version, and returns the child. Ignored paths keep this version's state.
 
-        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the folder was downloaded from another version or has
-        no entries, unless `replace` is set, and if the live directory has changes that no label holds.
+        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the folder was downloaded or pulled from another version,
+        was pulled in part or has no entries, unless `replace` is set, and if the live directory has changes that no label holds.
         """
         folder = self._folder(path)
-        number = 0 if self._file else _pointers.downloaded_version(folder.top)
         if not os.path.exists(path):
             raise FileNotFoundError(f"cannot publish {os.fspath(path)}: it does not exist")
-        if not replace and (number not in (0, *self._numbers) or (not folder.items and self._listed())):
-            raise ConditionFailed("CONDITION_FAILED", f"{folder.top} is empty, or was downloaded from another version than {self.label}; "
+        if not replace and (self._has_other_base(folder) or (not folder.items and self._listed())):
+            raise ConditionFailed("CONDITION_FAILED", f"{folder.top} is empty or partial, or was downloaded from another version than {self.label}; "
                                                       "publish it as a child of its own version, or as it is with replace=True")
         folder.fill_digests(progress)
         parent = self._hashed(progress, folder.items)
@@ -177,6 +176,14 @@ class Version:
         if self._file is None:
             _pointers.record_download(folder.top, child.snapshot.version)
         return child
+
+    def _has_other_base(self, folder: Folder) -> bool:
+        """Returns whether the last download, or else the last pull, has given a folder something else than this whole version."""
+        if self._file is not None:
+            return False
+        number = _pointers.downloaded_version(folder.top)
+        bases = {number} if number else _bases.versions(folder.top)
+        return bool(bases) and bases.isdisjoint(self._numbers)
 
     def publish_edits(self, files: Mapping[str, bytes | os.PathLike[str] | None] | None = None, *,
                       xattrs: Mapping[str, Mapping[str, bytes | None]] | None = None, label: str | None = None, message: str = "",

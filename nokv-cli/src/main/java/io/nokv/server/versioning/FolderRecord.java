@@ -75,8 +75,13 @@ final class FolderRecord {
         base = new TreeMap<>();
         baseVersion = 0;
         intention = null;
+        hasGaps = true;
+        discardListing();
+    }
+
+    /** Discards the listing, and the mark that proves it. */
+    void discardListing() {
         listedDirectory = 0;
         mark = null;
-        hasGaps = true;
     }
 }

@@ -29,6 +29,15 @@ public final class FolderState implements AutoCloseable {
     /** The start of the names of the state's files. Release 0.6.0 skips such names too. */
     public static final String PREFIX = ".nokv-push-state";
 
+    /** The search for a label that has every entry of a base. */
+    private interface BaseProof {
+        /** The base of an untracked folder stands for the live directory, which no label proves. */
+        BaseProof NONE = _ -> null;
+
+        @Nullable
+        SnapshotInfo find(FolderRecord record) throws IOException;
+    }
+
     final FolderRecord record;
     private final Path file;
     /** Null without a server. */
@@ -64,7 +73,8 @@ public final class FolderState implements AutoCloseable {
     /** Locks and reads the state in a folder. For a dry run, it neither locks nor changes anything. */
     public static FolderState inFolder(Path folder, Dataset dataset, boolean isDryRun, Transfers.Listener listener)
             throws IOException {
-        FolderState state = open(folder, folder.resolve(LegacyState.DIRECTORY), dataset, isDryRun, listener);
+        FolderState state = open(folder, folder.resolve(LegacyState.DIRECTORY), dataset, isDryRun, listener,
+                BaseProof.NONE);
         state.record.hasGaps |= Files.notExists(state.file) && Files.exists(folder.resolve(FolderTarget.FILE));
         return state;
     }
@@ -83,23 +93,31 @@ public final class FolderState implements AutoCloseable {
     /** Works like {@link #inFolder} for a directory outside the folder, which it creates if necessary. */
     public static FolderState inDirectory(Path directory, Dataset dataset, boolean isDryRun,
             Transfers.Listener listener) throws IOException {
+        return inDirectory(directory, dataset, isDryRun, listener, BaseProof.NONE);
+    }
+
+    private static FolderState inDirectory(Path directory, Dataset dataset, boolean isDryRun,
+            Transfers.Listener listener, BaseProof proof) throws IOException {
         if (!isDryRun) {
             FolderWriter.createPrivate(directory);
         }
-        FolderState state = open(directory, directory, dataset, isDryRun, listener);
+        FolderState state = open(directory, directory, dataset, isDryRun, listener, proof);
         state.isOutsideFolder = true;
         return state;
     }
 
     /** Locks and reads the state of a tracked path. It takes over the base that a folder has from before its conversion. */
-    static FolderState ofTracked(TrackedPath path, Dataset dataset, boolean isDryRun, Transfers.Listener listener)
+    static FolderState ofTracked(TrackedPath path, Dataset dataset, boolean isDryRun, Transfers transfers)
             throws IOException {
-        Path directory = path.stateDirectory();
-        Path inFolder = path.data().resolve(PREFIX + "-" + FileTree.fingerprint(dataset.identity()));
+        Transfers.Listener listener = transfers.listener;
+        BaseProof proof = record -> SurvivingBase.find(dataset, record, transfers);
+        String name = PREFIX + "-" + FileTree.fingerprint(dataset.identity());
+        Path directory = MovedState.follow(path, name, isDryRun);
+        Path inFolder = path.data().resolve(name);
         if (!isDryRun) {
             TrackedPath.createUnversioned(path.localDirectory());
         }
-        FolderState state = inDirectory(directory, dataset, isDryRun, listener);
+        FolderState state = inDirectory(directory, dataset, isDryRun, listener, proof);
         if (Files.notExists(state.file) && Files.isRegularFile(inFolder)) {
             try {
                 FolderRecord record = StateFile.read(inFolder);
@@ -113,7 +131,7 @@ public final class FolderState implements AutoCloseable {
                         ? item
                         : item.withStamp(item.identity(), 0, false));
                 state = new FolderState(state.file, record, dataset, listener, state.lock);
-                state.requireHistory();
+                state.requireHistory(proof);
                 state.converted.add(inFolder);
             } catch (IOException | RuntimeException e) {
                 state.close();
@@ -176,7 +194,7 @@ public final class FolderState implements AutoCloseable {
     }
 
     private static FolderState open(Path directory, Path legacy, Dataset dataset, boolean isDryRun,
-            Transfers.Listener listener) throws IOException {
+            Transfers.Listener listener, BaseProof proof) throws IOException {
         String key = FileTree.fingerprint(dataset.identity());
         Path file = directory.resolve(PREFIX + "-" + key);
         FolderLock lock = isDryRun ? null : FolderLock.acquire(directory.resolve(PREFIX + ".lock"));
@@ -190,7 +208,7 @@ public final class FolderState implements AutoCloseable {
             Path source = lock == null && Files.exists(old) ? old : file;
             FolderState state = new FolderState(file,
                     Files.notExists(source) ? new FolderRecord() : StateFile.read(source), dataset, listener, lock);
-            state.requireHistory();
+            state.requireHistory(proof);
             isOpen = true;
             return state;
         } finally {
@@ -201,14 +219,20 @@ public final class FolderState implements AutoCloseable {
     }
 
     /** Discards a base that the database has lost. A pull would otherwise delete the newer files, of which this folder may have the last copy. */
-    private void requireHistory() throws IOException {
+    private void requireHistory(BaseProof proof) throws IOException {
         HistoryMark mark = record.mark;
         long database = dataset().databaseId();
         if ((database != 0 && record.databaseId != 0 && database != record.databaseId)
                 || (mark != null && !dataset().hasHistory(mark))) {
-            listener.notice(
-                    "ignoring the base of this folder, because the database has been restored from a backup or is another copy");
-            record.discardBase();
+            SnapshotInfo label = proof.find(record);
+            if (label == null) {
+                listener.notice(
+                        "ignoring the base of this folder, because the database has been restored from a backup or is another copy");
+                record.discardBase();
+            } else {
+                record.baseVersion = record.baseVersion == 0 ? 0 : label.readVersion();
+                record.discardListing();
+            }
             if (lock != null) {
                 new CachedListings(file.resolveSibling(".")).clear();
             }

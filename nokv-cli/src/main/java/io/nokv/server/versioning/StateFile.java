@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file format of a {@link FolderRecord}. The file contains its own inode number and mtime, and the inode number of its directory. A rename keeps all
- * three, and no copy does.
+ * three, and no copy does. The module {@code _bases} of the Python package also reads the header.
  */
 final class StateFile {
     private static final String FORMAT = "nokv folder 3";

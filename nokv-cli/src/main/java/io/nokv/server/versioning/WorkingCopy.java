@@ -78,7 +78,7 @@ public final class WorkingCopy implements AutoCloseable {
             GitSetup.defineDriver(path, setting.environment, transfers.listener);
             GitSetup.exclude(path, transfers.listener);
         }
-        this.state = FolderState.ofTracked(path, dataset, setting.dryRun, transfers.listener);
+        this.state = FolderState.ofTracked(path, dataset, setting.dryRun, transfers);
         this.record = state.record;
     }
 

@@ -182,6 +182,80 @@ class ChildOfItsParentTest {
         assertFalse(repo.ok("prune").out().contains("again"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoreKeepsTheBaseOfAVersionThatSurvivesOrIsRevived(boolean isLost) throws IOException {
+        commit("v1", "edited", "deleted", "old", "replaced");
+        if (!isLost) {
+            commit("v2", "b");
+        }
+        UserShell colleague = team.cloneOf(repo, "bob");
+        Path copy = colleague.file("data");
+        team.loseAfterBackup(() -> {
+            if (isLost) {
+                commit("v2", "b");
+            }
+            Git.run(colleague.directory(), "pull -q");
+            colleague.ok("pull");
+        });
+        if (isLost) {
+            repo.ok("push --revive");
+        }
+        Files.delete(data.resolve("old"));
+        commit("v3", "replaced");
+
+        write(copy, "edited", "by bob");
+        Files.delete(copy.resolve("deleted"));
+        Git.run(colleague.directory(), "pull -q");
+        colleague.ok("pull");
+        colleague.ok("push --label v4");
+        assertEquals(Map.of("b", "bv2", "edited", "by bob", "replaced", "replacedv3"), team.filesOf("v4"));
+    }
+
+    @Test
+    void aPullAfterARestoreKeepsTheFilesOfALostVersion() throws IOException {
+        commit("v1", "a");
+        team.loseAfterBackup(() -> commit("v2", "b"));
+        assertContains("ignoring the base", repo.ok("pull data@v1").err());
+        assertEquals(Set.of("a", "b"), read(data).keySet());
+    }
+
+    @Test
+    void aFolderThatMovesWithItsPointerKeepsItsBase() throws IOException {
+        commit("v1", "edited", "deleted", "kept");
+        git("mv data.nokv renamed.nokv");
+        Path renamed = Files.move(data, repo.file("renamed"));
+        write(renamed, "edited", "later");
+        Files.delete(renamed.resolve("deleted"));
+        repo.ok("push --dry-run");
+        repo.ok("pull");
+        repo.ok("push --label v2");
+        assertEquals(Map.of("edited", "later", "kept", "keptv1"), team.filesOf("v2"));
+    }
+
+    @Test
+    void pythonPublishesNoFolderThatTheCommandHasLeftStaleOrPartial() throws IOException, InterruptedException {
+        String publish = """
+                try:
+                    print(nokv.Version.of_pointer('data.nokv').publish('data', label='child').label)
+                except nokv.errors.ConditionFailed:
+                    print('rejected')
+                """;
+        commit("v1", "a");
+        commit("v2", "b");
+        UserShell partial = team.cloneOf(repo, "bob");
+        partial.ok("pull --only a");
+        assertEquals("rejected", GitTeam.python(partial, publish).strip());
+
+        checkOut("v1");
+        git("checkout -q v2");
+        write(data, "c", "new");
+        assertEquals("rejected", GitTeam.python(repo, publish).strip());
+        repo.ok("pull");
+        assertEquals("child", GitTeam.python(repo, publish).strip());
+        assertEquals(Set.of("a", "b", "c"), team.filesOf("child").keySet());
+    }
+
     @Test
     void aMergeWithARevivedVersionBringsNoDeletedFileBack() throws IOException {
         commit("v1", "a", "bad");
