@@ -18,7 +18,7 @@ interface ExtentReads {
     static ExtentReads of(MountContents contents, long inode, long version, PieceArrays arrays,
             @Nullable DiskCache disk) throws IOException {
         Stores stores = contents.stores();
-        ServedBlobs served = stores.served();
+        ServedBlobs served = stores.servedTo(contents.namespace());
         if (served != null) {
             return new ServedReads(served, inode, version, contents.traffic(), arrays, disk);
         }

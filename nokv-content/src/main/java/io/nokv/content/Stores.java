@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ final class Stores implements AutoCloseable {
     /** Null if the database is in this process, like {@link #served}. */
     private final @Nullable BlobTransfers server;
     private final @Nullable ServedBlobs served;
+    /** The access of each client that has read through the server, so that its concurrent reads share calls. */
+    private final Map<BlobTransfers, ServedBlobs> readers = new ConcurrentHashMap<>();
     private final boolean prefersServer;
     /** The store within {@link ContentOptions#blobDirectory}. */
     private final @Nullable DirectoryStore given;
@@ -171,6 +174,16 @@ final class Stores implements AutoCloseable {
             return served;
         }
         return recorded != null && recorded.route != null && recorded.route.usesServer() ? served : null;
+    }
+
+    /** Works like {@link #served}, but with the login of a client. The server checks each read, and a private file is readable only by its creator. */
+    @Nullable
+    ServedBlobs servedTo(Namespace client) throws IOException {
+        ServedBlobs own = served();
+        BlobTransfers transfers = own == null ? null : client.contents().transfers();
+        return transfers == null || transfers.equals(server)
+                ? own
+                : readers.computeIfAbsent(transfers, key -> new ServedBlobs(key, mount));
     }
 
     /** Returns whether {@link #served} selects the server, after a short wait for the probe of a bucket. */

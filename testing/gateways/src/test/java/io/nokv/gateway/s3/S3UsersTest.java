@@ -163,6 +163,37 @@ class S3UsersTest {
     }
 
     @Test
+    void aGatewayWithAnOrdinaryLoginServesPrivateBlobsToTheirCreator(@TempDir Path other) throws IOException {
+        try (SecuredServer team = new SecuredServer(other,
+                MountStorage.NONE.withBlobStore(Files.createDirectory(other.resolve("blobs")).toString()))) {
+            try (MountContents owner = MountContents.open(team.namespace(), MOUNT, ContentOptions.DEFAULT)) {
+                owner.claimStore(false);
+            }
+            team.namespace().contents().setOption(MOUNT, MountOption.SERVE_BLOBS, true);
+            team.namespace().contents().setOption(MOUNT, MountOption.PRIVATE_FILES, true);
+            team.createUser("ada", "/team", Privilege.WRITE);
+            team.createUser("ben", "/team", Privilege.WRITE);
+            NamespaceClientOptions options = team.options("gateway", SecuredServer.PASSWORD);
+            try (NamespaceClient login = NamespaceClient.connect(options);
+                    NamespaceClient ofAda = NamespaceClient.connect(team.options("ada", SecuredServer.PASSWORD));
+                    MountContents served = MountContents.open(login, MOUNT,
+                            ContentOptions.DEFAULT.withAccess(ContentOptions.Access.SERVER));
+                    UserKeys users = new UserKeys(KeyFile.read(team.keyFile()), options);
+                    S3Server s3 = S3Server.start(login, MOUNT, served, S3ServerOptions.onLoopback(0, users));
+                    S3Client ada = SecuredServer.s3("http://127.0.0.1:" + s3.port(), team.createKey("ada"));
+                    S3Client ben = SecuredServer.s3("http://127.0.0.1:" + s3.port(), team.createKey("ben"))) {
+                ofAda.apply(Change.create(MOUNT, EntryPath.of("/team/key"), NewInode.file(0600)), null);
+                ofAda.apply(Change.create(MOUNT, EntryPath.of("/team/keys"), NewInode.directory(0700)), null);
+                for (String key : List.of("key", "keys/inner")) {
+                    put(ada, "team", key, "the secret");
+                    assertEquals("the secret", get(ada, "team", key));
+                    fails("AccessDenied", () -> get(ben, "team", key));
+                }
+            }
+        }
+    }
+
+    @Test
     void anUploadThatBeganBeforeTheMountServedItsBlobsIsCompleted() throws IOException {
         S3Client s3 = newUser("early", "/early", Privilege.WRITE);
         String id = begin(s3, "early", "large");
