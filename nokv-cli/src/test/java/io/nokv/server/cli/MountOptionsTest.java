@@ -63,7 +63,9 @@ final class MountOptionsTest {
         project.ok("restore ./backups --mount new --to-mount copy --data other");
         assertEquals(ALL, options(project, "copy --data other"));
 
-        project.ok("mount set-storage old --serve-blobs --posix-defaults=true --private-files");
+        String warning = project.ok("mount set-storage old --serve-blobs --posix-defaults=true --private-files").err();
+        assertTrue(warning.contains("stay shared") && warning.contains("[exposed-data]"), warning);
+        project.ok("mount set-storage old --private-files --fail-on-warnings");
         assertEquals(ALL, options(project, "old"));
     }
 

@@ -127,7 +127,14 @@ final class MountStorageCommands {
                 namespace.contents().setOption(name, MountOption.POSIX_DEFAULTS, posixDefaults);
             }
             if (privateFiles != null) {
+                boolean turnsOn = privateFiles && !namespace.mount(name).has(MountOption.PRIVATE_FILES);
                 namespace.contents().setOption(name, MountOption.PRIVATE_FILES, privateFiles);
+                if (turnsOn) {
+                    terminal.warn(WarningCode.EXPOSED_DATA,
+                            "entries from before format 9, and imported or pushed entries,"
+                                    + " stay shared whatever their modes, even after a chmod; to protect such a file or directory,"
+                                    + " its user must copy it and delete the original");
+                }
             }
             return table(namespace.mount(name));
         }
