@@ -70,6 +70,7 @@ final class DirectorySource implements TreeSource {
             status = top.status();
             entry = entries.entry(path, status, top, SELF, top.parentDevice());
         }
+        imported.checkTop(entry, status);
         ClampedTimes clamped = new ClampedTimes(entries, text -> tally.warn(WarningCode.ALTERED_ATTRIBUTES, text));
         clamped.check(entry);
         tally.bytes(status.size());

@@ -66,6 +66,7 @@ public final class ScanRecord {
     private volatile boolean isRecorded;
     private volatile boolean ownsRow;
     private volatile long lastScanMillis;
+    private volatile boolean isOfSubdirectory;
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
     private final AtomicBoolean hasChanges = new AtomicBoolean();
@@ -120,6 +121,8 @@ public final class ScanRecord {
         begin(identity);
         lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
                 .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
+        isOfSubdirectory = before.stream()
+                .anyMatch(source -> source.number() == requireNonNull(owners).own() && source.directory() != top);
         return before.stream()
                 .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
@@ -134,6 +137,11 @@ public final class ScanRecord {
     /** Returns the time at which the last finished scan of an import's source started, or 0 if there is none. */
     public long lastScanMillis() {
         return lastScanMillis;
+    }
+
+    /** Returns whether an import reads only a subdirectory of its recorded source, and the user can see the top of that source. */
+    public boolean isOfSubdirectory() {
+        return isOfSubdirectory;
     }
 
     /** Returns an address without the host of a file tree, and without a final slash. */

@@ -215,6 +215,27 @@ class RealPathsTest {
     }
 
     @Test
+    void aScanOfASubdirectoryGivesNoGrantToAnotherDirectory() throws Exception {
+        shell("mkdir -p a/{team,free,copy}; touch a/{team,copy}/f; touch -d 2020-01-01 a/team a/copy");
+        ok("import ./a --path /a");
+        createUsers();
+        sql("GRANT SELECT ON DIRECTORY '/a/team' TO ada");
+        sql("GRANT SELECT ON DIRECTORY '/a/copy' TO ada");
+        shell("mv a/team a/old; mv a/free a/copy .; mkdir a/team a/free; cp -a copy a; touch a/team/secret");
+        for (String name : List.of("free", "copy")) {
+            nokv(login("root", "import", "./a/" + name, "--path", "/a/" + name, "--delete")).expect(0);
+        }
+        String[] refresh = login("root", "import", "./a/team", "--path", "/a/team", "--delete");
+        CapturedRun rejected = nokv(refresh);
+        assertEquals("/a/copy/f /a/team/f", sql("ada", FILES));
+        assertContains("import the whole source", rejected.expect(1).err());
+
+        nokv(login("root", "import", "./a", "--path", "/a", "--delete")).expect(0);
+        nokv(refresh).expect(0);
+        assertEquals("/a/copy/f /a/old/f", sql("ada", FILES));
+    }
+
+    @Test
     void anIndexedSymlinkNeverRedirectsAnImportAtItsOwnPath() throws Exception {
         shell("mkdir -p a/{v1,v2}/sub; touch a/v1/sub/one a/v2/sub/two; ln -s v1 a/current");
         ok("import ./a --same-path");
