@@ -15,12 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code nokv import} that name parts of a source directory. */
 final class SubtreeArguments {
-    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips whichever directory is at this path of the source, even if it is created later. Can be repeated.")
+    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips whichever directory is at this path, even if it is created later. "
+            + "A relative path starts at the working directory, or at the source if it would be outside the source. Can be repeated.")
     private List<String> excluded = List.of();
 
     @Option(names = "--exclude-pattern", paramLabel = "GLOB", description = "Skips the entries whose names match, such as .snapshot or '*.tmp'. A pattern with a slash, such as '/*/cache', "
@@ -39,15 +41,18 @@ final class SubtreeArguments {
     /** Returns the rules of the options, and one for the data directory if the command has opened one. */
     Set<Exclusion> exclusions(String source, @Nullable Path dataDirectory, Consumer<String> warnings) {
         Set<Exclusion> rules = new HashSet<>();
-        for (String directory : excluded) {
+        for (String given : excluded) {
+            String directory = inSource(source, given);
             String path = below(source, directory);
             if (path != null) {
                 rules.add(Exclusion.ofPath(path));
             }
-            if (path == null || Files.exists(Path.of(directory))) {
-                rules.add(aliasesOf(directory));
-            } else {
-                warnings.accept("the excluded directory " + directory + " does not exist");
+            // A directory outside the source can be bind-mounted inside it.
+            List<String> existing = Stream.of(directory, given).distinct()
+                    .filter(each -> path == null || Files.exists(Path.of(each))).toList();
+            existing.forEach(each -> rules.add(aliasesOf(each)));
+            if (existing.isEmpty()) {
+                warnings.accept("the excluded directory " + Path.of(directory).toAbsolutePath() + " does not exist");
             }
         }
         for (String pattern : patterns) {
@@ -68,6 +73,13 @@ final class SubtreeArguments {
             rules.add(identify(dataDirectory.toString()));
         }
         return rules;
+    }
+
+    /** Resolves a relative path against the source if it leads outside the source from the working directory. Returns any other path unchanged. */
+    private static String inSource(String source, String directory) {
+        String candidate = Path.of(source).resolve(directory).toString();
+        String path = below(source, candidate);
+        return below(source, directory) == null && path != null && !path.isEmpty() ? candidate : directory;
     }
 
     /** Warns about a pattern that starts at the home directory, or with the name of the source, as those of tar do. */

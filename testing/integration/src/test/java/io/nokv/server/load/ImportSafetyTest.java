@@ -276,6 +276,18 @@ class ImportSafetyTest {
     }
 
     @Test
+    void aRelativeExclusionStartsAtTheSourceIfItWouldBeOutside() throws IOException {
+        // The working directory has a directory src, and none named cache.
+        shell("mkdir -p a/cache b cache src");
+        target.importTree(source, "--exclude", "cache", "--exclude", "src", "--exclude", ".", "--exclude",
+                Path.of("").toAbsolutePath().relativize(source.resolve("b")).toString(), "--fail-on-warnings")
+                .expect(0);
+        assertEquals("a/ a/cache/", target.paths());
+        String warnings = target.importTree(source, "--exclude", "typo").expect(0).err();
+        assertTrue(warnings.contains(source + "/typo does not exist"), warnings);
+    }
+
+    @Test
     void patternsExcludeNamesAndPaths() throws IOException {
         shell("mkdir -p .snapshot a/.snapshot a/tmp a/b/tmp tmp; touch a/x.o a/x.c a/xo");
         target.importTree(source, "--exclude-pattern", ".snapshot", "--exclude-pattern", "*.[!c]", "--exclude-pattern",
