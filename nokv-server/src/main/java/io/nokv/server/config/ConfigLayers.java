@@ -266,8 +266,8 @@ public final class ConfigLayers {
             e.getPath().forEach(step -> path
                     .append(step.getFieldName() == null ? "[" + step.getIndex() + "]" : "." + step.getFieldName()));
             if (e instanceof UnrecognizedPropertyException unknown) {
-                throw new ConfigException("unknown field \"" + path + "\"; known here: " + String.join(", ",
-                        unknown.getKnownPropertyIds().stream().map(Object::toString).sorted().toList()));
+                throw new ConfigException("unknown field \"" + path + "\" (valid fields: " + String.join(", ",
+                        unknown.getKnownPropertyIds().stream().map(Object::toString).sorted().toList()) + ")");
             }
             throw ConfigException.ofField(path.toString(), e.getCause() instanceof ConfigException invalid
                     ? "is invalid: " + invalid.getMessage()

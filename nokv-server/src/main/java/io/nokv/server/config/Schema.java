@@ -68,6 +68,6 @@ final class Schema {
                     .forEach(nearest::add);
         }
         return (nearest.isEmpty() ? "" : "; did you mean \"" + String.join("\" or \"", nearest) + "\"?")
-                + "; known here: " + String.join(", ", known);
+                + " (valid fields: " + String.join(", ", known) + ")";
     }
 }

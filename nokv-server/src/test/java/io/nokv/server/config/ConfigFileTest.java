@@ -49,7 +49,8 @@ class ConfigFileTest {
     @Test
     void whatIsWrongIsNamed() throws Exception {
         refused("{\"prot\": 1}", "unknown field \"prot\"", "line 1",
-                "known here: adminPasswordFile, avatica, backup, cluster, data");
+                "(valid fields: adminPasswordFile, avatica, backup, cluster, data");
+        refused("{\"jdbc\": {\"prot\": 1}}", "did you mean \"port\"? (valid fields: ");
         refused("{\"jdbc\": {\"prot\": 1}}", "unknown field \"jdbc.prot\"", "maxConnections");
         refused("{\"jdbc\": {\"port\": 70000}}", "field \"jdbc.port\" is 70000 and must be between 0 and 65535");
         refused("{\"jdbc\": {\"port\": \"8765\"}}", "field \"jdbc.port\"");
