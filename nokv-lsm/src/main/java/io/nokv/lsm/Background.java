@@ -1,6 +1,7 @@
 package io.nokv.lsm;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
@@ -56,6 +57,7 @@ final class Background {
     private final SpaceGuard space;
     private final Installer installer;
     private final WriteGate gate;
+    private final FairMutex ingestions;
     private final CompactionRunner compactions;
     private final ValueCollector values;
     private final Kind deletion;
@@ -79,6 +81,7 @@ final class Background {
         this.picker = new LevelPicker(levels.compactAt(), Math.max(1, levels.slowBytes() / 2), levels.baseBytes(),
                 levels.ratio());
         this.progress = new Progress(scheduler);
+        this.ingestions = new FairMutex(scheduler);
         this.space = new SpaceGuard(scheduler, freeBytes, options.floorBytes(), options.maxReserveBytes() > 0, progress,
                 onShortageChange);
         WriteThrottle throttle = new WriteThrottle(levels);
@@ -285,9 +288,16 @@ final class Background {
         gate.awaitRoom(bytes, operations, ownBooks, freesLog);
     }
 
-    /** See {@link WriteGate#awaitRoomForTables}. */
-    void awaitRoomForTables(List<TableMeta> ingested) {
-        gate.awaitRoomForTables(ingested);
+    /** Waits for room, and adopts the tables of one ingestion at a time, so that each finds those of the previous one in their levels. */
+    long adoptInTurn(IngestRecord ingested, WriteBatch beside) {
+        ingestions.acquire();
+        try {
+            gate.awaitRoomForTables(ingested.tables());
+            gate.awaitRoom(beside.payloadBytes(), 1 + beside.ops().size(), false, beside.freesLog());
+            return adopt(ingested, beside);
+        } finally {
+            ingestions.release();
+        }
     }
 
     /** Fails with NO_SPACE if the disk is too full for a write of this size. */

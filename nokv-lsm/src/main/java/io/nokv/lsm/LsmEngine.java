@@ -2,7 +2,6 @@ package io.nokv.lsm;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.lsm.compact.LevelTargets;
@@ -61,7 +60,6 @@ final class LsmEngine implements Engine {
     private final WriteAheadLog log;
     private final Shared shared;
     private final Background background;
-    private final FairMutex ingestions;
     private final DescriptorRetryVfs descriptors;
     /** Null if the options have none. */
     private final DiskReserve reserve;
@@ -72,7 +70,6 @@ final class LsmEngine implements Engine {
         this.reserve = reserve;
         this.ports = new Ports(given.clock(), given.entropy(), given.scheduler(),
                 reserve == null ? descriptors : reserve.files());
-        this.ingestions = new FairMutex(this.ports.scheduler());
         this.options = options;
         this.tails = options.tables().shape().tails();
         this.directoryLock = directoryLock;
@@ -469,7 +466,7 @@ final class LsmEngine implements Engine {
             background.requireSpace(alongside.payloadBytes());
             List<TableMeta> metas = ports.scheduler()
                     .offload("lsm-ingest", () -> intake.take(how.files() == Ingest.Files.LINK)).await();
-            long sequence = adoptInTurn(
+            long sequence = background.adoptInTurn(
                     new IngestRecord(metas, how.replaces() ? intake.families() : Set.of(), intake.range()), alongside);
             taken = true;
             background.wake();
@@ -481,18 +478,6 @@ final class LsmEngine implements Engine {
             if (!taken) {
                 intake.discard();
             }
-        }
-    }
-
-    /** Adopts the tables of one ingestion at a time, so that each finds those of the previous one in their levels. */
-    private long adoptInTurn(IngestRecord record, WriteBatch beside) {
-        ingestions.acquire();
-        try {
-            background.awaitRoomForTables(record.tables());
-            background.awaitRoom(beside.payloadBytes(), 1 + beside.ops().size(), false, beside.freesLog());
-            return background.adopt(record, beside);
-        } finally {
-            ingestions.release();
         }
     }
 
