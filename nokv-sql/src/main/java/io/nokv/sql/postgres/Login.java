@@ -198,7 +198,7 @@ final class Login {
     /** Returns the same hint for a hidden mount as for a missing one. */
     private String hintForMissing(String database) {
         if (!principal.isEmpty()) {
-            return "use the name of a mount in which you have a grant ON MOUNT or ON DIRECTORY;"
+            return "use the name of a mount in which a superuser has given you a GRANT ON MOUNT or ON DIRECTORY;"
                     + " CREATE and privileges on tables do not let you connect";
         }
         return "use the name of a mount"

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -121,7 +122,22 @@ public record ClusterSummary(boolean serves, long answering, long needed, boolea
                         + MajorityClock.describe(node.getClockErrorMillis() * 1_000_000L) + ".");
             }
         });
+        mixedReleases(nodes).ifPresent(lines::add);
         return lines;
+    }
+
+    /** Names the nodes of each release, if the nodes that answer do not all run the same one. */
+    private static <I> Optional<String> mixedReleases(Map<I, Node> nodes) {
+        Map<String, List<I>> byRelease = new TreeMap<>();
+        nodes.forEach((id, node) -> {
+            if (node != null && !node.getVersion().isEmpty()) {
+                byRelease.computeIfAbsent(node.getVersion(), _ -> new ArrayList<>()).add(id);
+            }
+        });
+        return byRelease.size() < 2
+                ? Optional.empty()
+                : Optional.of(byRelease.entrySet().stream().map(release -> release.getKey() + " on " + release.getValue())
+                        .collect(Collectors.joining(", ", "The nodes run different releases: ", ".")));
     }
 
     /** Returns the next step if a majority of some region's voters does not answer. */

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Whoever stops one node after the other goes by this. */
@@ -77,6 +78,19 @@ class ClusterSummaryTest {
         assertEquals(
                 "1 region has lost its majority. Start the nodes [2, 4] if they are down. Removing them does not help.",
                 ClusterSummary.findings(nodes, regions, List.of(silent(2, 3_600), silent(4, 3))).getLast());
+    }
+
+    @Test
+    void theNodesOfEachReleaseAreNamedDuringAnUpgrade() {
+        Node old = FOLLOWS.toBuilder().setVersion("0.8.0").build();
+        Node upgraded = FOLLOWS.toBuilder().setVersion("0.9.0").build();
+        ListRegionsResponse regions = ListRegionsResponse.getDefaultInstance();
+        Map<Integer, Node> nodes = new TreeMap<>(Map.of(1, upgraded, 2, old, 3, old));
+        nodes.put(4, null);
+        assertEquals(List.of("The nodes run different releases: 0.8.0 on [2, 3], 0.9.0 on [1]."),
+                ClusterSummary.findings(nodes, regions, List.of()));
+        nodes.putAll(Map.of(2, upgraded, 3, upgraded));
+        assertEquals(List.of(), ClusterSummary.findings(nodes, regions, List.of()));
     }
 
     private static Member silent(long id, long seconds) {
