@@ -91,7 +91,7 @@ public final class S3Server implements AutoCloseable {
         }
         S3Server started = new S3Server(gateway, options);
         contents.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
-                () -> new Uploads(gateway, gateway).expire(uploadExpiry(namespace)));
+                () -> new Uploads(gateway, gateway, "").expire(uploadExpiry(namespace)));
         started.server.start(started::handle);
         return started;
     }
@@ -154,7 +154,7 @@ public final class S3Server implements AutoCloseable {
                 operation = call == S3Call.GET_OBJECT && whole.method().equals("HEAD") ? "HEAD_OBJECT" : call.name();
                 exchange.reserve(call.bufferBytes());
                 PayloadBody body = PayloadBody.of(whole, chain);
-                answer(objectsOf(chain), call, answer, whole, body);
+                answer(chain, call, answer, whole, body);
                 receivedBytes.add(body.length());
             } catch (IOException | RuntimeException e) {
                 if (exchange.hasResponded()) {
@@ -251,12 +251,13 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    private void answer(Objects objects, S3Call call, Answer answer, Request request, PayloadBody body)
+    private void answer(SignatureV4.Chain chain, S3Call call, Answer answer, Request request, PayloadBody body)
             throws IOException {
+        Objects objects = objectsOf(chain);
         if (objects.snapshots.containsKey(request.bucket()) && !call.readsSnapshots()) {
             throw S3Error.ACCESS_DENIED.because("bucket " + request.bucket() + " is a snapshot, which is read-only");
         }
-        Uploads uploads = new Uploads(gateway, objects);
+        Uploads uploads = new Uploads(gateway, objects, chain == null ? "" : chain.secret());
         BucketCalls bucketCalls = new BucketCalls(objects);
         ObjectCalls objectCalls = new ObjectCalls(objects, uploads, options.copySourcePlusIsSpace());
         if (!call.hasBody() && body.read() >= 0) {

@@ -39,15 +39,21 @@ final class SignatureV4 {
     /** What signs the parts of a body: each signature has that of the part before in it. Not thread-safe. */
     static final class Chain {
         private final String accessKey;
+        private final String secret;
         private final byte[] key;
         private final String where;
         private String previous;
 
-        private Chain(String accessKey, byte[] key, String where, String seed) {
+        private Chain(String accessKey, String secret, byte[] key, String where, String seed) {
             this.accessKey = accessKey;
+            this.secret = secret;
             this.key = key;
             this.where = where;
             this.previous = seed;
+        }
+
+        String secret() {
+            return secret;
         }
 
         /** Returns the id of the access key that has signed the request. */
@@ -158,7 +164,7 @@ final class SignatureV4 {
                     }
                     signingKeys.put(keyName, key);
                 }
-                return new Chain(scope[0], key, where, signature);
+                return new Chain(scope[0], secret, key, where, signature);
             }
         }
         throw S3Error.SIGNATURE_DOES_NOT_MATCH

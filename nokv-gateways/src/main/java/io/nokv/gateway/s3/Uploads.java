@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
@@ -43,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * Completing it moves the extents of the parts to the object and copies no bytes.
  *
  * <p>The gateway's own user stores the parts, because the user of a request may have no privilege outside a bucket. Every call on an upload requires that the
- * user may write its object. Thread-safe.
+ * user may write its object. On a mount with private files, every call but an abort also requires the initiator's {@linkplain UploadSeal seal}. An instance
+ * serves one request.
  */
 final class Uploads {
     static final String DIRECTORY = UploadHeaders.MULTIPART_DIRECTORY;
@@ -61,7 +63,7 @@ final class Uploads {
     private static final String TYPE = "s3.checksum-type";
 
     /** An upload in progress, as read at {@code version}. */
-    record Open(UploadArea area, String id, long directory, List<Xattr> xattrs, long version) {
+    record Open(UploadArea area, String id, long directory, List<Xattr> xattrs, long version, UploadSeal seal) {
         /** Returns the algorithm of the object's checksum, or null if the upload has named none. */
         @Nullable
         ChecksumAlgorithm algorithm() {
@@ -83,9 +85,16 @@ final class Uploads {
     private final Objects user;
     private final Namespace namespace;
     private final String mount;
+    private final String secret;
+    /** Null until a seal does not match. */
+    private @Nullable Boolean hasPrivateFiles;
 
-    /** @param objects with the privileges of the gateway */
-    Uploads(Objects objects, Objects user) {
+    /**
+     * @param objects with the privileges of the gateway
+     * @param secret the secret of the request's access key, or empty for a request without a key
+     */
+    Uploads(Objects objects, Objects user, String secret) {
+        this.secret = secret;
         this.objects = objects;
         this.user = user;
         this.namespace = objects.namespace;
@@ -139,14 +148,22 @@ final class Uploads {
         List<Operation> steps = new ArrayList<>();
         steps.add(Change.create(mount, area.path(id), PRIVATE_DIRECTORY).creatingParents(PRIVATE_DIRECTORY));
         objects.addXattrs(steps, Mutation.resultOf(0), xattrs);
+        String seal = new UploadSeal(secret, id, request.path()).ofUpload(xattrs.entrySet().stream()
+                .map(xattr -> new Xattr(XattrName.ofEscaped(xattr.getKey()), KeyText.bytes(xattr.getValue())))
+                .toList());
+        objects.addXattrs(steps, Mutation.resultOf(0), Map.of(UploadSeal.XATTR, seal));
         steps.add(new Mutation.SetXattr(mount, Mutation.resultOf(0), TARGET,
                 request.path().getBytes(StandardCharsets.UTF_8), Mutation.XattrMode.ANY));
         namespace.transact(steps, null);
         return id;
     }
 
-    /** @throws S3Exception NO_SUCH_UPLOAD */
+    /** @throws S3Exception NO_SUCH_UPLOAD, or ACCESS_DENIED for the upload of another access key */
     Open find(Request request) {
+        return requireInitiator(findOfAnyKey(request));
+    }
+
+    private Open findOfAnyKey(Request request) {
         user.requireWritable(request.bucket(), request.key());
         Open upload = read(request);
         if (!UploadScope.of(upload.xattrs).isIn(objects.findBucket(request.bucket(), 0))) {
@@ -162,7 +179,26 @@ final class Uploads {
         if (body.isLimitPending()) {
             user.requireWritable(request.bucket(), request.key());
         }
-        return read(request);
+        return requireInitiator(read(request));
+    }
+
+    private Open requireInitiator(Open upload) {
+        if (!accepts(upload, upload.xattrs, upload.seal.ofUpload(upload.xattrs))) {
+            throw S3Error.ACCESS_DENIED.because("upload " + upload.id + " was begun with another access key, or another"
+                    + " client has changed it; use the key that began the upload, or abort it and begin another");
+        }
+        return upload;
+    }
+
+    /** Returns whether an upload's directory or part has the expected seal, or needs none because the mount has no private files. */
+    private boolean accepts(Open upload, List<Xattr> xattrs, String expected) {
+        if (UploadSeal.matches(upload.id, xattrs, expected)) {
+            return true;
+        }
+        if (hasPrivateFiles == null) {
+            hasPrivateFiles = namespace.mount(mount).has(MountOption.PRIVATE_FILES);
+        }
+        return !hasPrivateFiles;
     }
 
     private Open read(Request request) {
@@ -173,7 +209,8 @@ final class Uploads {
                 Stat stat = namespace.stat(mount, area.path(id), Set.of(Stat.Part.XATTRS), 0);
                 if (stat.xattrs().stream().anyMatch(xattr -> xattr.name().equals(TARGET)
                         && new String(xattr.value(), StandardCharsets.UTF_8).equals(request.path()))) {
-                    return new Open(area, id, stat.entry().inode(), stat.xattrs(), stat.version());
+                    return new Open(area, id, stat.entry().inode(), stat.xattrs(), stat.version(),
+                            new UploadSeal(secret, id, request.path()));
                 }
             }
         } catch (NamespaceException e) {
@@ -208,6 +245,7 @@ final class Uploads {
         long file = Mutation.resultOf(steps.size() - 1);
         steps.addAll(MountContents.replace(mount, file, data.content()));
         objects.addXattrs(steps, file, data.xattrs());
+        objects.addXattrs(steps, file, Map.of(UploadSeal.XATTR, upload.seal.ofPart(number, data.content())));
         try {
             if (!scope.quotas().isEmpty()) {
                 StoredObject replaced = objects.stat(EntryPath.below(upload.directory, name(number).bytes()), 0);
@@ -222,7 +260,7 @@ final class Uploads {
         }
     }
 
-    /** Returns the parts by number. A file that another client has changed is no part. */
+    /** Returns the parts by number. A file that another client has changed or added is no part. */
     private NavigableMap<Integer, Part> parts(Open upload) {
         NavigableMap<Integer, Part> parts = new TreeMap<>();
         FileName after = null;
@@ -247,6 +285,9 @@ final class Uploads {
                         : StoredObject.etag(content.content());
                 if (etag != null && PART.matcher(entry.name().escaped()).matches()) {
                     int number = Integer.parseInt(entry.name().escaped());
+                    if (!accepts(upload, xattrs.get(i), upload.seal.ofPart(number, content.content()))) {
+                        continue;
+                    }
                     StoredObject part = StoredObject.of(entry.attributes(), xattrs.get(i), content, upload.version);
                     parts.put(number, new Part(number, entry.attributes(), content.content(), etag, part.checksum()));
                 }
@@ -344,7 +385,7 @@ final class Uploads {
     }
 
     void abort(Request request) {
-        Open upload = find(request);
+        Open upload = findOfAnyKey(request);
         try {
             namespace.apply(new Mutation.RemoveXattr(mount, upload.directory, TARGET), null);
         } catch (NamespaceException e) {

@@ -424,7 +424,7 @@ class S3RequestsTest {
         ok(send("DELETE", aborted, ""));
         fails("NoSuchUpload", send("PUT", aborted + "&partNumber=1", "x"));
         Objects objects = new Objects(database.namespace(), MOUNT, blobs, Map.of(), null);
-        Uploads uploads = new Uploads(objects, objects);
+        Uploads uploads = new Uploads(objects, objects, "");
         uploads.expire(Instant.now().minusSeconds(3_600));
         ok(send("GET", abandoned, ""));
         uploads.expire(Instant.MAX);

@@ -195,14 +195,16 @@ class S3UsersTest {
 
     @Test
     void anUploadThatBeganBeforeTheMountServedItsBlobsIsCompleted() throws IOException {
-        S3Client s3 = newUser("early", "/early", Privilege.WRITE);
+        server.createUser("early", "/early", Privilege.WRITE);
+        SecuredServer.Key key = server.createKey("early");
+        S3Client s3 = client(key);
         String id = begin(s3, "early", "large");
         String etag;
         server.namespace().contents().setOption(MOUNT, MountOption.SERVE_BLOBS, false);
         // The shared gateway has prefetched blob ids under the option.
         try (MountContents bytes = MountContents.open(own, MOUNT, ContentOptions.DEFAULT);
                 S3Server before = S3Server.start(own, MOUNT, bytes, S3ServerOptions.onLoopback(0, keys));
-                S3Client old = SecuredServer.s3("http://127.0.0.1:" + before.port(), server.createKey("early"))) {
+                S3Client old = SecuredServer.s3("http://127.0.0.1:" + before.port(), key)) {
             etag = old.uploadPart(part -> part.bucket("early").key("large").uploadId(id).partNumber(1),
                     RequestBody.fromString("the only part")).eTag();
         } finally {
