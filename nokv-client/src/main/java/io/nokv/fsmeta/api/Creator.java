@@ -17,6 +17,8 @@ public record Creator(long id, String name, boolean isShared) {
     /** The placeholder in a {@link NewInode} for the login that makes the call. */
     public static final Creator CALLER = new Creator(-1, "", false);
     public static final int MAX_NAME_BYTES = 1_024;
+    /** The end of the message for a chmod that cannot make an entry private. */
+    public static final String PRIVACY_REMEDY = "move it into a new private directory, or replace it with a copy";
 
     private static final int GROUP_AND_OTHERS = 0077;
 

@@ -1,6 +1,7 @@
 package io.nokv.gateway.fuse;
 
 import io.nokv.content.MissingBytesException;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.gateway.GatewayMetric;
 import io.nokv.gateway.GatewayMetrics;
 import java.io.IOException;
@@ -240,7 +241,9 @@ final class KernelMount implements AutoCloseable {
 
     private static int errno(int opcode, Exception e) {
         int errno = Errno.of(e);
-        if (e instanceof MissingBytesException) {
+        // The program receives only the errno, so the log has the cause.
+        if (e instanceof MissingBytesException
+                || (errno == Errno.EPERM && String.valueOf(e.getMessage()).contains(Creator.PRIVACY_REMEDY))) {
             LOG.log(Level.WARNING, e.getMessage());
         } else if (errno == Errno.EIO && !(e instanceof Errno.Refusal)) {
             LOG.log(Level.WARNING, "request " + Protocol.name(opcode) + " failed", e);

@@ -143,11 +143,14 @@ final class EntryPlanner {
     void setAttributes(Attributes stored, PathEntry entry) {
         long inode = stored.inode();
         SourceFacts facts = entry.factsOver(stored);
+        // Facts, even empty ones, show the server that a private mode is a copy and no request for privacy.
+        boolean narrows = !Creator.isPrivateMode(stored.mode())
+                && Creator.isPrivateMode((int) entry.get(EntryField.MODE, stored.mode()));
         Mutation.SetAttr step = new Mutation.SetAttr(mount, inode, narrow(entry, EntryField.MODE),
                 narrow(entry, EntryField.UID), narrow(entry, EntryField.GID),
                 entry.target == null ? given(entry, EntryField.SIZE) : null, given(entry, EntryField.ATIME),
                 given(entry, EntryField.MTIME), given(entry, EntryField.CTIME))
-                .withFacts(facts.isEmpty() ? null : facts);
+                .withFacts(facts.isEmpty() && !narrows ? null : facts);
         if (!step.equals(new Mutation.SetAttr(mount, inode, null, null, null, null, null, null, null))) {
             batch.add(step, entry);
         }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.CommitLabel;
 import io.nokv.fsmeta.api.Creator;
@@ -26,6 +28,7 @@ import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sql.api.SqlFailure;
 import java.util.List;
@@ -185,5 +188,84 @@ final class PrivateFilesTest {
         mount.write("cy", imported, "1");
         assertEquals(List.of("NULL|1", "ada|3", "ben|2"),
                 mount.lines("ben", "SELECT creator, sum(size) FROM files WHERE type = 'FILE' GROUP BY creator"));
+    }
+
+    private static void assertCannotBePrivate(Executable call) {
+        NamespaceException e = assertThrows(NamespaceException.class, call);
+        assertEquals(Reason.OPERATION_NOT_PERMITTED, e.reason());
+        assertTrue(e.getMessage().contains("new private directory"), e::getMessage);
+    }
+
+    private static Mutation chmod(long inode, int mode) {
+        return new Mutation.SetAttr(NAME, inode, mode, null, null, null, null, null, null);
+    }
+
+    private static Mutation setAcl(long inode, PosixAcl acl) {
+        return new Mutation.SetXattr(NAME, inode, PosixAcl.ACCESS, acl.encode(), Mutation.XattrMode.ANY);
+    }
+
+    @Test
+    void aChmodFailsIfItCannotMakeTheEntryPrivate() {
+        long old = mount.create("ada", mount.top, "old", NewInode.directory(0755).withCreator(Creator.NONE));
+        long pushed = mount.create("ada", mount.top, "pushed",
+                NewInode.file(0644).withCreator(Creator.CALLER.shared()));
+        for (String login : List.of("ada", "root")) {
+            for (long inode : List.of(old, pushed)) {
+                assertCannotBePrivate(() -> mount.chmod(login, inode, 0700));
+                assertCannotBePrivate(() -> mount.as(login).apply(setAcl(inode, PosixAcl.ofMode(0700)), null));
+                assertCannotBePrivate(
+                        () -> mount.as(login).transact(List.of(setAcl(inode, PosixAcl.ofMask(0700))), null));
+                try (NamespaceTxn open = mount.as(login).begin()) {
+                    assertCannotBePrivate(() -> open.apply(chmod(inode, 0700)));
+                }
+            }
+            SqlFailure failure = assertThrows(SqlFailure.class,
+                    () -> mount.sql.update(mount.session(login), "UPDATE files SET mode = 448 WHERE name = 'old'"));
+            assertTrue(failure.getMessage().contains("has no creator"), failure::getMessage);
+        }
+        assertEquals(List.of("old|493", "pushed|420"),
+                mount.lines("cy", "SELECT name, mode FROM files WHERE path LIKE '/top/%'"));
+
+        // The remedy that the message names works.
+        long file = mount.file("ada", old, "file", 0644, "secret");
+        long keys = mount.create("ada", mount.top, "keys", NewInode.directory(0700));
+        FileName name = FileName.of("old");
+        mount.as("ada").apply(
+                new Mutation.Rename(NAME, mount.top, name, NAME, keys, name, Mutation.RenameMode.NO_REPLACE), null);
+        assertFalse(PrivateMount.succeeds(() -> mount.read("cy", file, 0)));
+    }
+
+    @Test
+    void otherChangesOfTheModeOfASharedEntrySucceed() {
+        long old = mount.create("ada", mount.top, "old", NewInode.directory(0500).withCreator(Creator.NONE));
+        // rsync and cp repeat a mode, and make a read-only directory writable while they fill it.
+        List.of(0500, 0700, 0500, 0750, 0755).forEach(mode -> mount.chmod("ada", old, mode));
+        mount.all.apply(chmod(old, 0700), null);
+
+        // An import writes the ACL before the attributes, which come with the facts of the source.
+        mount.chmod("ada", old, 0755);
+        Mutation mirrored = new Mutation.SetAttr(NAME, old, 0700, null, null, null, null, null, null)
+                .withFacts(new SourceFacts(0, "ada", "ada", 7, 0));
+        mount.as("ada").apply(mirrored, null);
+        mount.chmod("ada", old, 0755);
+        mount.as("ada").transact(List.of(setAcl(old, PosixAcl.ofMask(0700)), mirrored), null);
+        // A restore gives the root of a mount its mode together with its ctime.
+        mount.as("root").apply(new Mutation.SetAttr(NAME, Namespace.ROOT_INODE, 0700, null, null, null, 1L, 1L, 1L),
+                null);
+        assertEquals(List.of("448"), mount.lines("cy", "SELECT mode FROM files WHERE name = 'old'"));
+
+        mount.chmod("ada", old, 0755);
+        mount.all.contents().setOption(NAME, MountOption.PRIVATE_FILES, false);
+        mount.chmod("ada", old, 0700);
+    }
+
+    @Test
+    void aPushGivesAnEntryWithoutACreatorAPrivateMode() {
+        long data = mount.create("ada", mount.top, "data", NewInode.directory(0755));
+        long file = mount.create("ada", data, "file", NewInode.file(0644).withCreator(Creator.NONE));
+        Patch patch = new Patch(data, 1, 1, mount.all.readVersion(), new CommitLabel("v1", "", ""));
+        mount.as("ben").drafts().stagePatch(NAME, patch, 0, List.of(PatchEdit.setMode("file", 0600)));
+        mount.as("ben").drafts().publishPatch(NAME, patch, _ -> {});
+        assertEquals(0600, mount.all.getAttr(NAME, file, 0).mode());
     }
 }

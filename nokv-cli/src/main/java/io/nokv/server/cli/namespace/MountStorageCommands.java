@@ -4,6 +4,7 @@ import io.nokv.base.error.WarningCode;
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
 import io.nokv.content.s3.S3Settings;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
@@ -132,8 +133,8 @@ final class MountStorageCommands {
                 if (turnsOn) {
                     terminal.warn(WarningCode.EXPOSED_DATA,
                             "entries from before format 9, and imported or pushed entries,"
-                                    + " stay shared whatever their modes, even after a chmod; to protect such a file or directory,"
-                                    + " its user must copy it and delete the original");
+                                    + " stay shared whatever their modes, and a chmod that would make such an entry private fails;"
+                                    + " to protect the entry, " + Creator.PRIVACY_REMEDY);
                 }
             }
             return table(namespace.mount(name));

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.content.Horizons;
@@ -72,6 +73,8 @@ public final class ChangeSet {
     private boolean trial;
     /** The savepoints of a client's transaction, while an operation that does not know them runs in it. */
     private List<Mark> outerSavepoints = List.of();
+    /** The steps of the client's request, or empty if they arrive one by one. */
+    private List<? extends Operation> request = List.of();
     private boolean mayBeToldEarly;
     /** The version of the commit, or 0. */
     private long committedAt;
@@ -281,8 +284,23 @@ public final class ChangeSet {
         txn.releaseMarks();
     }
 
+    /** Announces the steps that {@link #applyOfClient} is about to receive. */
+    public void expectSteps(List<? extends Operation> steps) {
+        request = steps;
+    }
+
     /** As {@link #apply}, for clients: nothing comes into directories that were removed, nor back from what was removed for good. */
     public MutationResult applyOfClient(Mutation mutation, boolean subtree) {
+        ChmodCheck.require(this, mutation, request);
+        return applyPermitted(mutation, subtree);
+    }
+
+    /** Works like {@link #applyOfClient} for an edit of a push, whose private modes do not request privacy. */
+    public MutationResult applyOfPush(Mutation mutation) {
+        return applyPermitted(mutation, false);
+    }
+
+    private MutationResult applyPermitted(Mutation mutation, boolean subtree) {
         requireOutsideTrash(mutation.mount(), directoryOfNewName(mutation));
         if (mutation instanceof Mutation.Rename r && r.fromParent() > 0 && r.mount() != null) {
             if (r.mode() == Mutation.RenameMode.EXCHANGE) {

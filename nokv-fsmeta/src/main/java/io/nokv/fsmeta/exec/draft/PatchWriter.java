@@ -225,7 +225,7 @@ final class PatchWriter {
     }
 
     private MutationResult checked(Mutation mutation) {
-        return changes.applyOfClient(mutation, false);
+        return changes.applyOfPush(mutation);
     }
 
     private Mutation setMode(long inode, int mode) {

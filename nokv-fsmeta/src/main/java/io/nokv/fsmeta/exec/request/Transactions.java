@@ -246,6 +246,7 @@ public final class Transactions {
         }
         List<MutationResult> results = new ArrayList<>(steps.size());
         BatchSetup.before(changes, steps);
+        changes.expectSteps(steps);
         GuardedSteps guarded = new GuardedSteps(changes, views);
         long[] resultBytes = {0};
         Consumer<Operation> single = step -> {

@@ -1,0 +1,68 @@
+package io.nokv.fsmeta.exec.change;
+
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Actor;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Creator;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Principals;
+import io.nokv.fsmeta.api.Reason;
+import java.util.List;
+
+/** The check that a login's chmod to a private mode makes the entry private. It reads only rows that the chmod itself reads. */
+final class ChmodCheck {
+    private ChmodCheck() {}
+
+    /**
+     * Rejects a mutation that would remove the last bits of the group and others from an entry that is always shared.
+     *
+     * @param request all steps of the mutation's request, if they are known
+     */
+    static void require(ChangeSet changes, Mutation mutation, List<? extends Operation> request) {
+        Actor actor = CallContext.current().actor();
+        if (actor == null || !setsPrivateMode(mutation) || actor.id() == Principals.NO_ID) {
+            return;
+        }
+        MutationChecks.check(mutation);
+        MountChanges m = changes.on(mutation.mount());
+        if (!m.hasPrivateFiles()) {
+            return;
+        }
+        long inode = mutation instanceof Mutation.SetAttr set ? set.inode() : ((Mutation.SetXattr) mutation).inode();
+        Attributes entry = m.reads.getAttr(inode);
+        Creator creator = entry.creator();
+        // rsync, tar and cp repeat the mode of an existing entry, and may change its owner's bits meanwhile.
+        if (Creator.isPrivateMode(entry.mode()) || (creator.id() != Principals.NO_ID && !creator.isShared())) {
+            return;
+        }
+        // An import writes an entry's ACL before its attributes.
+        if (mutation instanceof Mutation.SetXattr && request.stream()
+                .anyMatch(step -> step instanceof Mutation.SetAttr set && set.inode() == inode && isCopy(set))) {
+            return;
+        }
+        throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED,
+                "cannot make inode " + inode + " of mount " + mutation.mount() + " private: "
+                        + (creator.isShared()
+                                ? "a push has shared it"
+                                : "it has no creator, because it was imported, or created without a login or before format 9")
+                        + "; " + Creator.PRIVACY_REMEDY);
+    }
+
+    private static boolean setsPrivateMode(Mutation mutation) {
+        if (mutation instanceof Mutation.SetAttr set) {
+            return set.mode() != null && Creator.isPrivateMode(set.mode()) && !isCopy(set);
+        }
+        PosixAcl acl = mutation instanceof Mutation.SetXattr set && PosixAcl.ACCESS.equals(set.name())
+                ? PosixAcl.stored(set.value())
+                : null;
+        return acl != null && Creator.isPrivateMode(acl.mode());
+    }
+
+    /** Returns whether a step copies the state of another entry, as imports and restores do. A chmod sets neither facts nor a ctime. */
+    private static boolean isCopy(Mutation.SetAttr set) {
+        return set.facts() != null || set.ctimeNs() != null;
+    }
+}
