@@ -28,7 +28,7 @@ public record ScanStatus(Owners owners, List<Awaited> awaited, List<KeptAttribut
      * @param own 0 for the dry run of a new source
      * @param last sources with higher numbers were recorded after the scan began
      * @param separate the scan must not delete their entries
-     * @param joint they mirror the same tree, or a part of it
+     * @param joint they mirror the same tree, or a part of it. It includes {@code own} if the scan reads a subdirectory of a recorded source
      */
     public record Owners(long own, long last, Set<Long> separate, Set<Long> joint) {
         public static final Owners NONE = new Owners(0, 0, Set.of(), Set.of());
@@ -36,6 +36,11 @@ public record ScanStatus(Owners owners, List<Awaited> awaited, List<KeptAttribut
         public Owners {
             separate = Set.copyOf(separate);
             joint = Set.copyOf(joint);
+        }
+
+        /** Returns whether an import or a follower reads a subdirectory of a recorded source. A server of release 0.8.0 never reports that. */
+        public boolean isOfSubdirectory() {
+            return joint.contains(own);
         }
 
         public boolean isSeparate(long source) {

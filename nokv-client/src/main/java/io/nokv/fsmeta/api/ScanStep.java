@@ -59,7 +59,7 @@ public sealed interface ScanStep {
         }
     }
 
-    /** Suspends the grants of an entry that is about to stand for another directory of the source. */
+    /** Suspends the grants of an entry that is about to stand for another directory of the source. The target keeps its grants unless a source is above it. */
     record SuspendGrants(long directory) implements ScanStep {}
 
     /** Resumes the suspended grants whose directories have returned, and moves the grants that are bound to paths. */

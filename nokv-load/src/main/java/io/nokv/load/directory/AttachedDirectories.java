@@ -9,7 +9,6 @@ import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.FileSystems;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
-import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeEdits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -279,15 +278,6 @@ final class AttachedDirectories {
                 birthNs != 0 ? birthNs : successor.ctimeNs())
                 || (successor.uid() == stored.uid() && birthNs == stored.facts().birthNs() && calls.test(path,
                         _ -> !FileSystems.hasStableInodes(entries.localPath(BytePaths.bytes(path)))));
-    }
-
-    /** Returns whether the top entry may have grants that would pass to another directory, which is no restored copy of its own. */
-    boolean wouldPassGrantsOfTop(PathEntry top, FileStatus status) {
-        Entry entry = edits.top();
-        Attributes stored = entry.attributes();
-        return edits.scan().displaces(top, stored)
-                && (stored.facts().isMountPoint() ? status.uid() != stored.uid() : !isRestored("", stored, status))
-                && edits.mayHaveOwnGrant(entry);
     }
 
     /** Returns whether a granted mount point has the file system of another owner. A new identity alone is no evidence, because a remount can change it. */

@@ -70,7 +70,6 @@ final class DirectorySource implements TreeSource {
             status = top.status();
             entry = entries.entry(path, status, top, SELF, top.parentDevice());
         }
-        imported.checkTop(entry, status);
         ClampedTimes clamped = new ClampedTimes(entries, text -> tally.warn(WarningCode.ALTERED_ATTRIBUTES, text));
         clamped.check(entry);
         tally.bytes(status.size());
@@ -249,6 +248,11 @@ final class DirectorySource implements TreeSource {
         if (moved != null) {
             moved.flush();
         }
+    }
+
+    @Override
+    public boolean isParentOfTop(Attributes stored) {
+        return entries.isParentOfTop(posix, stored);
     }
 
     @Override

@@ -1,13 +1,9 @@
 package io.nokv.load.directory;
 
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
-import io.nokv.load.posix.FileStatus;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
-import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeEdits;
 import java.util.List;
 import java.util.Map;
@@ -45,15 +41,6 @@ final class ImportedMoves implements AttachedDirectories.Outcomes, AutoCloseable
         // An import waits for a slow file system.
         this.calls = new SourceCalls(entries, mounts, opener, Integer.MAX_VALUE, System::nanoTime);
         this.attached = new AttachedDirectories(edits, entries, calls, mounts, () -> newMounts);
-    }
-
-    /** Rejects the scan of a granted subdirectory that was replaced. Only a scan of the whole source can search for the former directory. */
-    void checkTop(PathEntry top, FileStatus status) {
-        if (edits.scan().isOfSubdirectory() && attached.wouldPassGrantsOfTop(top, status)) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "cannot import only " + shown("")
-                    + ", because another directory has taken that path, and its entry may have grants for the former files;"
-                    + " import the whole source once");
-        }
     }
 
     /** Implements {@link io.nokv.load.tree.TreeSource#defer}. */

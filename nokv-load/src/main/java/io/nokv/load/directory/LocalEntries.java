@@ -2,6 +2,7 @@ package io.nokv.load.directory;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
@@ -16,6 +17,7 @@ import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.EntryField;
+import io.nokv.load.tree.FileIdentity;
 import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreePaths;
 import java.util.HexFormat;
@@ -85,6 +87,11 @@ record LocalEntries(ImportOptions options, BiConsumer<byte[], String> failures, 
         }
         entry.clear(EntryField.SOURCE_HANDLE);
         entry.set(EntryField.MODE, status.mode() & ~077);
+    }
+
+    /** Implements {@link io.nokv.load.tree.TreeSource#isParentOfTop}. */
+    boolean isParentOfTop(Posix posix, Attributes stored) {
+        return FileIdentity.isSame(stored, posix.status(localPath(BytePaths.bytes("..")), true));
     }
 
     /** Returns whether the entries below a file are read. */

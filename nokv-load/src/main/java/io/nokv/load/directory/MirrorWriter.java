@@ -303,6 +303,11 @@ final class MirrorWriter implements TreeSource {
     }
 
     @Override
+    public boolean isParentOfTop(Attributes stored) {
+        return calls.call(call -> entries.isParentOfTop(call.at(""), stored));
+    }
+
+    @Override
     public boolean hasStableInodes(PathEntry entry) {
         return calls.test(BytePaths.of(entry.path), _ -> entries.hasStableInodes(entry));
     }

@@ -66,7 +66,7 @@ public final class ScanRecord {
     private volatile boolean isRecorded;
     private volatile boolean ownsRow;
     private volatile long lastScanMillis;
-    private volatile boolean isOfSubdirectory;
+    private volatile ScanStep.@Nullable Begin begun;
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
     private final AtomicBoolean hasChanges = new AtomicBoolean();
@@ -121,8 +121,6 @@ public final class ScanRecord {
         begin(identity);
         lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
                 .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
-        isOfSubdirectory = before.stream()
-                .anyMatch(source -> source.number() == requireNonNull(owners).own() && source.directory() != top);
         return before.stream()
                 .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
@@ -139,9 +137,14 @@ public final class ScanRecord {
         return lastScanMillis;
     }
 
-    /** Returns whether an import reads only a subdirectory of its recorded source, and the user can see the top of that source. */
-    public boolean isOfSubdirectory() {
-        return isOfSubdirectory;
+    /** Returns whether an import or a follower has begun, and is no dry run. */
+    boolean writesIdentities() {
+        return begun != null && settings.kind != Import.Kind.LOAD && !settings.options.dryRun();
+    }
+
+    /** Queries whether the scan reads a subdirectory of a recorded source. That source may have been recorded since the scan began. */
+    boolean isOfSubdirectory() {
+        return send(requireNonNull(begun).asDryRun()).owners().isOfSubdirectory();
     }
 
     /** Returns an address without the host of a file tree, and without a final slash. */
@@ -178,6 +181,7 @@ public final class ScanRecord {
             isRecorded = e.reason() == Reason.PERMISSION_DENIED;
             ownsRow = false;
         }
+        begun = begin;
         hasChanges.set(true);
         kept.load();
     }
@@ -209,6 +213,10 @@ public final class ScanRecord {
     /** Returns whether the scan leaves stored bytes and the entries of other sources alone. */
     boolean protectsEntries() {
         return !settings.options.mirrors();
+    }
+
+    String address() {
+        return settings.address;
     }
 
     boolean keepsAttributes() {

@@ -5,7 +5,6 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
@@ -58,11 +57,6 @@ public final class TreeEdits {
     /** Returns the stored entries of these paths and of their ancestors. It has no entry for the top directory. */
     public Map<String, Entry> find(Collection<String> paths) {
         return context.findAll(top, paths);
-    }
-
-    /** Reads the entry of the target directory. */
-    public Entry top() {
-        return context.namespace().stat(mount(), EntryPath.ofInode(top), 0).entry();
     }
 
     /** Returns the inode of a directory in a result of {@link #find}, or 0 if the path is no directory. */

@@ -79,6 +79,11 @@ public interface TreeSource {
     /** Receives a directory whose stored entry has another identity, before anything is written there. It may throw to end the work. */
     default void checkSuccessor(PathEntry successor, Entry stored) {}
 
+    /** Returns whether a stored directory is known to stand for the parent of the source's top. */
+    default boolean isParentOfTop(Attributes stored) {
+        return false;
+    }
+
     /** Returns whether a path is in a result of {@link #defer}, so that its entry stands for another file. */
     default boolean isDeferred(String path) {
         return false;

@@ -92,6 +92,9 @@ public final class TreeWriter implements Consumer<PathEntry>, AutoCloseable {
         if (entry.path.length == 0) {
             top.entry = entry;
             top.checkMount(context);
+            if (top.entry != null && top.stored != null) {
+                ReplacedTop.suspendGrants(context, entry, top.stored);
+            }
             return;
         }
         openParentOf(entry.path);

@@ -77,6 +77,8 @@ final class FollowedTree implements AutoCloseable {
     volatile Runnable beforeEachStatus = () -> {};
     /** The number of transactions that imports and followers may still commit. Once it is negative, they are interrupted. */
     final AtomicLong remainingTransactions = new AtomicLong(Long.MAX_VALUE);
+    /** The path of the only subdirectory that imports and followers read, into its place in the mount; empty for the whole tree. */
+    String subdirectory = "";
     boolean storesLocations;
     String host = "first";
     long hangMillis = 60_000;
@@ -116,9 +118,14 @@ final class FollowedTree implements AutoCloseable {
     }
 
     private ImportOptions options(Path source) {
-        return new ImportOptions(source.toString().getBytes(UTF_8), MOUNT, new byte[]{'/'}, false, excluded, 50, 2,
+        return new ImportOptions(source.resolve(subdirectory).toString().getBytes(UTF_8), MOUNT, target(), false,
+                excluded, 50, 2,
                 true,
                 false, false, storesLocations);
+    }
+
+    private byte[] target() {
+        return ("/" + subdirectory).getBytes(UTF_8);
     }
 
     ImportReport runImport() {
@@ -205,8 +212,9 @@ final class FollowedTree implements AutoCloseable {
     void start(Watching watching) {
         database.clock.passMillis(10);
         hints = new Hints();
-        follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, new byte[]{'/'}, false),
-                new Follower.Settings(MOUNT, "/", "file://" + top,
+        follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, target(), false),
+                new Follower.Settings(MOUNT, "/" + subdirectory,
+                        "file://" + top.resolve(subdirectory) + (subdirectory.isEmpty() ? "" : "/"),
                         !hasEvents ? Follower.NO_EVENTS : watching == Watching.NONE ? "stdin" : "inotify", "f",
                         3_600_000, 600_000, new LoadOptions(true, true, false, batch, 2)),
                 context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(),
@@ -245,7 +253,9 @@ final class FollowedTree implements AutoCloseable {
 
     long request(String path, boolean isComplete) {
         state();
-        return namespace.sources().change(MOUNT, stat(path).inode(), new SourceChange.Request(isComplete)).requests()
+        return namespace.sources()
+                .change(MOUNT, stat(path.isEmpty() ? subdirectory : path).inode(), new SourceChange.Request(isComplete))
+                .requests()
                 .last();
     }
 

@@ -134,7 +134,7 @@ public final class GrantStates {
     }
 
     /**
-     * Suspends the grants on some directories below {@code top}, except those that are bound to their paths.
+     * Suspends the grants on some directories at or below {@code top}, except those that are bound to their paths.
      *
      * @param areRemoved whether the entries are about to be removed, instead of standing for other directories
      */
@@ -142,7 +142,6 @@ public final class GrantStates {
         return rewrite(mount, (reads, grant) -> {
             long directory = grant.directory();
             if (!directories.contains(directory) || !grant.isInForce() || !grant.boundPath().isEmpty()
-                    || directory == top
                     || !OwnedInventory.isAtOrBelow(reads, directory, top)) {
                 return grant;
             }

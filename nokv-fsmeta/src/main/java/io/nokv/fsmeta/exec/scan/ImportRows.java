@@ -133,10 +133,13 @@ record ImportRows(NamespaceReads reads, long top) {
             own = new ImportRecord(new Import(enclosing.source().number(), top, own.source().address(), begin.kind(),
                     nowMillis, Import.Coverage.NONE), own.host(), own.top(), false);
         }
-        others.remove(old);
-        others.remove(enclosing);
         Set<Long> separate = new HashSet<>();
         Set<Long> joint = new HashSet<>();
+        if (readsSubdirectory(others, own.source(), begin.kind())) {
+            joint.add(own.source().number());
+        }
+        others.remove(old);
+        others.remove(enclosing);
         for (ImportRecord other : others) {
             Import source = other.source();
             boolean isObsolete = reads.inode(source.directory()) == null
@@ -173,11 +176,29 @@ record ImportRows(NamespaceReads reads, long top) {
             return null;
         }
         return rows.stream()
-                .filter(row -> row.source().kind() != Import.Kind.LOAD && row.host().equals(own.host())
-                        && row.source().directory() != top && reads.inode(row.source().directory()) != null
-                        && OwnedInventory.isAtOrBelow(reads, /* directory= */ top, /* top= */ row.source().directory())
+                .filter(row -> row.host().equals(own.host()) && isOuter(row.source())
                         && isPartOf(own.source(), row.source()))
                 .max(Comparator.comparingInt(row -> row.source().address().length())).orElse(null);
+    }
+
+    /** Returns whether a source is an import or a follower of a directory above the target. */
+    private boolean isOuter(Import source) {
+        return source.kind() != Import.Kind.LOAD && source.directory() != top && reads.inode(source.directory()) != null
+                && OwnedInventory.isAtOrBelow(reads, /* directory= */ top, /* top= */ source.directory());
+    }
+
+    boolean hasOuterSource() {
+        return rows(reads).stream().anyMatch(row -> isOuter(row.source()));
+    }
+
+    /**
+     * Returns whether a scan reads a subdirectory of an outer source, on any host. A follower's target need not be at the place of that subdirectory,
+     * because a scan of the outer source can rename the target while the follower runs.
+     */
+    private boolean readsSubdirectory(List<ImportRecord> rows, Import own, Import.Kind kind) {
+        return kind != Import.Kind.LOAD && rows.stream().map(ImportRecord::source)
+                .filter(outer -> own.address().startsWith(outer.address()) && isOuter(outer))
+                .anyMatch(outer -> kind == Import.Kind.FOLLOWER || isPartOf(own, outer));
     }
 
     /** Returns the source that a scan continues, among those of its directory. */

@@ -109,11 +109,14 @@ public record RecordedScans(SourceTable followers, GrantStates grants, Quotas qu
                 kept = keep.onlyGrants() ? List.of() : keep(latest, top, keep, now);
                 transitions = grants.suspend(mount, top, keep.departures().stream()
                         .filter(each -> each.names().isEmpty() && !each.fate().isPending())
-                        .map(ScanStep.Departure::inode)
+                        .map(ScanStep.Departure::inode).filter(inode -> inode != top)
                         .collect(Collectors.toSet()), true);
             }
-            case ScanStep.SuspendGrants suspend ->
-                transitions = grants.suspend(mount, top, Set.of(suspend.directory()), false);
+            case ScanStep.SuspendGrants suspend -> {
+                if (suspend.directory() != top || new ImportRows(latest, top).hasOuterSource()) {
+                    transitions = grants.suspend(mount, top, Set.of(suspend.directory()), false);
+                }
+            }
             case ScanStep.SettleGrants _ -> transitions = settle(latest, top);
         }
         return new ScanStatus(owners, grants.awaited(transitions.isEmpty() ? latest : reads(mount, 0), top), kept,

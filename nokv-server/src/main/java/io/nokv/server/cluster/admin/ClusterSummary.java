@@ -136,8 +136,9 @@ public record ClusterSummary(boolean serves, long answering, long needed, boolea
         });
         return byRelease.size() < 2
                 ? Optional.empty()
-                : Optional.of(byRelease.entrySet().stream().map(release -> release.getKey() + " on " + release.getValue())
-                        .collect(Collectors.joining(", ", "The nodes run different releases: ", ".")));
+                : Optional
+                        .of(byRelease.entrySet().stream().map(release -> release.getKey() + " on " + release.getValue())
+                                .collect(Collectors.joining(", ", "The nodes run different releases: ", ".")));
     }
 
     /** Returns the next step if a majority of some region's voters does not answer. */

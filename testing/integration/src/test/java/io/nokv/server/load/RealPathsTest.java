@@ -226,9 +226,8 @@ class RealPathsTest {
             nokv(login("root", "import", "./a/" + name, "--path", "/a/" + name, "--delete")).expect(0);
         }
         String[] refresh = login("root", "import", "./a/team", "--path", "/a/team", "--delete");
-        CapturedRun rejected = nokv(refresh);
-        assertEquals("/a/copy/f /a/team/f", sql("ada", FILES));
-        assertContains("import the whole source", rejected.expect(1).err());
+        assertContains("the grants on /a/team are suspended", nokv(refresh).expect(0).err());
+        assertEquals("/a/copy/f", sql("ada", FILES));
 
         nokv(login("root", "import", "./a", "--path", "/a", "--delete")).expect(0);
         nokv(refresh).expect(0);
