@@ -105,7 +105,9 @@ class LabelledContentsTest {
             call.run();
             return true;
         } catch (NamespaceException e) {
-            assertEquals(otherwise, e.reason(), e.getMessage());
+            if (e.reason() != otherwise) {
+                throw e;
+            }
             return false;
         }
     }
@@ -225,6 +227,9 @@ class LabelledContentsTest {
                             admin.retireSnapshot(MOUNT, retired.rootInode(), retired.readVersion(), true);
                         }
                         t.fs.clock.passMillis(KvOptions.defaults().retentionMillis() + 1);
+                        if (random.nextInt(4) == 0) {
+                            t.drain();
+                        }
                         snapshots.forEach(snapshot -> outcomes.addAll(check(snapshot, snapshots, files)));
                     }
                 }
@@ -241,15 +246,15 @@ class LabelledContentsTest {
             boolean expected = file.directory != hidden && (hasBytes.test(current.get(inode)) || all.stream()
                     .anyMatch(one -> hasBytes.test(one.files.get(inode)) && one.covers(one.files.get(inode))));
             long version = snapshot.info.readVersion();
-            boolean actual;
+            boolean actual = false;
             try {
-                actual = file.directory == hidden
-                        ? access.as("ann").contents().readAll(MOUNT, List.of(inode), version).getFirst() != null
-                        : reads(inode, version);
+                actual = access.as("ann").contents().readAll(MOUNT, List.of(inode), version).getFirst() != null;
+                assertEquals(actual, file.directory != hidden && reads(inode, version));
             } catch (NamespaceException e) {
-                // The background collector has released the blob.
+                // Outside the snapshot's tree, the collector can release the blob of the file, or that of another
+                // file in the listing of its directory.
                 assertEquals(Reason.VERSION_TOO_OLD, e.reason());
-                actual = false;
+                assertFalse(snapshot.covers(file), e.getMessage());
             }
             assertEquals(expected, actual, () -> file + " at " + snapshot);
             outcomes.add(actual);
