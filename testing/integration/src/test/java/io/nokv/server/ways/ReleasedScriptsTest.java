@@ -8,7 +8,10 @@ import io.nokv.fsmeta.api.MountStorage;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.record.settings.MountDefaultsRecord;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.kv.LocalKv;
+import io.nokv.kv.gc.SafePoint;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.releases.Differences;
 import io.nokv.server.releases.Release;
@@ -89,8 +92,13 @@ final class ReleasedScriptsTest {
     void theScriptOfTheDrivers(@TempDir Path directory) throws Exception {
         Differences differences = new Differences(Differences.Kind.DRIVER);
         LocalServer server = LocalServer.startEarlier(directory.resolve("data"));
+        LocalKv kv = ((KvTxnRunner) server.database().store()).kv();
+        // The script reads version 5, which the first round of garbage collection would discard, whatever the retention period is.
         try (OpenWay open = OpenWay.planted("jdbc:nokv://" + server.jdbcAddress() + "/default",
-                server.database().namespace(), server::close); Connection connection = open.connect()) {
+                server.database().namespace(), server::close);
+                SafePoint.Hold _ = kv.holdCurrent("the script");
+                Connection connection = open.connect()) {
+            kv.advanceSafePoint();
             Answers answers = new Answers(Way.OURS, connection, 0);
             for (Script.Part part : Script.parse(release.source(DRIVER_SCRIPT)).statements()) {
                 differences.compare(release, DRIVER_SCRIPT, part.sql(), part.answer(), answers.of(part.sql()));
