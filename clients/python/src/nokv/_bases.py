@@ -1,32 +1,85 @@
-"""The versions that the nokv command has pulled to tracked folders. It reads only the headers of the command's state files."""
+"""The base of a local folder or file: the version that this package or the nokv command has last given to it.
+
+The package writes a record of its own, and reads only the headers of the command's state files. The command takes over a newer record.
+"""
 
 from __future__ import annotations
 
+import hashlib
+import os
 import pathlib
 import struct
-from typing import BinaryIO
+from typing import BinaryIO, Iterator, NamedTuple
+
+from nokv import _pointers
+from nokv._folders import Folder
+from nokv.model import encode
 
 _FORMAT = b"nokv folder 3"
+
+
+class _Base(NamedTuple):
+    written_ns: int
+    version: int
+
+
+def _fingerprint(text: str) -> str:
+    return hashlib.sha256(encode(text)).hexdigest()[:32]
+
+
+def _record_of(folder: Folder) -> pathlib.Path:
+    """Returns the path of the package's record. It is inside a folder, and beside a file."""
+    return folder.top / (_pointers.OWN_PREFIX if folder.only is None else f"{_pointers.OWN_PREFIX}.{_fingerprint(folder.only)}")
+
+
+def record(folder: Folder, version: int) -> None:
+    """Records the version that a folder or file has. The record contains its own inode number, so that a copy of it is invalid."""
+    partial = folder.top / f"{_pointers.OWN_PREFIX}.{os.urandom(8).hex()}"
+    with open(partial, "x", encoding="utf-8") as out:
+        out.write(_pointers.lines({"version": version, "inode": os.fstat(out.fileno()).st_ino}))
+    os.replace(partial, _record_of(folder))
+
+
+def _recorded(folder: Folder) -> list[_Base]:
+    try:
+        fields = _pointers.read(_record_of(folder), "version", "inode")
+        status = os.lstat(_record_of(folder))
+        return [_Base(status.st_ctime_ns, int(fields["version"]))] if int(fields["inode"]) == status.st_ino else []
+    except (FileNotFoundError, ValueError):
+        return []
 
 
 def _read_text(file: BinaryIO) -> bytes:
     return file.read(struct.unpack(">H", file.read(2))[0])
 
 
-def versions(folder: pathlib.Path) -> set[int]:
-    """Returns the versions of the bases that the command has for a folder. A partial or interrupted pull has the version 0."""
-    found = set()
-    inode = folder.stat().st_ino
-    for root in folder.parents:
-        for path in (root / ".nokv-local").glob("*/.nokv-push-state-*"):
-            with open(path, "rb") as file:
-                if _read_text(file) != _FORMAT:
-                    continue
-                file.read(3 * 8)  # The order of the commands.
-                _read_text(file)  # The identity of the state file.
-                version, described = struct.unpack(">32xq16xQ8x", file.read(9 * 8))
-                _read_text(file)  # The provenance.
-                is_partial = file.read(1) != b"\0"
+def _states(directory: pathlib.Path, inode: int) -> Iterator[tuple[int, _Base]]:
+    """Yields the bases that a state directory has for the folder with an inode, one for each dataset, with their sequence numbers."""
+    for path in directory.glob(".nokv-push-state-*"):
+        with open(path, "rb") as file:
+            if _read_text(file) != _FORMAT:
+                continue
+            started, completed = struct.unpack(">q8xq", file.read(3 * 8))
+            _read_text(file)  # The identity of the state file.
+            number, described = struct.unpack(">32xq16xQ8x", file.read(9 * 8))
+            _read_text(file)  # The provenance.
+            is_whole = file.read(1) == b"\0" and started <= completed
             if described == inode:
-                found.add(0 if is_partial else version)
-    return found
+                yield max(started, completed), _Base(os.fstat(file.fileno()).st_ctime_ns, number if is_whole else 0)
+
+
+def _pulled(folder: Folder) -> Iterator[_Base]:
+    """Yields the latest base in each of the command's state directories for a folder or file."""
+    inode = folder.top.stat().st_ino
+    for root in folder.path.parents:
+        # The state of a file has the inode of its directory, so only the name of the state directory identifies the file.
+        name = "*" if folder.only is None else _fingerprint(folder.path.relative_to(root).as_posix())
+        for directory in (root / ".nokv-local").glob(name + "/"):
+            if states := list(_states(directory, inode)):
+                yield max(states)[1]
+
+
+def version(folder: Folder) -> int | None:
+    """Returns the version of the base, 0 after a partial or interrupted pull, or None if there is no base."""
+    bases = [*_recorded(folder), *_pulled(folder)] if folder.top.exists() else []
+    return max(bases, key=lambda base: base.written_ns).version if bases else None

@@ -128,9 +128,10 @@ class Folder:
 
     def __init__(self, top: pathlib.Path, only: str | None) -> None:
         self.top = top
+        self.path = top if only is None else top / only
         self.items: Tree = {}
         self.skipped: set[str] = set()
-        self._only = only
+        self.only = only
         self._rules = IgnoreRules(top)
         pending = [""] if os.path.lexists(top) else []
         while pending:
@@ -156,8 +157,8 @@ class Folder:
         return Item.of_file(status.st_size, mode) if stat.S_ISREG(status.st_mode) else None
 
     def _ignores(self, path: str, is_directory: bool) -> bool:
-        if self._only is not None:
-            return path != self._only
+        if self.only is not None:
+            return path != self.only
         file = self.top / path
         if file.name == "nokv.project" and os.path.lexists(file):
             raise ValueError(f"{file.parent} is a NoKV project, which may contain secrets and a database; choose a folder without one")

@@ -1,4 +1,4 @@
-"""The text files that name versions: the pointer beside a tracked path, and the record of a download in its folder."""
+"""The pointer beside a tracked path, whose text format the record of a download shares."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Mapping
 from urllib.parse import unquote_plus
 
 SUFFIX = ".nokv"
-_DOWNLOAD = ".nokv-push-state.python"
+OWN_PREFIX = ".nokv-push-state.python"
 _MAX_BYTES = 64 << 10
 
 
@@ -33,33 +33,16 @@ def read(file: pathlib.Path, *required: str) -> dict[str, str]:
     return fields
 
 
-def _lines(fields: Mapping[str, object]) -> str:
+def lines(fields: Mapping[str, object]) -> str:
     return "".join(key + ": " + re.sub(r"[%+\x00-\x1f\x7f]| \Z", lambda found: f"%{ord(found[0]):02x}", str(value)) + "\n"
                    for key, value in fields.items() if value != "")
 
 
 def write(file: pathlib.Path, fields: Mapping[str, object]) -> None:
     """Replaces a pointer atomically and durably, with the same text as the nokv command would write."""
-    with tempfile.TemporaryDirectory(prefix=_DOWNLOAD + "-", dir=file.parent) as directory:
+    with tempfile.TemporaryDirectory(prefix=OWN_PREFIX + "-", dir=file.parent) as directory:
         with open(os.path.join(directory, "pointer"), "x", encoding="utf-8", newline="\n") as out:
-            out.write("# Commit this file to Git. nokv pull fetches the version that it names.\n" + _lines(fields))
+            out.write("# Commit this file to Git. nokv pull fetches the version that it names.\n" + lines(fields))
             out.flush()
             os.fsync(out.fileno())
         os.replace(out.name, file)
-
-
-def record_download(folder: pathlib.Path, version: int) -> None:
-    """Records the version that a folder has. The file contains its own inode number, so that a copy of it is invalid."""
-    partial = folder / f"{_DOWNLOAD}.{os.urandom(8).hex()}"
-    with open(partial, "x", encoding="utf-8") as out:
-        out.write(_lines({"version": version, "inode": os.fstat(out.fileno()).st_ino}))
-    os.replace(partial, folder / _DOWNLOAD)
-
-
-def downloaded_version(folder: pathlib.Path) -> int:
-    """Returns the version of `record_download`, or 0."""
-    try:
-        fields = read(folder / _DOWNLOAD, "version", "inode")
-        return int(fields["version"]) if int(fields["inode"]) == os.lstat(folder / _DOWNLOAD).st_ino else 0
-    except (FileNotFoundError, ValueError):
-        return 0

@@ -130,20 +130,16 @@ class Version:
         folder = self._folder(path)
         folder.fill_digests(progress)
         wanted = folder.visible(self._hashed(progress, folder.items))
-        files = _download.FileCache(cache, cache_bytes)
         if not force:
-            _download.require_no_changes(folder, self._base_of(folder, files, progress), wanted)
-        _download.mirror(folder, wanted, self._reader, files, progress)
+            _download.require_no_changes(folder, self._base_of(folder, progress), wanted)
+        _download.mirror(folder, wanted, self._reader, _download.FileCache(cache, cache_bytes), progress)
         self._listed().update(wanted)
-        if self._file is None:
-            _pointers.record_download(folder.top, self.snapshot.version)
+        _bases.record(folder, self.snapshot.version)
         return pathlib.Path(path)
 
-    def _base_of(self, folder: Folder, cache: _download.FileCache, progress: ProgressLike) -> Tree:
-        """Returns the entries that a folder has from its last download. A single file has no record of that, but the cache has its bytes."""
-        if self._file is not None:
-            return {path: item for path, item in folder.items.items() if cache.find(item.sha256)}
-        number = _pointers.downloaded_version(folder.top)
+    def _base_of(self, folder: Folder, progress: ProgressLike) -> Tree:
+        """Returns the entries that a folder or file has from its base."""
+        number = _bases.version(folder)
         if number in self._numbers:
             return folder.visible(self._listed())
         for label in _labels(self.client, self._top) if number else []:
@@ -155,15 +151,16 @@ class Version:
                 replace: bool = False, progress: ProgressLike = None) -> Version:
         """Publishes a local folder or file as a child of this version, and returns the child. Ignored paths keep this version's state.
 
-        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the folder was downloaded or pulled from another version,
-        was pulled in part or has no entries, unless `replace` is set, and if the live directory has changes that no label holds.
+        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the live directory has changes that no label holds.
+        Unless `replace` is set, it also does so if the path was downloaded or pulled from another version, was pulled in part, has no
+        entries, or has a pointer but was never downloaded or pulled.
         """
         folder = self._folder(path)
         if not os.path.exists(path):
             raise FileNotFoundError(f"cannot publish {os.fspath(path)}: it does not exist")
         if not replace and (self._has_other_base(folder) or (not folder.items and self._listed())):
-            raise ConditionFailed("CONDITION_FAILED", f"{folder.top} is empty or partial, or was downloaded from another version than {self.label}; "
-                                                      "publish it as a child of its own version, or as it is with replace=True")
+            raise ConditionFailed("CONDITION_FAILED", f"{folder.path} is empty or partial, or was not downloaded or pulled from {self.label}; pull "
+                                                      "first, publish it as a child of its own version, or publish it as it is with replace=True")
         folder.fill_digests(progress)
         parent = self._hashed(progress, folder.items)
         visible = folder.visible(parent)
@@ -173,17 +170,14 @@ class Version:
                 if tree.setdefault(kept, parent[kept]) != parent[kept]:
                     raise ValueError(f"cannot replace the stored directory {kept}, which has entries that this folder ignores")
         child = self._publish(tree, {name: folder.top / name for name in folder.items}, [], label, message, pointer, progress)
-        if self._file is None:
-            _pointers.record_download(folder.top, child.snapshot.version)
+        if os.access(folder.top, os.W_OK):
+            _bases.record(folder, child.snapshot.version)
         return child
 
     def _has_other_base(self, folder: Folder) -> bool:
-        """Returns whether the last download, or else the last pull, has given a folder something else than this whole version."""
-        if self._file is not None:
-            return False
-        number = _pointers.downloaded_version(folder.top)
-        bases = {number} if number else _bases.versions(folder.top)
-        return bool(bases) and bases.isdisjoint(self._numbers)
+        """Returns whether a path may stem from something else than this whole version. A tracked path without a base may stem from any."""
+        number = _bases.version(folder)
+        return os.path.isfile(f"{folder.path}{_pointers.SUFFIX}") if number is None else number not in self._numbers
 
     def publish_edits(self, files: Mapping[str, bytes | os.PathLike[str] | None] | None = None, *,
                       xattrs: Mapping[str, Mapping[str, bytes | None]] | None = None, label: str | None = None, message: str = "",

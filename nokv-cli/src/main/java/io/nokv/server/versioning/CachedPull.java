@@ -16,6 +16,10 @@ public final class CachedPull {
         }
         try (FolderState state = FolderState.offline(path, pointer, setting.dryRun(), setting.transfers().listener)) {
             LocalTree folder = WorkingCopy.list(path, pointer.isFile(), state, setting);
+            if (PythonDownload.version(PythonDownload.fileOf(folder), state) != 0) {
+                throw new IOException("the Python package has changed the base of " + path.relative()
+                        + " since its last push or pull");
+            }
             return new Pull(folder, state, options, setting.transfers()).run(0, pointer.version());
         }
     }

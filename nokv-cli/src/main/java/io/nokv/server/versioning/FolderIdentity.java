@@ -24,6 +24,11 @@ record FolderIdentity(long inode, long birthNs) {
 
     /** Returns whether a record describes this directory. Inode numbers are reused, so it also needs the birth time or an untouched entry. */
     boolean owns(FolderRecord record, LocalTree folder) {
+        String file = folder.onlyName;
+        if (file != null && folder.items.containsKey(file) && record.hasFile(file, folder.item(file).identity())) {
+            // A tracked file keeps its base in any directory.
+            return true;
+        }
         FolderIdentity recorded = record.folder;
         if (recorded.inode != 0 && recorded.inode != inode) {
             return false;

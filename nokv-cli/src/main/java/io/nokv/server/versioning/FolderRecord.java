@@ -69,6 +69,12 @@ final class FolderRecord {
         return record;
     }
 
+    /** Returns whether the local file with this identity was at a path of the base during the last command. */
+    boolean hasFile(String path, long identity) {
+        Item item = hashed.changed().getOrDefault(path, base.get(path));
+        return item != null && item.identity() == identity;
+    }
+
     /** Discards everything that is known about the dataset. */
     void discardBase() {
         base.forEach(hashed.changed()::putIfAbsent);

@@ -74,11 +74,14 @@ public final class LocalTree extends FileTree {
             return mix(mix(mix(inode) + size) + mtimeNs) + ctimeNs;
         }
 
-        /** The identity includes the birth time, because inode numbers are reused. */
+        /** Returns the identity of the file. It includes the birth time, because inode numbers are reused. */
+        long identity() {
+            return mix(inode) + birthNs;
+        }
+
         Item item(FileType type, String target, boolean isSettled) {
             return new Item(type, type == FileType.FILE ? size : 0, null, target, mode & 0777, mtimeNs,
-                    mix(inode) + birthNs,
-                    stamp(), isSettled, Item.Storage.PUSHED);
+                    identity(), stamp(), isSettled, Item.Storage.PUSHED);
         }
 
         /** Returns the finalizer of SplitMix64, which is a bijection. */

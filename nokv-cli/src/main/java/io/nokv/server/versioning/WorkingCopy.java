@@ -119,9 +119,7 @@ public final class WorkingCopy implements AutoCloseable {
 
     private LocalTree list(boolean asFile) throws IOException {
         LocalTree folder = list(path, asFile, state, setting);
-        if (!asFile) {
-            adoptDownload(folder);
-        }
+        adoptDownload(folder);
         return folder;
     }
 
@@ -140,13 +138,13 @@ public final class WorkingCopy implements AutoCloseable {
         return folder;
     }
 
-    /** Takes the version that the Python package has written to the folder as the base, unless a command has run since. */
+    /** Takes the version that the Python package has written to the folder or file as the base, unless a command has run since. */
     private void adoptDownload(LocalTree folder) throws IOException {
-        Path file = folder.top.resolve(PythonDownload.FILE);
+        Path file = PythonDownload.fileOf(folder);
         if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        long number = state.isNewerThan(file) ? 0 : PythonDownload.version(file);
+        long number = PythonDownload.version(file, state);
         state.replace(file);
         SnapshotInfo version = dataset.versions().stream().filter(one -> one.readVersion() == number).findFirst()
                 .orElse(null);

@@ -256,6 +256,119 @@ class ChildOfItsParentTest {
         assertEquals(Set.of("a", "b", "c"), team.filesOf("child").keySet());
     }
 
+    /** Writes a tracked file, whose bytes are the label, and commits the new version with a tag of that label. */
+    private void commitFile(String file, String label) throws IOException {
+        write(repo.directory(), file, label);
+        repo.ok((Files.exists(repo.file(file + ".nokv")) ? "push" : "track " + file + " /datasets/data") + " --label "
+                + label);
+        git("add -A; commit -q -m " + label + "; tag " + label);
+    }
+
+    /** Returns the label of the child that Python has published, or "rejected". */
+    private static String publishByPython(UserShell shell, String path, String label)
+            throws IOException, InterruptedException {
+        return GitTeam.python(shell, """
+                try:
+                    print(nokv.Version.of_pointer('%1$s.nokv').publish('%1$s', label='%2$s', pointer='%1$s.nokv').label)
+                except nokv.errors.ConditionFailed:
+                    print('rejected')
+                """.formatted(path, label)).strip();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatMovesWithItsPointerKeepsItsBase(boolean movesDirectory) throws IOException {
+        commitFile("old/model", "v1");
+        commitFile("old/model", "v2");
+        checkOut("v1");
+        git("checkout -q v2");
+        if (movesDirectory) {
+            git("mv old new");
+        } else {
+            Files.createDirectory(repo.file("new"));
+            git("mv old/model.nokv new");
+            Files.move(repo.file("old/model"), repo.file("new/model"));
+        }
+        repo.fails(2, "has not pulled the version that its pointer names", "push");
+        repo.ok("pull");
+        assertEquals("v2", Files.readString(repo.file("new/model")));
+
+        git("mv new/model.nokv model.nokv");
+        Files.writeString(Files.move(repo.file("new/model"), repo.file("model")), "edited");
+        repo.ok("push --dry-run");
+        repo.ok("pull");
+        repo.ok("push --label v3");
+        assertEquals(Map.of("model", "edited"), team.filesOf("v3"));
+    }
+
+    @Test
+    void anotherFileDoesNotTakeTheBaseOfAMovedPointer() throws IOException {
+        commitFile("old/model", "v1");
+        git("mv old/model.nokv model.nokv");
+        write(repo.directory(), "model", "unrelated");
+        repo.fails(2, "is not the copy that was last pushed or pulled here", "push");
+    }
+
+    @Test
+    void pythonPublishesNoFileThatTheCommandHasLeftStale() throws IOException, InterruptedException {
+        commitFile("old/model", "v1");
+        commitFile("old/model", "v2");
+        checkOut("v1");
+        git("checkout -q v2");
+        assertEquals("rejected", publishByPython(repo, "old/model", "stale"));
+        git("mv old/model.nokv model.nokv");
+        Files.move(repo.file("old/model"), repo.file("model"));
+        assertEquals("rejected", publishByPython(repo, "model", "moved"));
+
+        repo.ok("pull");
+        for (String label : List.of("v3", "v4")) {
+            write(repo.directory(), "model", label);
+            assertEquals(label, publishByPython(repo, "model", label));
+        }
+        write(repo.directory(), "model", "v5");
+        repo.ok("push --label v5");
+        write(repo.directory(), "model", "v6");
+        assertEquals("v6", publishByPython(repo, "model", "v6"));
+        assertEquals(Map.of("model", "v6"), team.filesOf("v6"));
+    }
+
+    @Test
+    void neitherClientPublishesAFileThatPythonHasLeftStale() throws IOException, InterruptedException {
+        commitFile("model", "v1");
+        commitFile("model", "v2");
+        git("checkout -q v1");
+        GitTeam.python(repo, "nokv.Version.of_pointer('model.nokv').download('model', force=True)");
+        assertEquals("", git("status --porcelain"));
+        git("checkout -q v2");
+        repo.fails(2, "has not pulled the version that its pointer names", "push");
+        assertEquals("rejected", publishByPython(repo, "model", "stale"));
+        team.whileStopped(() -> repo.fails(3, "the Python package has changed", "pull"));
+        repo.ok("pull");
+        assertEquals("v2", Files.readString(repo.file("model")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "data/a"})
+    void pythonPublishesNoTrackedPathWithoutABase(String file) throws IOException, InterruptedException {
+        write(repo.directory(), file, "v1");
+        commit("v1");
+        UserShell colleague = team.cloneOf(repo, "bob");
+        write(colleague.directory(), file, "of any version");
+        assertEquals("rejected", publishByPython(colleague, "data", "unknown"));
+        GitTeam.python(colleague, "nokv.Version.of_pointer('data.nokv').publish('data', label='v2', replace=True)");
+        assertEquals(List.of("of any version"), List.copyOf(team.filesOf("v2").values()));
+    }
+
+    @Test
+    void pythonPublishesNoFileThatTheCommandHasPulledFromAnotherDataset() throws IOException, InterruptedException {
+        commitFile("model", "v1");
+        git("rm -q model.nokv");
+        write(repo.directory(), "model", "other");
+        repo.ok("track model /datasets/other");
+        git("add -A; commit -q -m other; checkout -q v1");
+        assertEquals("rejected", publishByPython(repo, "model", "mixed"));
+    }
+
     @Test
     void aMergeWithARevivedVersionBringsNoDeletedFileBack() throws IOException {
         commit("v1", "a", "bad");
