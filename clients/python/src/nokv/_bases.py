@@ -21,6 +21,7 @@ _FORMAT = b"nokv folder 3"
 class _Base(NamedTuple):
     written_ns: int
     version: int
+    is_interrupted: bool = False
 
 
 def _fingerprint(text: str) -> str:
@@ -32,11 +33,16 @@ def _record_of(folder: Folder) -> pathlib.Path:
     return folder.top / (_pointers.OWN_PREFIX if folder.only is None else f"{_pointers.OWN_PREFIX}.{_fingerprint(folder.only)}")
 
 
-def record(folder: Folder, version: int) -> None:
-    """Records the version that a folder or file has. The record contains its own inode number, so that a copy of it is invalid."""
+def record(folder: Folder, version: int, *, is_interrupted: bool = False) -> None:
+    """Records the version that a folder or file has, or that it had before a download which may not end.
+
+    The record contains its own inode number, so that a copy of it is invalid.
+    """
     partial = folder.top / f"{_pointers.OWN_PREFIX}.{os.urandom(8).hex()}"
     with open(partial, "x", encoding="utf-8") as out:
-        out.write(_pointers.lines({"version": version, "inode": os.fstat(out.fileno()).st_ino}))
+        out.write(_pointers.lines({"version": version, "inode": os.fstat(out.fileno()).st_ino, "interrupted": "true" if is_interrupted else ""}))
+        out.flush()
+        os.fsync(out.fileno())
     os.replace(partial, _record_of(folder))
 
 
@@ -44,7 +50,7 @@ def _recorded(folder: Folder) -> list[_Base]:
     try:
         fields = _pointers.read(_record_of(folder), "version", "inode")
         status = os.lstat(_record_of(folder))
-        return [_Base(status.st_ctime_ns, int(fields["version"]))] if int(fields["inode"]) == status.st_ino else []
+        return [_Base(status.st_ctime_ns, int(fields["version"]), "interrupted" in fields)] if int(fields["inode"]) == status.st_ino else []
     except (FileNotFoundError, ValueError):
         return []
 
@@ -79,7 +85,18 @@ def _pulled(folder: Folder) -> Iterator[_Base]:
                 yield max(states)[1]
 
 
-def version(folder: Folder) -> int | None:
-    """Returns the version of the base, 0 after a partial or interrupted pull, or None if there is no base."""
+def _latest(folder: Folder) -> _Base | None:
     bases = [*_recorded(folder), *_pulled(folder)] if folder.top.exists() else []
-    return max(bases, key=lambda base: base.written_ns).version if bases else None
+    return max(bases, key=lambda base: base.written_ns, default=None)
+
+
+def version(folder: Folder) -> int | None:
+    """Returns the version of the base, 0 after a partial or interrupted transfer, or None if there is no base."""
+    base = _latest(folder)
+    return None if base is None else 0 if base.is_interrupted else base.version
+
+
+def last_completed(folder: Folder) -> int:
+    """Returns the version of the base from before any interrupted download, or 0."""
+    base = _latest(folder)
+    return 0 if base is None else base.version

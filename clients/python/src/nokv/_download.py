@@ -12,7 +12,7 @@ import tempfile
 from dataclasses import replace
 from typing import Iterable
 
-from nokv import _folders
+from nokv import _bases, _folders
 from nokv._folders import Folder, Tree
 from nokv._progress import Phase, ProgressLike
 from nokv.blobs import ContentReader
@@ -83,7 +83,10 @@ def _write(file: pathlib.Path, mode: int, chunks: Iterable[bytes], phase: Phase)
 
 
 def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache, progress: ProgressLike) -> None:
-    """Makes a folder equal to a tree, apart from its skipped entries. It changes the folder only after it has verified all files."""
+    """Makes a folder equal to a tree, apart from its skipped entries. It changes the folder only after it has verified all files.
+
+    It first marks the folder's base as interrupted, so the caller must record the new base.
+    """
     kept = {above for path in folder.skipped for above in _folders.ancestors(path)}
     for path in kept:
         if path in wanted and wanted[path].kind != "d":
@@ -109,6 +112,7 @@ def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache
                 cache.add(staged[path], sha256)
 
             _folders.in_parallel(fetch, files)
+        _bases.record(folder, _bases.last_completed(folder), is_interrupted=True)
         for path, old in sorted(folder.items.items(), reverse=True):
             if path not in kept and wanted.get(path) != old and not (old.is_file and path in staged):
                 (os.rmdir if old.kind == "d" else os.unlink)(folder.top / path)

@@ -139,7 +139,7 @@ class Version:
 
     def _base_of(self, folder: Folder, progress: ProgressLike) -> Tree:
         """Returns the entries that a folder or file has from its base."""
-        number = _bases.version(folder)
+        number = _bases.last_completed(folder)
         if number in self._numbers:
             return folder.visible(self._listed())
         for label in _labels(self.client, self._top) if number else []:

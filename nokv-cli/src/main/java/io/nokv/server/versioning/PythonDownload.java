@@ -10,6 +10,9 @@ import java.util.Map;
 final class PythonDownload {
     private static final String FILE = FolderState.PREFIX + ".python";
 
+    /** The number of no version. A download that has not ended leaves a mixture of versions. */
+    private static final long INTERRUPTED = -1;
+
     private PythonDownload() {}
 
     /** Returns the path of the record, which need not exist. It is inside a tracked folder, and beside a tracked file. */
@@ -17,16 +20,22 @@ final class PythonDownload {
         return folder.top.resolve(folder.onlyName == null ? FILE : FILE + "." + FileTree.fingerprint(folder.onlyName));
     }
 
-    /** Returns the version that a file records, or 0 if it is missing, invalid, older than the state, or copied from another folder. */
+    /**
+     * Returns the version that a file records, which is negative after an interrupted download. Returns 0 if the file is
+     * missing, invalid, older than the state, or copied from another folder.
+     */
     static long version(Path file, FolderState state) throws IOException {
         if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS) || state.isNewerThan(file)) {
             return 0;
         }
         try {
             Map<String, String> fields = FolderTarget.fields(FolderTarget.readText(file));
-            return Long.parseUnsignedLong(FolderTarget.required(fields, "inode")) == LocalTree.Status.of(file).inode()
-                    ? Long.parseLong(FolderTarget.required(fields, "version"))
-                    : 0;
+            if (Long.parseUnsignedLong(FolderTarget.required(fields, "inode")) != LocalTree.Status.of(file).inode()) {
+                return 0;
+            }
+            return fields.containsKey("interrupted")
+                    ? INTERRUPTED
+                    : Long.parseLong(FolderTarget.required(fields, "version"));
         } catch (IllegalArgumentException _) {
             return 0;
         }

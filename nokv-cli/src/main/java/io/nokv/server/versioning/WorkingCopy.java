@@ -156,6 +156,10 @@ public final class WorkingCopy implements AutoCloseable {
             state.complete();
             record.hasGaps = false;
             record.isPartial = false;
+        } else if (number != 0) {
+            // The former base is outdated, and the new one cannot be listed.
+            record.discardBase();
+            state.isForeign = true;
         }
     }
 

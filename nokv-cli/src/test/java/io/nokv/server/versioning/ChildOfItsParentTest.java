@@ -347,6 +347,42 @@ class ChildOfItsParentTest {
         assertEquals("v2", Files.readString(repo.file("model")));
     }
 
+    @Test
+    void neitherClientPublishesAnInterruptedDownload() throws IOException, InterruptedException {
+        commitFile("model", "v1");
+        commitFile("model", "v2");
+        git("checkout -q v1");
+        GitTeam.python(repo, """
+                import os
+                replace = os.replace
+                def replace_and_die(source, target):
+                    replace(source, target)
+                    if os.path.basename(target) == 'model':
+                        os._exit(0)
+                os.replace = replace_and_die
+                nokv.Version.of_pointer('model.nokv').download('model')
+                """);
+        assertEquals("v1", Files.readString(repo.file("model")));
+        git("checkout -q v2");
+        assertEquals("rejected", publishByPython(repo, "model", "stale"));
+        assertEquals(2, repo.run("push").code());
+        repo.ok("pull");
+        assertEquals("v2", Files.readString(repo.file("model")));
+    }
+
+    @Test
+    void aDownloadOfARetiredVersionIsNotPushedAsAnEdit() throws IOException, InterruptedException {
+        commitFile("model", "v1");
+        commitFile("model", "v2");
+        git("checkout -q v1");
+        GitTeam.python(repo, "nokv.Version.of_pointer('model.nokv').download('model')");
+        git("checkout -q v2");
+        repo.ok("snapshot retire /datasets/data v1 --force");
+        repo.fails(2, "is not the copy that was last pushed or pulled here", "push");
+        repo.ok("status");
+        assertEquals(2, repo.run("push").code());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"data", "data/a"})
     void pythonPublishesNoTrackedPathWithoutABase(String file) throws IOException, InterruptedException {
