@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 record UploadArea(String directory, int depth) {
     static final UploadArea OF_MOUNT = new UploadArea("/" + Uploads.DIRECTORY, 0);
     static final Pattern ID = Pattern.compile("[0-9a-f-]{36}(?:-([1-9][0-9]{0,2}))?");
-    /** The variant bits of the UUID of an upload with {@linkplain UploadSeal seals}. The ids of earlier releases have the variant 10. */
-    private static final long SEALED = 0b11L << 62;
-    private static final int VARIANT_DIGIT = 19;
     private static final Pattern STAGED_KEY = Pattern
             .compile("(^|/)" + Pattern.quote(Uploads.DIRECTORY) + "/([0-9a-f-]{36}-[0-9]+/[0-9]*)?\\z");
 
@@ -61,12 +58,7 @@ record UploadArea(String directory, int depth) {
     String newId() {
         UUID random = UUID.randomUUID();
         return new UUID((System.currentTimeMillis() << 16) | (random.getMostSignificantBits() & 0xffff),
-                random.getLeastSignificantBits() | SEALED) + (depth == 0 ? "" : "-" + depth);
-    }
-
-    /** Returns whether an upload with this valid id must have seals. Its client holds the id, so nobody else can waive them. */
-    static boolean isSealed(String id) {
-        return id.charAt(VARIANT_DIGIT) >= 'c';
+                random.getLeastSignificantBits()) + (depth == 0 ? "" : "-" + depth);
     }
 
     EntryPath path() {

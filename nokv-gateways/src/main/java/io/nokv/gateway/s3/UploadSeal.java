@@ -57,11 +57,9 @@ final class UploadSeal {
         return SignatureV4.hex(SignatureV4.hmac(key, text.toString()));
     }
 
-    /** Returns whether an entry has the expected seal. It may have none if an earlier release has begun its upload. */
-    static boolean matches(String id, List<Xattr> xattrs, String expected) {
+    /** Returns whether an entry has the expected seal. */
+    static boolean matches(List<Xattr> xattrs, String expected) {
         String stored = StoredObject.text(xattrs, XATTR);
-        return stored == null
-                ? !UploadArea.isSealed(id)
-                : MessageDigest.isEqual(stored.getBytes(UTF_8), expected.getBytes(UTF_8));
+        return stored != null && MessageDigest.isEqual(stored.getBytes(UTF_8), expected.getBytes(UTF_8));
     }
 }

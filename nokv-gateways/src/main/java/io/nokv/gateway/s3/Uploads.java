@@ -183,16 +183,17 @@ final class Uploads {
     }
 
     private Open requireInitiator(Open upload) {
-        if (!accepts(upload, upload.xattrs, upload.seal.ofUpload(upload.xattrs))) {
-            throw S3Error.ACCESS_DENIED.because("upload " + upload.id + " was begun with another access key, or another"
-                    + " client has changed it; use the key that began the upload, or abort it and begin another");
+        if (!accepts(upload.xattrs, upload.seal.ofUpload(upload.xattrs))) {
+            throw S3Error.ACCESS_DENIED.because("upload " + upload.id + " was begun with another access key or by a"
+                    + " gateway before 0.9.0, or another client has changed it;"
+                    + " use the key that began the upload, or abort it and begin another");
         }
         return upload;
     }
 
     /** Returns whether an upload's directory or part has the expected seal, or needs none because the mount has no private files. */
-    private boolean accepts(Open upload, List<Xattr> xattrs, String expected) {
-        if (UploadSeal.matches(upload.id, xattrs, expected)) {
+    private boolean accepts(List<Xattr> xattrs, String expected) {
+        if (UploadSeal.matches(xattrs, expected)) {
             return true;
         }
         if (hasPrivateFiles == null) {
@@ -285,7 +286,7 @@ final class Uploads {
                         : StoredObject.etag(content.content());
                 if (etag != null && PART.matcher(entry.name().escaped()).matches()) {
                     int number = Integer.parseInt(entry.name().escaped());
-                    if (!accepts(upload, xattrs.get(i), upload.seal.ofPart(number, content.content()))) {
+                    if (!accepts(xattrs.get(i), upload.seal.ofPart(number, content.content()))) {
                         continue;
                     }
                     StoredObject part = StoredObject.of(entry.attributes(), xattrs.get(i), content, upload.version);

@@ -83,13 +83,12 @@ final class PrivateUploadsTest {
             return server.namespace().lookup(MOUNT, directory(), PART, 0).inode();
         }
 
-        /** Gives the upload an id like those of release 0.8.0. */
-        Upload withEarlierId() {
+        Upload withAnotherId() {
             long area = inode("/" + Uploads.DIRECTORY);
-            String earlier = UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).toString();
-            ofBen.apply(new Mutation.Rename(MOUNT, area, FileName.of(id), MOUNT, area, FileName.of(earlier),
+            String other = UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).toString();
+            ofBen.apply(new Mutation.Rename(MOUNT, area, FileName.of(id), MOUNT, area, FileName.of(other),
                     Mutation.RenameMode.NO_REPLACE), null);
-            return new Upload(key, earlier, etag);
+            return new Upload(key, other, etag);
         }
 
         Upload redirect(String other) {
@@ -159,10 +158,11 @@ final class PrivateUploadsTest {
     }
 
     @Test
-    void anEarlierIdDoesNotReleaseTheParts() {
-        Upload renamed = Upload.begin(ada, "keys/renamed", SECRET).withEarlierId().redirect("renamed");
-        ofBen.apply(new Mutation.RemoveXattr(MOUNT, renamed.directory(), SEAL), null);
-        fails("InvalidPart", () -> renamed.complete(ben));
+    void anUploadWithoutSealsDoesNotComplete() {
+        Upload upload = Upload.begin(ben, "unsealed", "text").withAnotherId();
+        ofBen.apply(new Mutation.RemoveXattr(MOUNT, upload.directory(), SEAL), null);
+        server.namespace().apply(new Mutation.RemoveXattr(MOUNT, upload.part(), SEAL), null);
+        fails("AccessDenied", () -> upload.complete(ben));
     }
 
     @Test
@@ -215,13 +215,18 @@ final class PrivateUploadsTest {
     }
 
     @Test
-    void anUploadOfAnEarlierReleaseCompletes() {
-        for (boolean isContinued : List.of(false, true)) {
-            Upload upload = Upload.begin(ada, "keys/earlier", SECRET).withEarlierId();
-            for (long inode : List.of(upload.directory(), upload.part())) {
-                server.namespace().apply(new Mutation.RemoveXattr(MOUNT, inode, SEAL), null);
+    void anUploadOfAnEarlierReleaseCompletesOnAMountWithoutPrivateFiles() {
+        server.namespace().contents().setOption(MOUNT, MountOption.PRIVATE_FILES, false);
+        try {
+            for (boolean isContinued : List.of(false, true)) {
+                Upload upload = Upload.begin(ada, "keys/earlier", SECRET);
+                for (long inode : List.of(upload.directory(), upload.part())) {
+                    server.namespace().apply(new Mutation.RemoveXattr(MOUNT, inode, SEAL), null);
+                }
+                assertEquals(SECRET, (isContinued ? upload.send(ada, SECRET) : upload).complete(ada));
             }
-            assertEquals(SECRET, (isContinued ? upload.send(ada, SECRET) : upload).complete(ada));
+        } finally {
+            server.namespace().contents().setOption(MOUNT, MountOption.PRIVATE_FILES, true);
         }
     }
 
