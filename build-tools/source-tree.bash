@@ -18,7 +18,8 @@ Development commands:
                        and -DNAME=VALUE sets a property for the tests. --new-seed draws a seed for the run, --failed
                        selects the classes that failed in the tier's last run, --repeat N runs each class N times,
                        and --shard I/N runs one of N parts. --compile builds what all tiers need, and runs no test.
-                       Other options are passed to Maven.
+                       --system --with-lint also runs the lint, in the CPU's idle time. Other options are passed to
+                       Maven.
   lint                 Checks the format and the layer rules, and runs Error Prone and NullAway.
   build                Builds anything that is missing or out of date.
   driver               Builds the JDBC driver as a single jar for tools such as DBeaver and Spark, and prints its path.

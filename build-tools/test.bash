@@ -68,19 +68,51 @@ modules=
 threads=(-T 1C)
 maven_options=()
 
-lint_command() {
-  local code=0
-  find_java
-  find_maven
-  lock_tree
-  build_tests plain
+run_lint() {
+  local code=0 modules=
   check_format || code=1
   run_tests lint || code=1
   return $code
 }
 
+lint_command() {
+  find_java
+  find_maven
+  lock_tree
+  build_tests plain
+  run_lint
+}
+
+build_releases() {
+  local target=$root/testing/integration/target
+  (cd "$root" && exec "$java_home/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -cp "$target/test-classes:$(<"$target/test.classpath")" io.nokv.server.releases.ReleaseBuilds)
+}
+
+# Runs the system tier with the arguments $@. Its tests wait much, so the lint and the builds of releases use the CPU's idle time.
+# A failed build of a release is reported by the tests that need it.
+run_system_tier_with_lint() {
+  local code=0
+  set -m # The background work gets a process group, by which it can be ended.
+  (
+    chrt --idle -p 0 "$BASHPID" 2>/dev/null || renice -n 19 -p "$BASHPID" >/dev/null
+    run_lint || code=1
+    # A shard may need only some of the releases.
+    [[ " $* " == *" --shard="* && " $* " != *" --shard=1/1 "* ]] || build_releases
+    exit $code
+  ) </dev/null >"$state/lint.log" 2>&1 &
+  set +m
+  # shellcheck disable=SC2064  # the pid is known now
+  trap "kill -- -$! 2>/dev/null" EXIT
+  run_tests system "$@" || code=$?
+  wait $! || code=1
+  trap - EXIT
+  cat "$state/lint.log"
+  return $code
+}
+
 test_command() {
-  local tier= coverage= only_compiles= jars=plain code name names=() arguments=()
+  local tier= coverage= only_compiles= with_lint= jars=plain code name names=() arguments=()
   find_java
   find_maven
   while [ $# -gt 0 ]; do
@@ -94,6 +126,7 @@ test_command() {
         tier=$1
         ;;
       --compile) only_compiles=yes jars=shaded ;;
+      --with-lint) with_lint=yes ;;
       --coverage)
         coverage=yes
         maven_options+=(-Pcoverage)
@@ -133,6 +166,8 @@ test_command() {
     find_test "${name%%#*}" || die 2 "there is no test class ${name%%#*}."
     tier=${tier:---named}
   done
+  [ -z "$with_lint" ] || [ "$tier:$modules$coverage" = --system: ] ||
+    die 2 "--with-lint requires --system, and cannot be combined with names of tests, -pl or --coverage."
   case $tier:$modules in
     --system:* | --all:* | --named:*nokv-jdbc* | --named:*nokv-hadoop*) jars=shaded ;;
   esac
@@ -144,6 +179,10 @@ test_command() {
   [ -z "$coverage" ] || rm -f "$state/jacoco.exec"
   build_tests $jars
   [ -z "$only_compiles" ] || return 0
+  if [ -n "$with_lint" ]; then
+    run_system_tier_with_lint ${arguments[@]+"${arguments[@]}"}
+    return
+  fi
   tier=${tier:---default}
   run_tests "${tier#--}" ${names[@]+"${names[@]}"} ${arguments[@]+"${arguments[@]}"}
   code=$?

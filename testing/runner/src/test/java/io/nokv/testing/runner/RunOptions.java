@@ -97,7 +97,11 @@ record RunOptions(Suite suite, Set<String> modules, Map<String, Set<String>> nam
             // The run has a deadline, before which a hang must be reported.
             return Duration.ofMinutes(45);
         }
-        return mayRunSlowTests() || isDebugged() ? Duration.ofDays(1) : Duration.ofMinutes(15);
+        if (mayRunSlowTests() || isDebugged()) {
+            return Duration.ofDays(1);
+        }
+        // The lint can be limited to the CPU time that the system tier leaves.
+        return Duration.ofMinutes(suite == Suite.LINT_TIER ? 80 : 15);
     }
 
     /** Returns the time after which no further class starts, from {@code -Dnokv.minutes}. */
