@@ -96,13 +96,13 @@ final class QuickstartCommand implements Callable<Integer> {
         String mount = where.config().mount();
         String url = where.jdbcUrl(mount);
         boolean isEmbedded = where.address() == null;
-        String target = samePath ? ImportCommand.ownPath(source) : "/";
+        String target = samePath ? ImportCommand.ownPath(NativePath.logical(source)) : "/";
         terminal.out()
                 .println("Importing the metadata of " + source + " into " + (isEmbedded ? directory : where.address()));
         try (OpenNamespace open = isEmbedded ? share(directory) : where.openExisting()) {
             ImportCommand.requireNoSymlink(open.namespace(), mount, target);
             ImportOptions options = new ImportOptions(
-                    samePath ? ImportCommand.absolute(source) : NativePath.bytes(source), mount,
+                    samePath ? ImportCommand.absolute(NativePath.logical(source)) : NativePath.bytes(source), mount,
                     NamespacePath.bytes(target), false,
                     Files.exists(directory) ? Set.of(itself(directory)) : Set.of(), 1_000, 4);
             ImportReport report = ImportCommand.run(terminal, open.forLoading(), options);

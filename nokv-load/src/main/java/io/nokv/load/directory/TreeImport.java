@@ -79,7 +79,7 @@ public final class TreeImport {
     public ImportReport run() {
         long start = System.nanoTime();
         TargetDirectory target = TargetDirectory.existing(namespace, options.mount(), options.target(),
-                options.dryRun());
+                options.dryRun(), new LocalParents(options, opener));
         // No write would report this if the import has nothing to change.
         if (!options.dryRun() && namespace.mount(options.mount()).state() == Mount.State.RETIRED) {
             throw new NamespaceException(Reason.MOUNT_RETIRED, "mount " + options.mount() + " is retired");

@@ -3,9 +3,12 @@ package io.nokv.load.tree;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.fsmeta.acl.PosixAcl;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NameEscapes;
@@ -14,6 +17,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +40,18 @@ public final class TargetDirectory {
     public static final XattrName PROGRESS = XattrName.of("user.nokv.unfinished");
 
     private static final int STEPS = 1_000;
+
+    /** The directories above the top of a source. A new parent of the target must not show more than the directory that it stands for. */
+    public interface Parents {
+        Parents NONE = (_, _) -> List.of();
+
+        /**
+         * Returns the {@code count} directories above the top, outermost first, or none if the target's missing parents do not stand for them.
+         *
+         * @param ancestor the existing directory above the missing parents, or null if the mount is missing
+         */
+        List<PathEntry> below(@Nullable Attributes ancestor, int count);
+    }
 
     private final Namespace namespace;
     private final String mount;
@@ -64,9 +80,15 @@ public final class TargetDirectory {
      * @throws NamespaceException UNSUPPORTED if the database cannot record scans
      */
     public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun) {
+        return existing(namespace, mount, path, dryRun, Parents.NONE);
+    }
+
+    /** Returns the directory as above. New parents get the permissions of the source's parents. */
+    public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun,
+            Parents parents) {
         ScanRecord.requireSupport(namespace);
         TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
-        target.inode = target.makeDirectories(target.names);
+        target.inode = target.makeDirectories(target.names, parents);
         return target;
     }
 
@@ -130,8 +152,35 @@ public final class TargetDirectory {
         inode = namespace.apply(new Mutation.Create(mount, parent, hidden, directory), null).entry().inode();
     }
 
-    /** Resolves by path, because a user may have rights below a directory but not on its ancestors. */
     private long makeDirectories(List<FileName> path) {
+        return makeDirectories(path, Parents.NONE);
+    }
+
+    private long makeDirectories(List<FileName> path, Parents parents) {
+        int depth = path.size();
+        Entry found = findDirectory(path);
+        if (found == null && dryRun) {
+            return 0;
+        }
+        while (found == null && depth > 0) {
+            found = findDirectory(path.subList(0, --depth));
+        }
+        int missingParents = path.size() - depth - 1;
+        List<PathEntry> real = missingParents > 0
+                ? parents.below(found == null ? null : found.attributes(), missingParents)
+                : List.of();
+        if (found == null) {
+            namespace.registerMount(mount);
+        }
+        long directory = found == null ? Namespace.ROOT_INODE : found.inode();
+        for (int i = 0; depth + i < path.size(); i++) {
+            directory = makeDirectory(directory, path.get(depth + i), i < real.size() ? real.get(i) : null);
+        }
+        return directory;
+    }
+
+    /** Resolves by path, because a user may have rights below a directory but not on its ancestors. */
+    private @Nullable Entry findDirectory(List<FileName> path) {
         try {
             String text = "/" + String.join("/", path.stream().map(FileName::escaped).toList());
             Entry found = namespace.lookupPath(mount, NameEscapes.unescape(text), true, 0);
@@ -139,7 +188,7 @@ public final class TargetDirectory {
                 throw new NamespaceException(Reason.NOT_A_DIRECTORY,
                         text + " is not a directory in the mount " + mount);
             }
-            return found.inode();
+            return found;
         } catch (NamespaceException e) {
             if (e.reason() == Reason.NOT_FOUND && path.isEmpty()) {
                 throw new NamespaceException(e.reason(), "you have no grant on the target directory in mount " + mount
@@ -148,22 +197,30 @@ public final class TargetDirectory {
             if (e.reason() != Reason.MOUNT_NOT_FOUND && e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
+            return null;
         }
-        if (dryRun) {
-            return 0;
+    }
+
+    /** Creates a directory with the mode, the owner and the access ACL of {@code real}, if that is given. */
+    private long makeDirectory(long above, FileName name, @Nullable PathEntry real) {
+        List<Mutation> steps = new ArrayList<>();
+        steps.add(new Mutation.Create(mount, above, name, real == null
+                ? EntryPlanner.IMPLIED_DIRECTORY
+                : new NewInode(FileType.DIRECTORY, (int) real.get(EntryField.MODE, 0), (int) real.get(EntryField.UID, 0),
+                        (int) real.get(EntryField.GID, 0), 0, 0, null, null).withCreator(Creator.NONE)));
+        for (Xattr xattr : real == null ? List.<Xattr>of() : real.xattrs) {
+            if (xattr.name().equals(PosixAcl.ACCESS)) {
+                steps.add(new Mutation.SetXattr(mount, Mutation.resultOf(0), xattr.name(), xattr.value(),
+                        Mutation.XattrMode.ANY));
+            }
         }
-        if (path.isEmpty()) {
-            namespace.registerMount(mount);
-            return Namespace.ROOT_INODE;
-        }
-        long above = makeDirectories(path.subList(0, path.size() - 1));
         try {
-            return namespace
-                    .apply(new Mutation.Create(mount, above, path.getLast(), EntryPlanner.IMPLIED_DIRECTORY), null)
-                    .entry().inode();
+            return (steps.size() == 1
+                    ? namespace.apply(steps.getFirst(), null)
+                    : namespace.transact(List.copyOf(steps), null).getFirst()).entry().inode();
         } catch (NamespaceException e) {
             // Another client may be creating the same parents.
-            Entry existing = e.reason() == Reason.ALREADY_EXISTS ? find(above, path.getLast()) : null;
+            Entry existing = e.reason() == Reason.ALREADY_EXISTS ? find(above, name) : null;
             if (existing == null || !existing.attributes().isDirectory()) {
                 throw e;
             }

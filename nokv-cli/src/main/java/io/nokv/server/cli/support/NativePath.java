@@ -1,7 +1,12 @@
 package io.nokv.server.cli.support;
 
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Paths of this machine as the JVM got them from the command line, back to the bytes that were typed. */
 public final class NativePath {
@@ -13,6 +18,26 @@ public final class NativePath {
 
     public static byte[] bytes(String path) {
         return path.getBytes(ARGUMENTS);
+    }
+
+    /** Prepends the working directory as the shell shows it, which may lead through symlinks, to a relative path. */
+    public static String logical(String path) {
+        return logical(path, System.getenv("PWD"), System.getProperty("user.dir"));
+    }
+
+    static String logical(String path, @Nullable String shown, String working) {
+        if (path.startsWith("/")) {
+            return path;
+        }
+        try {
+            // A program that changes its directory may leave the variable as it is.
+            if (shown != null && shown.startsWith("/") && Files.isSameFile(Path.of(shown), Path.of(working))) {
+                return shown + "/" + path;
+            }
+        } catch (IOException | InvalidPathException _) {
+            // The variable names no directory.
+        }
+        return working + "/" + path;
     }
 
     /** Prepends the working directory to a relative path. */

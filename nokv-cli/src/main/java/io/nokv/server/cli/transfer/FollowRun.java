@@ -11,6 +11,7 @@ import io.nokv.load.bucket.S3Events;
 import io.nokv.load.bucket.Webhook;
 import io.nokv.load.directory.ImportOptions;
 import io.nokv.load.directory.LocalMirror;
+import io.nokv.load.directory.LocalParents;
 import io.nokv.load.follow.Follower;
 import io.nokv.load.follow.Hints;
 import io.nokv.load.follow.LineEvents;
@@ -59,7 +60,7 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         // The address identifies the source at a restart, so it is not resolved.
         String prefix = prefixOf(NativePath.bytes(NativePath.absolute(given)));
         List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
-        return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, events, new Hints(),
+        return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, new LocalParents(source, Posix::open), events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
                         new LocalMirror.Host(ScanRecord.hostName(), Posix::open, HANG_MILLIS)));
     }
@@ -92,16 +93,16 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
                 opened.register(new SqsEvents(follow.url(), clients, messages, this::notice));
             }
             String address = objects.source().toString();
-            return run(address, List.of(BytePaths.of(address.getBytes(UTF_8))), events, messages.hints(),
+            return run(address, List.of(BytePaths.of(address.getBytes(UTF_8))), TargetDirectory.Parents.NONE, events, messages.hints(),
                     context -> new BucketMirror(objects, context, write.scratch()));
         }
     }
 
-    private int run(String address, List<String> prefixes, Events events, Hints hints,
+    private int run(String address, List<String> prefixes, TargetDirectory.Parents parents, Events events, Hints hints,
             Function<Mirror.Context, Mirror> mirrors) {
         write.scratch();
         Follower follower = new Follower(namespace,
-                TargetDirectory.existing(namespace, mount, NamespacePath.bytes(path), false),
+                TargetDirectory.existing(namespace, mount, NamespacePath.bytes(path), false, parents),
                 new Follower.Settings(mount, path, address, events.name().toLowerCase(Locale.ROOT), name(),
                         follow.compareMillis(events), LEASE_MILLIS, write.options(true)),
                 mirrors, hints, this::notice);

@@ -116,6 +116,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (samePath && path != null) {
             throw new CommandFailure(ExitCode.USAGE, "--same-path cannot be combined with --path");
         }
+        source = samePath && !S3Address.matches(source) ? NativePath.logical(source) : source;
         path = samePath ? ownPath(source) : Objects.requireNonNullElse(path, "/");
         if (scanThreads != null && (scanThreads < 1 || scanThreads > MAX_SCAN_THREADS)) {
             throw new CommandFailure(ExitCode.USAGE,

@@ -132,6 +132,23 @@ class RealPathsTest {
     }
 
     @Test
+    void theNewParentsOfATargetShowNoMoreThanTheRealDirectories() throws Exception {
+        shell("mkdir -p home/{ada,bob}/project w; touch home/{ada,bob}/project/f; chmod 755 .; chmod 700 home/ada; ln -s home link");
+        ok("import ./link/ada/project --same-path");
+        ok("import ./link/bob/project --same-path");
+        ok("import ./w --path /index");
+        shell("mkdir -p w/secret/{a/b,c}; touch w/secret/a/b/g; chmod 700 w/secret");
+        ok("import ./w/secret/a/b --path /index/secret/a/b");
+        ok("import ./w/secret/c --path /elsewhere/secret/c");
+        assertEquals("~/link/ada /index/secret",
+                sql("SELECT path FROM files WHERE mode = 448 AND type = 'DIRECTORY' ORDER BY name"));
+        createUsers();
+        sql("ALTER USER ada UID 4242 GID 4242");
+        sql("GRANT SELECT ON MOUNT \"default\" TO ada");
+        assertEquals("~/link/bob/project/f", sql("ada", FILES));
+    }
+
+    @Test
     void anEntryThatWasMovedCopiedOrRestoredHasNoRealPathUntilAScanFindsIt() throws Exception {
         shell("mkdir -p a/{d/e,t,c}; touch a/{f,h,d/e/g,t/u,c/v}");
         ok("import ./a");
