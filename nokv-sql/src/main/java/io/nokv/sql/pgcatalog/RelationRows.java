@@ -37,6 +37,7 @@ final class RelationRows {
         tables.accept("pg_indexes", RelationRows::indexDefinitions);
         tables.accept("pg_stat_all_tables", (catalog, rows) -> tableStatistics(catalog, rows, true));
         tables.accept("pg_stat_user_tables", (catalog, rows) -> tableStatistics(catalog, rows, false));
+        tables.accept("pg_statio_all_tables", (catalog, rows) -> tableStatistics(catalog, rows, true));
         tables.accept("pg_statio_user_tables", (catalog, rows) -> tableStatistics(catalog, rows, false));
         tables.accept("pg_stat_user_indexes", RelationRows::indexStatistics);
     }

@@ -576,6 +576,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         if (known == null) {
             return;
         }
+        known.cancelCopy();
         long query;
         synchronized (this) {
             query = known.completedQueries();

@@ -29,7 +29,7 @@ final class PortalRunner {
     record Suspended() implements Outcome {}
 
     /** The client now sends the rows of COPY FROM. */
-    record Copying(CopyReceiver rows) implements Outcome {}
+    record Copying(CopyReceiver rows, Executions.Started statement) implements Outcome {}
 
     static final boolean[] BINARY = {true};
 
@@ -59,7 +59,7 @@ final class PortalRunner {
         portal.acquire(name);
         try {
             if (portal.statement.command() instanceof SessionCommand.Copy(CopyStatement copy)) {
-                return copy.from() ? copyIn(copy) : copyOut(copy, portal, last);
+                return copy.from() ? copyIn(copy, portal) : copyOut(copy, portal, last);
             }
             if (!portal.isStarted()) {
                 String tag = session.commands().start(portal, last, maxRows > 0);
@@ -146,13 +146,13 @@ final class PortalRunner {
 
     // ---- COPY -------------------------------------------------------------------------------------------------
 
-    private Outcome copyIn(CopyStatement statement) {
+    private Outcome copyIn(CopyStatement statement, Portal portal) {
         SqlCatalog catalog = session.catalog();
         CopyReceiver rows = CopyPathList.matches(statement, catalog)
                 ? pathList(statement)
                 : tableRows(statement, catalog);
         Reply.copyBegins(out.buffer(), 'G', rows.columns(), rows.isBinary());
-        return new Copying(rows);
+        return new Copying(rows, executions.startOf(portal.statement.sql()));
     }
 
     private CopyReceiver pathList(CopyStatement statement) {

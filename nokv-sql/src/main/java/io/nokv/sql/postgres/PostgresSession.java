@@ -67,6 +67,10 @@ final class PostgresSession implements AutoCloseable {
     /** Null unless the client is sending rows. */
     private volatile CopyReceiver copying;
     private boolean copyOfScript;
+    /** The COPY statement as the client sent it, while {@link #copying} is set. */
+    private volatile Executions.Started copyStatement;
+    /** The COPY that was cancelled. It fails at its next message. */
+    private volatile CopyReceiver cancelledCopy;
     /** The number of ReadyForQuery messages so far. */
     private final AtomicLong completed = new AtomicLong();
 
@@ -102,12 +106,12 @@ final class PostgresSession implements AutoCloseable {
 
     /** Returns the running or last statement. Callable from any thread. */
     Executions.Started lastStatement() {
-        return executions.last();
+        return copying != null ? copyStatement : executions.last();
     }
 
     /** Returns whether a statement is running. Callable from any thread. */
     boolean isExecuting() {
-        return executions.isRunning();
+        return copying != null || executions.isRunning();
     }
 
     /** Returns the number of queries that have ended with ReadyForQuery. Callable from any thread. */
@@ -461,7 +465,7 @@ final class PostgresSession implements AutoCloseable {
         try (Portal portal = new Portal(statement, List.of(), statement.columns(), formats)) {
             switch (runner.runSimple(portal, script.isEmpty())) {
                 case PortalRunner.Completed done -> completeSimple(done.tag());
-                case PortalRunner.Copying copy -> beginCopy(copy.rows(), true);
+                case PortalRunner.Copying copy -> beginCopy(copy, true);
                 case PortalRunner.Suspended _ -> throw new IllegalStateException(
                         "internal error: a simple query was suspended, although it has no row limit");
             }
@@ -478,8 +482,9 @@ final class PostgresSession implements AutoCloseable {
 
     // ---- COPY FROM STDIN --------------------------------------------------------------------------------------
 
-    private void beginCopy(CopyReceiver rows, boolean ofScript) {
-        copying = rows;
+    private void beginCopy(PortalRunner.Copying copy, boolean ofScript) {
+        copyStatement = copy.statement();
+        copying = copy.rows();
         copyOfScript = ofScript;
         out.send();
     }
@@ -487,7 +492,9 @@ final class PostgresSession implements AutoCloseable {
     private void endCopy() {
         CopyReceiver ended = copying;
         copying = null;
+        cancelledCopy = null;
         if (ended != null) {
+            executions.ended(copyStatement);
             copyMemory.close();
             ended.close();
         }
@@ -502,8 +509,16 @@ final class PostgresSession implements AutoCloseable {
         }
     }
 
+    /** Makes a running COPY FROM STDIN fail at its next message. It runs no execution while it waits for rows. Callable from any thread. */
+    void cancelCopy() {
+        cancelledCopy = copying;
+    }
+
     private void copy(Request request) {
         try {
+            if (copying.equals(cancelledCopy) && (request instanceof Request.CopyData || request instanceof Request.CopyDone)) {
+                throw new SqlFailure("57014", "CANCELLED", "the statement was cancelled", null);
+            }
             switch (request) {
                 case Request.CopyData r -> {
                     copying.add(r.data());
@@ -632,7 +647,7 @@ final class PostgresSession implements AutoCloseable {
                 transaction.executed();
                 Reply.plain(out.buffer(), 's');
             }
-            case PortalRunner.Copying copy -> beginCopy(copy.rows(), false);
+            case PortalRunner.Copying copy -> beginCopy(copy, false);
         }
     }
 

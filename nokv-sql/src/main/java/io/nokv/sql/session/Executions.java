@@ -33,6 +33,16 @@ public final class Executions {
         running = id;
     }
 
+    /** Returns the start of a statement that consists of several executions. */
+    public Started startOf(String sql) {
+        return new Started(sql, clock.wallMillis());
+    }
+
+    /** Makes such a statement the last one, in place of its executions. */
+    public void ended(Started statement) {
+        last = statement;
+    }
+
     /** Runs a command that has no plan, and passes it the id by which a cancel request ends it. */
     void run(LongConsumer command) {
         long outer = running;

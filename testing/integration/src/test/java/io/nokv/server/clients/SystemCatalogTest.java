@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.nokv.server.testing.LocalServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyManager;
 
 /** The parts of the catalog and the session functions that depend on the user, the mount and the connection. */
 @Tag(Tier.SYSTEM)
@@ -48,6 +52,11 @@ class SystemCatalogTest {
 
     private static String failure(Connection connection, String query) {
         return assertThrows(SQLException.class, () -> rows(connection, query)).getSQLState();
+    }
+
+    @Test
+    void sequelizeFindsATableAmongTheStatistics() throws SQLException {
+        assertEquals("entries", text(bob, "SELECT DISTINCT relname FROM pg_catalog.pg_statio_all_tables WHERE relname = 'entries'"));
     }
 
     @Test
@@ -129,6 +138,25 @@ class SystemCatalogTest {
         assertEquals("bob|default|idle in transaction|-- a statement about users", text(root, activity, ofBob));
         assertEquals("t", text(root, "SELECT pg_terminate_backend(?)", ofBob));
         Await.until("the connection to end", () -> rows(root, activity, ofBob).equals(List.of()));
+    }
+
+    @Test
+    void aCopyThatWaitsForRowsIsActiveAndCanBeCancelled() throws Exception {
+        String copy = "COPY pending FROM STDIN";
+        int process = Integer.parseInt(text(bob, "SELECT pg_backend_pid()"));
+        String activity = "SELECT state, query FROM pg_stat_activity WHERE pid = ?";
+        execute(bob, "CREATE TEMPORARY TABLE pending (id int)");
+        CopyManager copies = bob.unwrap(PGConnection.class).getCopyAPI();
+        CopyIn rows = copies.copyIn(copy);
+        rows.writeToCopy(new byte[]{'1', '\n'}, 0, 2);
+        rows.flushCopy();
+        assertEquals("active|" + copy, text(root, activity, process));
+        assertEquals("t", text(root, "SELECT pg_cancel_backend(?)", process));
+        assertEquals("57014", assertThrows(SQLException.class, rows::endCopy).getSQLState());
+        assertEquals("0", text(bob, "SELECT count(*) FROM pending"));
+
+        assertEquals(1, copies.copyIn(copy, new StringReader("2\n")));
+        assertEquals("idle|" + copy, text(root, activity, process));
     }
 
     @Test
