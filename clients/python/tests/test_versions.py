@@ -1,5 +1,6 @@
 """Downloads of versions, and publications of their children."""
 
+import concurrent.futures
 import os
 import random
 import re
@@ -83,6 +84,63 @@ class VersionTest(MountCase):
         (self.folder / "secret.env").write_bytes(b"secret")
         (self.folder / "d/small").write_bytes(b"changed")
         self.assertEqual({**self.files(self.v1), ".nokvignore": b"*.env\rsmall\r"}, self.files(self.v1.publish(self.folder)))
+
+    def test_a_download_fetches_what_the_rules_of_its_version_uncover(self):
+        ignoring = self.v1.publish_edits({".nokvignore": b"*.npy\n"})
+        v3 = ignoring.publish_edits({".nokvignore": None, "e/emb.npy": b"emb"})
+        self.download(ignoring)
+        (self.folder / "mine.npy").write_bytes(b"mine")
+        self.download(v3)
+        self.assertEqual(b"emb", (self.folder / "e/emb.npy").read_bytes())
+        self.assertEqual({**self.files(v3), "mine.npy": b"mine"}, self.files(v3.publish(self.folder)))
+
+    def test_a_path_that_was_never_downloaded_is_not_deleted(self):
+        (self.local / ".nokvignore").write_text("d/\n")
+        self.download(self.v1)
+        (self.local / ".nokvignore").unlink()
+        child = self.v1.publish(self.folder).publish(self.folder)
+        self.assertEqual(self.files(self.v1), self.files(child))
+        self.assertEqual(LARGE, (self.download(child) / "d/large").read_bytes())
+        shutil.rmtree(self.folder / "d")
+        self.assertEqual({"a": b"first"}, self.files(child.publish(self.folder)))
+
+    def test_a_directory_that_only_holds_ignored_files_is_no_change(self):
+        (self.local / ".nokvignore").write_text(".DS_Store\n")
+        v2 = self.v1.publish_edits({"d": None})
+        (self.download(self.v1) / "d/.DS_Store").touch()
+        self.download(v2)
+        self.download(v2)
+        self.assertFalse(self.client.exists("/ds/d", version=v2.publish(self.folder).snapshot.version))
+
+    def test_a_copy_of_a_download_is_no_child_of_another_version(self):
+        v2 = self.v1.publish_edits({"b": b"new"})
+        copy = shutil.copytree(self.download(self.v1), self.local / "copy")
+        self.assertReason("CONDITION_FAILED", v2.publish, copy)
+        self.assertEqual(self.files(self.v1), self.files(self.v1.publish(copy)))
+
+    def test_a_moved_directory_keeps_its_attributes(self):
+        v2 = self.v1.publish_edits({"d/e/f": b"deep"}, xattrs={"d": {"user.class": b"cat"}, "d/e": {"user.class": b"inner"}})
+        self.download(v2)
+        (self.folder / "new").mkdir()
+        (self.folder / "d").rename(self.folder / "new/felis")
+        (self.folder / "new/felis/e").rename(self.folder / "new/felis/g")
+        (self.folder / "new/felis/small").unlink()
+        child = v2.publish(self.folder)
+        self.assertEqual({"a": b"first", "new/felis/large": LARGE, "new/felis/g/f": b"deep"}, self.files(child))
+        self.assertEqual([{"user.class": b"cat"}, {"user.class": b"inner"}], [self.xattrs(child, path) for path in ("new/felis", "new/felis/g")])
+
+    def test_a_pointer_moves_only_to_a_descendant(self):
+        pointer = self.local / "data.nokv"
+        self.v1.write_pointer(pointer)
+        v3 = self.v1.publish_edits({"b": b"new"}).publish_edits({"c": b"new"}, pointer=pointer)
+        labels = self.client.snapshots()
+        self.assertReason("CONDITION_FAILED", lambda: self.v1.publish_edits({"a": None}, pointer=pointer))
+        self.assertEqual((labels, v3.snapshot), (self.client.snapshots(), Version.of_pointer(pointer, self.client).snapshot))
+
+    def test_downloads_to_one_folder_take_turns(self):
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            list(pool.map(lambda _: self.download(Version.of_label("/ds", "v1", self.client)), range(4)))
+        self.assertEqual(LARGE, (self.folder / "d/large").read_bytes())
 
     def test_a_label_with_the_same_files_serves_a_lost_version(self):
         pointer = self.local / "data.nokv"

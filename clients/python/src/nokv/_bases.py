@@ -9,9 +9,9 @@ import hashlib
 import os
 import pathlib
 import struct
-from typing import BinaryIO, Iterator, NamedTuple
+from typing import BinaryIO, Iterable, Iterator, NamedTuple
 
-from nokv import _pointers
+from nokv import _local, _pointers
 from nokv._folders import Folder
 from nokv.model import encode
 
@@ -22,6 +22,7 @@ class _Base(NamedTuple):
     written_ns: int
     version: int
     is_interrupted: bool = False
+    is_recorded: bool = False
 
 
 def _fingerprint(text: str) -> str:
@@ -29,8 +30,31 @@ def _fingerprint(text: str) -> str:
 
 
 def _record_of(folder: Folder) -> pathlib.Path:
-    """Returns the path of the package's record. It is inside a folder, and beside a file."""
-    return folder.top / (_pointers.OWN_PREFIX if folder.only is None else f"{_pointers.OWN_PREFIX}.{_fingerprint(folder.only)}")
+    """Returns the path of the package's record. It is inside a folder, or in a directory beside a file."""
+    return folder.top / (_pointers.OWN_PREFIX if folder.only is None else f"{_pointers.OWN_PREFIX}.files/{_fingerprint(folder.only)}")
+
+
+def _skipped_of(folder: Folder) -> pathlib.Path:
+    return pathlib.Path(f"{_record_of(folder)}.skipped")
+
+
+def record_skipped(folder: Folder, paths: Iterable[str]) -> None:
+    """Records the paths of the next base that the folder has not received. Their absence is no deletion, also after the rules change."""
+    if data := b"".join(encode(path) + b"\0" for path in sorted(paths)):
+        with _local.replacing(os.fspath(_skipped_of(folder))) as out:
+            out.write(data)
+            out.flush()
+            os.fsync(out.fileno())
+    else:
+        _skipped_of(folder).unlink(missing_ok=True)
+
+
+def skipped(folder: Folder) -> set[str]:
+    """Returns the recorded paths of the base that the folder has not received, and still lacks."""
+    base = _latest(folder)
+    if base is None or not base.is_recorded or not _skipped_of(folder).exists():
+        return set()
+    return {path.decode("utf-8", "surrogateescape") for path in _skipped_of(folder).read_bytes().split(b"\0")[:-1]} - folder.items.keys()
 
 
 def record(folder: Folder, version: int, *, is_interrupted: bool = False) -> None:
@@ -38,7 +62,11 @@ def record(folder: Folder, version: int, *, is_interrupted: bool = False) -> Non
 
     The record contains its own inode number, so that a copy of it is invalid.
     """
-    partial = folder.top / f"{_pointers.OWN_PREFIX}.{os.urandom(8).hex()}"
+    directory = _record_of(folder).parent
+    if folder.only is not None:
+        directory.mkdir(exist_ok=True)
+        (directory / ".gitignore").write_text("*\n")
+    partial = directory / f"{_pointers.OWN_PREFIX}.{os.urandom(8).hex()}"
     with open(partial, "x", encoding="utf-8") as out:
         out.write(_pointers.lines({"version": version, "inode": os.fstat(out.fileno()).st_ino, "interrupted": "true" if is_interrupted else ""}))
         out.flush()
@@ -46,11 +74,12 @@ def record(folder: Folder, version: int, *, is_interrupted: bool = False) -> Non
     os.replace(partial, _record_of(folder))
 
 
-def _recorded(folder: Folder) -> list[_Base]:
+def _recorded(folder: Folder, *, is_copy: bool = False) -> list[_Base]:
     try:
         fields = _pointers.read(_record_of(folder), "version", "inode")
         status = os.lstat(_record_of(folder))
-        return [_Base(status.st_ctime_ns, int(fields["version"]), "interrupted" in fields)] if int(fields["inode"]) == status.st_ino else []
+        base = _Base(status.st_ctime_ns, int(fields["version"]), "interrupted" in fields, True)
+        return [base] if (int(fields["inode"]) != status.st_ino) == is_copy else []
     except (FileNotFoundError, ValueError):
         return []
 
@@ -94,6 +123,11 @@ def version(folder: Folder) -> int | None:
     """Returns the version of the base, 0 after a partial or interrupted transfer, or None if there is no base."""
     base = _latest(folder)
     return None if base is None else 0 if base.is_interrupted else base.version
+
+
+def copied_version(folder: Folder) -> int | None:
+    """Returns the version in a record that was copied with the folder, like `version`. It does not prove that the copy is complete."""
+    return next((0 if base.is_interrupted else base.version for base in _recorded(folder, is_copy=True)), None)
 
 
 def last_completed(folder: Folder) -> int:

@@ -10,7 +10,7 @@ import re
 import shutil
 import tempfile
 from dataclasses import replace
-from typing import Iterable
+from typing import Iterable, Iterator
 
 from nokv import _bases, _folders
 from nokv._folders import Folder, Tree
@@ -59,9 +59,23 @@ class FileCache:
                 file.unlink(missing_ok=True)
 
 
+@contextlib.contextmanager
+def exclusively(directory: pathlib.Path) -> Iterator[None]:
+    """Creates a directory, and makes the downloads to it take turns. Windows and some network file systems cannot lock a directory."""
+    directory.mkdir(parents=True, exist_ok=True)
+    with contextlib.ExitStack() as opened:
+        with contextlib.suppress(ImportError, OSError):
+            import fcntl
+            descriptor = os.open(directory, os.O_RDONLY)
+            opened.callback(os.close, descriptor)
+            fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
+
+
 def require_no_changes(folder: Folder, base: Tree, wanted: Tree) -> None:
     """Fails if a download would undo a change that the user has made since the folder got `base`. An interrupted download is no change."""
-    changed = [path for path, item in folder.items.items() if item not in (base.get(path), wanted.get(path))]
+    leftovers = folder.leftovers(base, wanted)
+    changed = [path for path, item in folder.items.items() if item not in (base.get(path), wanted.get(path)) and path not in leftovers]
     changed += [path for path, item in base.items() if folder.items and path not in folder.items and wanted.get(path) == item]
     if changed:
         raise ConditionFailed("CONDITION_FAILED", f"the download would undo local changes in {folder.top}: "
@@ -93,7 +107,6 @@ def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache
             raise ConditionFailed("CONDITION_FAILED", f"cannot replace {folder.top / path}, which has ignored files; move it away")
     differing = sorted(path for path, item in wanted.items() if folder.items.get(path) != item)
     files = [path for path in differing if wanted[path].is_file]
-    folder.top.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix=".nokv-push-state.python-", dir=folder.top) as temporary:
         staged = {path: pathlib.Path(temporary, str(number)) for number, path in enumerate(files)}
         with Phase(progress, "downloading", sum(wanted[path].size for path in files)) as phase:

@@ -173,5 +173,10 @@ class Folder:
                 found[path] = stored[path]
         return found
 
+    def leftovers(self, *known: Mapping[str, Item]) -> set[str]:
+        """Returns the directories that only hold skipped entries, and that no known tree has. A download cannot remove them."""
+        holders = {above for path in self.skipped for above in ancestors(path) if all(above not in tree for tree in known)}
+        return holders - {above for path in self.items.keys() - holders for above in ancestors(path)}
+
     def fill_digests(self, progress: ProgressLike) -> None:
         fill_digests(self.items, list(self.items), lambda path: read_local(self.top / path), progress)

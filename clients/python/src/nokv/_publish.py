@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import hashlib
 import pathlib
 import threading
@@ -61,6 +62,22 @@ def _find_moves(parent: Tree, tree: Tree) -> dict[str, str]:
     return moves
 
 
+def _find_directory_moves(parent: Tree, tree: Tree) -> dict[str, str]:
+    """Returns the old paths of the outermost moved directories by their new paths. All moved files of each must agree on the pair."""
+    pairs = set()
+    for new, old in _find_moves(parent, tree).items():
+        while new.rpartition("/")[2] == old.rpartition("/")[2]:
+            new, old = new.rpartition("/")[0], old.rpartition("/")[0]
+            if not new or not old or new in parent or old in tree:
+                break
+            pairs.add((new, old))
+    uses = collections.Counter(path for pair in pairs for path in pair)
+    unique = {path for pair in pairs if uses[pair[0]] == uses[pair[1]] == 1 for path in pair}
+    return {new: old for new, old in pairs if new in unique and old in unique
+            and unique.isdisjoint([*_folders.ancestors(new), *_folders.ancestors(old)])
+            and all(parent.get(above, tree[above]).kind == "d" for above in _folders.ancestors(new))}
+
+
 class Publication:
     """The edits that turn the tree of a parent into another tree. Used once."""
 
@@ -77,6 +94,7 @@ class Publication:
 
     def run(self, parent: Tree, tree: Tree, sources: Mapping[str, Source], last: Iterable[PatchEdit], progress: ProgressLike) -> int:
         """Uploads the changed files from their sources, and returns the version of the commit. It applies the edits `last` at the end."""
+        parent = self._move_directories(parent, tree)
         gone = {path for path, old in parent.items()
                 if path not in tree or (tree[path] != old and not (old.is_file and tree[path].is_file))}
         moves = _find_moves(parent, tree)
@@ -113,6 +131,20 @@ class Publication:
             except UnknownOutcome:
                 continue  # The server applies a patch once.
         return self._client.publish_patch(self._patch)
+
+    def _move_directories(self, parent: Tree, tree: Tree) -> Tree:
+        """Renames the moved directories, so that they keep their attributes. Returns the parent with these edits."""
+        while moves := _find_directory_moves(parent, tree):
+            created = sorted({above for new in moves for above in _folders.ancestors(new)} - parent.keys())
+            self._add(PatchEdit("make_directory", path, mode=tree[path].mode) for path in created)
+            self._add(PatchEdit("rename", old, self._prefix + new) for new, old in sorted(moves.items()))
+            targets = {old: new for new, old in moves.items()}
+            moved = {path: tree[path] for path in created}
+            for path, item in parent.items():
+                top = next((above for above in (path, *_folders.ancestors(path)) if above in targets), None)
+                moved[path if top is None else targets[top] + path[len(top):]] = item
+            parent = moved
+        return parent
 
     def _upload(self, path: str, item: Item, source: Source, phase: Phase) -> Content:
         result = hashlib.sha256()

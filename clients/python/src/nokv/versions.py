@@ -9,7 +9,7 @@ import time
 import warnings
 from typing import Any, Mapping
 
-from nokv import _bases, _discovery, _download, _folders, _pointers, _publish
+from nokv import _bases, _discovery, _download, _folders, _ignore, _pointers, _publish
 from nokv._connection import _parse_servers
 from nokv._folders import Folder, Item, Tree
 from nokv._progress import ProgressLike
@@ -113,12 +113,15 @@ class Version:
         return tree
 
     def _folder(self, path: _PathLike) -> Folder:
+        return Folder(self._top_of(path), self._file)
+
+    def _top_of(self, path: _PathLike) -> pathlib.Path:
         local = pathlib.Path(os.path.abspath(path))
         if self._file is None:
-            return Folder(local, None)
+            return local
         if local.name != self._file or local.is_dir():
             raise ValueError(f"the version is the file {self._file}, so {local} must be a file of that name")
-        return Folder(local.parent, self._file)
+        return local.parent
 
     def download(self, path: _PathLike, *, force: bool = False, cache: _PathLike | None = None, cache_bytes: int = _DEFAULT_CACHE_BYTES,
                  progress: ProgressLike = None) -> pathlib.Path:
@@ -127,14 +130,27 @@ class Version:
         It raises `ConditionFailed` if that would undo a local change, unless `force` is set. The cache is below `cache`, NOKV_CACHE_DIR
         or ~/.cache, and `cache_bytes=0` disables it.
         """
-        folder = self._folder(path)
-        folder.fill_digests(progress)
-        wanted = folder.visible(self._hashed(progress, folder.items))
-        if not force:
-            _download.require_no_changes(folder, self._base_of(folder, progress), wanted)
-        _download.mirror(folder, wanted, self._reader, _download.FileCache(cache, cache_bytes), progress)
-        self._listed().update(wanted)
-        _bases.record(folder, self.snapshot.version)
+        files = _download.FileCache(cache, cache_bytes)
+        with _download.exclusively(self._top_of(path)):
+            folder = self._folder(path)
+            folder.fill_digests(progress)
+            wanted = folder.visible(self._hashed(progress, folder.items))
+            if not force:
+                _download.require_no_changes(folder, _without(self._base_of(folder, progress), _bases.skipped(folder)), wanted)
+            received = dict(wanted)
+            while True:
+                _download.mirror(folder, wanted, self._reader, files, progress)
+                self._listed().update({name: wanted[name] for name in received})
+                if all(folder.items.get(name) == wanted.get(name) for name in folder.items.keys() | wanted.keys()
+                       if name.rpartition("/")[2] == _ignore.FILE):
+                    break
+                # The version has brought other rules. The local files that these rules uncover stay as local changes.
+                folder = self._folder(path)
+                received = {name: item for name, item in folder.visible(self._listed()).items() if name not in folder.items
+                            and all(folder.items.get(above, Item("d")).kind == "d" for above in _folders.ancestors(name))}
+                wanted = {**folder.items, **received}
+            _bases.record_skipped(folder, self._listed().keys() - wanted.keys())
+            _bases.record(folder, self.snapshot.version)
         return pathlib.Path(path)
 
     def _base_of(self, folder: Folder, progress: ProgressLike) -> Tree:
@@ -151,7 +167,8 @@ class Version:
                 replace: bool = False, progress: ProgressLike = None) -> Version:
         """Publishes a local folder or file as a child of this version, and returns the child. Ignored paths keep this version's state.
 
-        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the live directory has changes that no label holds.
+        It writes the file `pointer` afterwards. It raises `ConditionFailed` if the live directory has changes that no label holds, or
+        if `pointer` names a version that is neither this one nor an ancestor of it.
         Unless `replace` is set, it also does so if the path was downloaded or pulled from another version, was pulled in part, has no
         entries, or has a pointer but was never downloaded or pulled.
         """
@@ -163,21 +180,41 @@ class Version:
                                                       "first, publish it as a child of its own version, or publish it as it is with replace=True")
         folder.fill_digests(progress)
         parent = self._hashed(progress, folder.items)
-        visible = folder.visible(parent)
-        tree = dict(folder.items)
+        tree = _without(folder.items, folder.leftovers(parent))
+        visible = _without(folder.visible(parent), set() if replace else _bases.skipped(folder))
         for skipped in parent.keys() - visible.keys():
             for kept in (skipped, *_folders.ancestors(skipped)):
                 if tree.setdefault(kept, parent[kept]) != parent[kept]:
                     raise ValueError(f"cannot replace the stored directory {kept}, which has entries that this folder ignores")
         child = self._publish(tree, {name: folder.top / name for name in folder.items}, [], label, message, pointer, progress)
         if os.access(folder.top, os.W_OK):
+            _bases.record_skipped(folder, tree.keys() - folder.items.keys())
             _bases.record(folder, child.snapshot.version)
         return child
 
     def _has_other_base(self, folder: Folder) -> bool:
         """Returns whether a path may stem from something else than this whole version. A tracked path without a base may stem from any."""
         number = _bases.version(folder)
-        return os.path.isfile(f"{folder.path}{_pointers.SUFFIX}") if number is None else number not in self._numbers
+        if number is None:
+            return os.path.isfile(f"{folder.path}{_pointers.SUFFIX}") or _bases.copied_version(folder) not in (None, *self._numbers)
+        return number not in self._numbers
+
+    def _require_replaceable(self, pointer: _PathLike) -> None:
+        """Fails if a pointer has moved to a version whose changes a child of this one would lack."""
+        if not os.path.exists(pointer):
+            return
+        fields = _pointers.read(pathlib.Path(pointer), "label", "version")
+        if fields["version"] in map(str, self._numbers):
+            return
+        parents = {label.version: label.parents or () for label in _labels(self.client, self._top)}
+        pending = list(self.snapshot.parents or ())
+        while pending:
+            number = pending.pop()
+            if str(number) == fields["version"]:
+                return
+            pending += parents.pop(number, ())
+        raise ConditionFailed("CONDITION_FAILED", f"{os.fspath(pointer)} names {fields['label']}, which is not {self.label} or an ancestor of it; "
+                                                  "start from Version.of_pointer, or publish without pointer= and call write_pointer")
 
     def publish_edits(self, files: Mapping[str, bytes | os.PathLike[str] | None] | None = None, *,
                       xattrs: Mapping[str, Mapping[str, bytes | None]] | None = None, label: str | None = None, message: str = "",
@@ -219,6 +256,8 @@ class Version:
             raise ValueError(f"the label {label!r} must not contain / or @")
         if "CHILD_VERSIONS" not in self.client.capabilities():
             raise NokvError("UNSUPPORTED", "publishing a child of a version requires a server of release 0.9.0 or later")
+        if pointer is not None:
+            self._require_replaceable(pointer)
         patch = self.client.new_child_patch(self._top, label, self.snapshot, message=message)
         prefix = "" if self._top == self.dataset else self.dataset[len(self._top) + 1:] + "/"
         number = _publish.Publication(self.client, BlobStores(None, self._blob_options), patch, prefix).run(
@@ -240,6 +279,10 @@ class Version:
             "type": "folder" if self._file is None else "file", "mount": self.client.mount, "dataset": self.dataset,
             "within": "" if self._top == self.dataset else self._top, "label": self.label, "version": self.snapshot.version,
             "digest": digest})
+
+
+def _without(tree: Tree, paths: set[str]) -> Tree:
+    return {path: item for path, item in tree.items() if path not in paths}
 
 
 def _labels(client: Client, dataset: str) -> list[Snapshot]:

@@ -1,9 +1,13 @@
 package io.nokv.server.versioning;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /** The file in which the Python package records the version that it has last downloaded to a folder or file, or published from it. */
@@ -15,9 +19,17 @@ final class PythonDownload {
 
     private PythonDownload() {}
 
-    /** Returns the path of the record, which need not exist. It is inside a tracked folder, and beside a tracked file. */
+    /** Returns the path of the record, which need not exist. It is inside a tracked folder, or in a directory beside a tracked file. */
     static Path fileOf(LocalTree folder) {
-        return folder.top.resolve(folder.onlyName == null ? FILE : FILE + "." + FileTree.fingerprint(folder.onlyName));
+        return folder.top.resolve(folder.onlyName == null ? FILE : FILE + ".files/" + FileTree.fingerprint(folder.onlyName));
+    }
+
+    /** Returns the paths of the recorded version that the download has skipped, because they were ignored then. */
+    static List<String> skipped(Path file) throws IOException {
+        Path list = file.resolveSibling(file.getFileName() + ".skipped");
+        return Files.isRegularFile(list, LinkOption.NOFOLLOW_LINKS)
+                ? Arrays.stream(new String(Files.readAllBytes(list), UTF_8).split("\0", -1)).filter(path -> !path.isEmpty()).toList()
+                : List.of();
     }
 
     /**

@@ -151,7 +151,9 @@ public final class WorkingCopy implements AutoCloseable {
         if (version != null) {
             StoredTree tree = dataset.list(version, record);
             folder.compareWith(tree, transfers);
-            state.setBase(tree.items, number, folder);
+            NavigableMap<String, Item> base = new TreeMap<>(tree.items);
+            PythonDownload.skipped(file).stream().filter(skipped -> !folder.items.containsKey(skipped)).forEach(base::remove);
+            state.setBase(base, number, folder);
             state.isForeign = false;
             state.complete();
             record.hasGaps = false;

@@ -539,10 +539,24 @@ class ChildOfItsParentTest {
         assertEquals("v4", GitTeam.python(repo,
                 """
                         with nokv.Client() as client, client.watch("/datasets/data", recursive=True, labels=True) as watch:
-                            nokv.Version.of_label("/datasets/data", "v1").publish_edits({"e/new": b"x" * 5000}, label="v4", pointer="data.nokv")
+                            nokv.Version.of_label("/datasets/data", "v1").publish_edits({"e/new": b"x" * 5000}, label="v4").write_pointer("data.nokv")
                             print(next(event.name for event in watch if event.kind == "labeled"), end="")
                         """));
         repo.ok("pull");
         assertEquals(Set.of("a", "d.txt", "d/large", "e/new", "link"), read(data).keySet());
+    }
+
+    @Test
+    void aPushKeepsWhatADownloadHasSkipped() throws Exception {
+        commit("v1", "a", "dog/1");
+        UserShell colleague = team.cloneOf(repo, "bob");
+        Path rules = Files.writeString(colleague.file(".nokvignore"), "dog/\n");
+        GitTeam.python(colleague, "nokv.Version.of_pointer('data.nokv').download('data')");
+        Files.delete(rules);
+        write(colleague.file("data"), "b", "new");
+        colleague.run("push").expect(2);
+        colleague.ok("pull");
+        colleague.ok("push --label v2");
+        assertEquals(Set.of("a", "b", "dog/1"), team.filesOf("v2").keySet());
     }
 }
