@@ -11,7 +11,7 @@ from unittest import mock
 
 import fsspec
 
-from nokv import _patterns, _url_servers, _writing
+from nokv import Content, _patterns, _url_servers, _writing
 from support import CLIENT, SERVERS, FileSystemCase, MountCase
 
 
@@ -164,6 +164,16 @@ class CopiesTest(FileSystemCase):
 
 
 class CopiesBetweenMountsTest(MountCase):
+    def test_a_copy_of_a_private_entry_is_private(self):
+        self.client.set_option("private_files", True)
+        for client, top in ((CLIENT, self.top), (self.client, "")):
+            client.mkdir(top + "/s/keys", mode=0o700, parents=True)
+            client.put(top + "/s/keys/key", Content.inline(b"secret"), mode=0o600)
+            client.put(top + "/s/one", Content.inline(b"text"))
+            copy = f"{self.root}/of-{client.mount}"
+            self.fs.cp(f"/{client.mount}{top}/s", copy, recursive=True)
+            self.assertEqual([0o700, 0o600, 0o644], [self.fs.info(f"{copy}/{name}")["mode"] for name in ("keys", "keys/key", "one")])
+
     def test_a_small_file_is_part_of_the_transaction(self):
         self.fs.pipe_file(f"/default{self.top}/small", b"1")
         with self.fs.transaction:

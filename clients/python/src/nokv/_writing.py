@@ -59,6 +59,7 @@ class WrittenFile(AbstractBufferedFile):
         self.transaction: FileTransaction | None = None
         self.batch: UploadBatch | None = None
         self.copied_content: Content | None = None  # A reference without blobs, which takes the place of written bytes.
+        self.created_mode: int | None = None
         self._client = client
         self._inner = inner
         self._stores = stores
@@ -138,7 +139,8 @@ class WrittenFile(AbstractBufferedFile):
         self.require_complete()
         self._ended = True
         try:
-            self._client.put(self._inner, self._content(), parents=True, when=[steps.absent()] if self._exclusive else [])
+            self._client.put(self._inner, self._content(), parents=True, when=[steps.absent()] if self._exclusive else [],
+                             mode=self.created_mode)
         except ConditionFailed:
             self.discard()
             raise already_exists(self.path) from None
@@ -349,7 +351,7 @@ def _commit_steps(files: list[WrittenFile], existing: set[tuple[str, str]]) -> l
         if isinstance(file, AppendedFile) and base is not None:
             own, content = file.steps_after(base, stored)
         elif key not in written and (key not in existing or isinstance(file, AppendedFile)):
-            own = [steps.create(file._inner, parents=True), *content_steps(steps.result_of(len(changes)), content)]
+            own = [steps.create(file._inner, mode=file.created_mode, parents=True), *content_steps(steps.result_of(len(changes)), content)]
         elif file._exclusive:
             raise already_exists(file.path)
         else:

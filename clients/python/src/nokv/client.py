@@ -207,13 +207,14 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls, Lea
         assert entry is not None
         return entry
 
-    def put(self, path: PathLike, content: Content, *, parents: bool = False, when: Sequence[Condition] = ()) -> Entry:
-        """Creates a file with its content, or replaces the content of the existing one. Either is one atomic change."""
+    def put(self, path: PathLike, content: Content, *, parents: bool = False, when: Sequence[Condition] = (),
+            mode: int | None = None) -> Entry:
+        """Creates a file with its content and `mode`, or replaces only the content of the existing one. Either is one atomic change."""
         must_exist = any(condition.exists and condition.path is None for condition in when)
         for _ in range(_PUT_ATTEMPTS):
             try:
                 if not must_exist:
-                    return self._last_entry([steps.create(path, parents=parents, when=when),
+                    return self._last_entry([steps.create(path, mode=mode, parents=parents, when=when),
                                              *content_steps(steps.result_of(0), content)])
             except AlreadyExists:
                 pass

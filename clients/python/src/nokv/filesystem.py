@@ -617,7 +617,11 @@ class NokvFileSystem(AbstractFileSystem):
             return
         client, entry = self._stat(path1, content=True)
         target, inner = self._writable(path2)
+        # As with cp, a new copy of a private entry is private.
+        mode = entry.mode & 0o700 if not entry.mode & 0o077 and target.mount_info(cached=True).private_files else None
         if entry.is_directory:
+            if mode is not None and not target.exists(inner):
+                target.mkdir(inner, mode=mode | 0o700, parents=True)
             self.makedirs(path2, exist_ok=True)
         elif entry.content is None:
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: it is a {entry.type}")
@@ -625,14 +629,15 @@ class NokvFileSystem(AbstractFileSystem):
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: NoKV has no reference to its {entry.size} bytes")
         elif entry.content.kind != "extents" and client.mount != target.mount:
             with self.open(path2, "wb") as file:
-                file.copied_content = entry.content
+                file.copied_content, file.created_mode = entry.content, mode
         elif entry.content.kind != "extents":
-            target.put(inner, entry.content, parents=True)
+            target.put(inner, entry.content, parents=True, mode=mode)
         elif client.mount == target.mount:
-            target.put(inner, Content.of_extents(client.extents(entry), entry.size, entry.content.checksum), parents=True)
+            target.put(inner, Content.of_extents(client.extents(entry), entry.size, entry.content.checksum), parents=True, mode=mode)
         else:
             reader = self._reader(client)
             with self.open(path2, "wb") as file:
+                file.created_mode = mode
                 for start in range(0, entry.size, file.blocksize):
                     file.write(reader.read(entry, start, start + file.blocksize))
 

@@ -198,6 +198,12 @@ public record PosixAcl(List<PosixAcl.Item> items) {
         return false;
     }
 
+    /** Returns whether only named users and groups have rights besides the owner. The mode then shows their rights as those of the group. */
+    public boolean admitsOnlyNamed() {
+        return (mode() & GROUP_CLASS) != 0
+                && items.stream().noneMatch(item -> (item.tag & (GROUP_OBJ | OTHER)) != 0 && item.permissions != 0);
+    }
+
     public boolean isMode() {
         return items.stream().allMatch(item -> (item.tag & (USER_OBJ | GROUP_OBJ | OTHER)) != 0);
     }

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.DryRun;
 import io.nokv.fsmeta.api.EarlierReleases;
 import io.nokv.fsmeta.api.Entry;
@@ -16,6 +17,7 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.XattrMode;
 import io.nokv.fsmeta.api.MutationResult;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class Objects {
     static final NewInode DIRECTORY = NewInode.directory(0755).omittingAll();
     private static final NewInode FILE = NewInode.file(0644).omittingAll();
+    private static final NewInode PRIVATE_FILE = NewInode.file(0600).omittingOwner();
     /** How often a conditional change is tried while the object keeps changing in ways that satisfy its conditions. */
     static final int ATTEMPTS = 10;
 
@@ -173,7 +176,7 @@ final class Objects {
         List<FileName> names = new ArrayList<>(name.names());
         names.set(names.size() - 1, FileName.of(UUID.randomUUID().toString()));
         List<Operation> steps = new ArrayList<>();
-        Change sibling = creation(steps, bucket, new ObjectKey(names, false));
+        Change sibling = creation(steps, bucket, new ObjectKey(names, false), FILE);
         steps.add(sibling);
         try {
             DryRun.run(namespace, mount, steps, sibling.path());
@@ -327,6 +330,18 @@ final class Objects {
      */
     Attributes put(String bucket, String key, ObjectData data, Map<String, String> described, Preconditions conditions,
             List<Operation> first) {
+        return put(bucket, key, FILE, data, described, conditions, first);
+    }
+
+    /** Publishes the copy of an object. A new key of a private file is private too. */
+    Attributes putCopy(String bucket, String key, Attributes source, ObjectData data, Map<String, String> described,
+            Preconditions conditions) {
+        boolean isPrivate = Creator.isPrivateMode(source.mode()) && namespace.mount(mount).has(MountOption.PRIVATE_FILES);
+        return put(bucket, key, isPrivate ? PRIVATE_FILE : FILE, data, described, conditions, List.of());
+    }
+
+    private Attributes put(String bucket, String key, NewInode created, ObjectData data, Map<String, String> described,
+            Preconditions conditions, List<Operation> first) {
         ObjectKey name = ObjectKey.of(key);
         if (name.isFolder() && data.content().size() > 0) {
             throw S3Error.INVALID_ARGUMENT.because("a key that ends in a slash is a folder and cannot have bytes");
@@ -335,17 +350,17 @@ final class Objects {
         if (!name.isFolder()) {
             xattrs.putAll(data.xattrs());
         }
-        return publish(bucket, key, data, xattrs, conditions, first);
+        return publish(bucket, key, created, data, xattrs, conditions, first);
     }
 
-    private Attributes publish(String bucket, String key, ObjectData data, Map<String, String> described,
+    private Attributes publish(String bucket, String key, NewInode created, ObjectData data, Map<String, String> described,
             Preconditions conditions, List<Operation> first) {
         ObjectKey name = ObjectKey.of(key);
         boolean expectsParents = confined == null;
         try {
             MutationResult last = transact(bucket, name, conditions, (steps, overwrite) -> {
                 steps.addAll(first);
-                Change creation = creation(steps, bucket, name);
+                Change creation = creation(steps, bucket, name, created);
                 if (name.isFolder()) {
                     steps.add(creation.allowingFailure());
                 } else {
@@ -367,9 +382,9 @@ final class Objects {
         } catch (NamespaceException e) {
             Map<String, String> renamed = StoredObject.withUserNames(described);
             if (e.reason() == Reason.OPERATION_NOT_PERMITTED && !renamed.equals(described)) {
-                return publish(bucket, key, data, renamed, conditions, first);
+                return publish(bucket, key, created, data, renamed, conditions, first);
             } else if (needsParents(e, expectsParents)) {
-                return publish(bucket, key, data, described, conditions, first);
+                return publish(bucket, key, created, data, described, conditions, first);
             }
             throw translatePut(e, bucket, key);
         }
@@ -379,8 +394,8 @@ final class Objects {
      * Returns the step that creates an object. Creating its parents cannot create the bucket: a step looks that up, or the user may not write the root.
      * Finding out which applies takes a call, so a user's first attempt creates no parents.
      */
-    private Change creation(List<Operation> steps, String bucket, ObjectKey name) {
-        NewInode inode = name.isFolder() ? DIRECTORY : FILE;
+    private Change creation(List<Operation> steps, String bucket, ObjectKey name, NewInode file) {
+        NewInode inode = name.isFolder() ? DIRECTORY : file;
         if (confined == null || confined) {
             Change create = Change.create(mount, name.path(bucket), inode);
             return confined == null ? create : create.creatingParents(DIRECTORY);

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.CommitLabel;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Creator;
 import io.nokv.fsmeta.api.Drafts;
 import io.nokv.fsmeta.api.EntryPath;
@@ -31,6 +33,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.SourceFacts;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sql.api.SqlFailure;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -233,6 +236,34 @@ final class PrivateFilesTest {
         mount.as("ada").apply(
                 new Mutation.Rename(NAME, mount.top, name, NAME, keys, name, Mutation.RenameMode.NO_REPLACE), null);
         assertFalse(PrivateMount.succeeds(() -> mount.read("cy", file, 0)));
+    }
+
+    @Test
+    void anAclCannotShareAPrivateFileWithOnlySomeUsers() {
+        long key = mount.file("ada", mount.top, "key", 0600, "secret");
+        // user::rw-, user:12345:r--, group::---, mask::r--, other::---
+        PosixAcl named = PosixAcl.decode(HexFormat.of().parseHex(
+                "02000000" + "01000600ffffffff" + "0200040039300000" + "04000000ffffffff" + "10000400ffffffff" + "20000000ffffffff"));
+        assertEquals(Reason.OPERATION_NOT_PERMITTED,
+                assertThrows(NamespaceException.class, () -> mount.as("ada").apply(setAcl(key, named), null)).reason());
+        assertDenied(() -> mount.read("ben", key, 0));
+        mount.chmod("ada", key, 0640);
+        mount.as("ada").apply(setAcl(key, named), null);
+    }
+
+    @Test
+    void aWriteThroughAFileSystemMakesASharedFileWithAPrivateModePrivate() {
+        long session = mount.as("ada").createSession(NAME, "mount", 60_000).id();
+        for (Creator creator : List.of(Creator.NONE, Creator.CALLER.shared())) {
+            long file = mount.create("ben", mount.top, "file" + creator.id(), NewInode.file(0600).withCreator(creator));
+            mount.as("ada").apply(new Mutation.Open(NAME, file, session), null);
+            mount.write("ada", file, "text");
+            assertEquals("text", mount.read("cy", file, 0));
+            mount.as("ada").transact(List.of(new Mutation.Open(NAME, file, session), new Mutation.WriteContent(NAME, file,
+                    new ContentChange.Replace(Content.inline(new byte[]{'s'})))), null);
+            assertEquals("s", mount.read("ada", file, 0));
+            assertDenied(() -> mount.read("ben", file, 0));
+        }
     }
 
     @Test

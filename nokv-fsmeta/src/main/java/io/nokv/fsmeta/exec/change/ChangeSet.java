@@ -292,6 +292,9 @@ public final class ChangeSet {
     /** As {@link #apply}, for clients: nothing comes into directories that were removed, nor back from what was removed for good. */
     public MutationResult applyOfClient(Mutation mutation, boolean subtree) {
         ChmodCheck.require(this, mutation, request);
+        if (mutation instanceof Mutation.WriteContent write) {
+            PrivateChanges.claimOnWrite(this, write, request);
+        }
         return applyPermitted(mutation, subtree);
     }
 

@@ -11,19 +11,22 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The check that a login's chmod to a private mode makes the entry private. It reads only rows that the chmod itself reads. */
+/** The check that a login's chmod or ACL gives an entry the privacy that it asks for. It reads only rows that the chmod itself reads. */
 final class ChmodCheck {
     private ChmodCheck() {}
 
     /**
-     * Rejects a mutation that would remove the last bits of the group and others from an entry that is always shared.
+     * Rejects a mutation that would remove the last bits of the group and others from an entry that is always shared. Also
+     * rejects an ACL that would share a private entry with some users, because all logins without a uid would get it.
      *
      * @param request all steps of the mutation's request, if they are known
      */
     static void require(ChangeSet changes, Mutation mutation, List<? extends Operation> request) {
         Actor actor = CallContext.current().actor();
-        if (actor == null || !setsPrivateMode(mutation) || actor.id() == Principals.NO_ID) {
+        boolean namesUsers = aclOf(mutation) instanceof PosixAcl acl && acl.admitsOnlyNamed();
+        if (actor == null || !(namesUsers || setsPrivateMode(mutation)) || actor.id() == Principals.NO_ID) {
             return;
         }
         MutationChecks.check(mutation);
@@ -35,13 +38,20 @@ final class ChmodCheck {
         Attributes entry = m.reads.getAttr(inode);
         Creator creator = entry.creator();
         // rsync, tar and cp repeat the mode of an existing entry, and may change its owner's bits meanwhile.
-        if (Creator.isPrivateMode(entry.mode()) || (creator.id() != Principals.NO_ID && !creator.isShared())) {
+        if (namesUsers
+                ? creator.privateTo(entry.mode()) == Principals.NO_ID
+                : Creator.isPrivateMode(entry.mode()) || (creator.id() != Principals.NO_ID && !creator.isShared())) {
             return;
         }
         // An import writes an entry's ACL before its attributes.
         if (mutation instanceof Mutation.SetXattr && request.stream()
                 .anyMatch(step -> step instanceof Mutation.SetAttr set && set.inode() == inode && isCopy(set))) {
             return;
+        }
+        if (namesUsers) {
+            throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED, "cannot share the private inode " + inode + " of mount " + mutation.mount()
+                    + " with only some users: every login with a grant and without a uid would get it; share it with chmod g+r, or move it"
+                    + " into a directory on which only those users have grants");
         }
         throw new NamespaceException(Reason.OPERATION_NOT_PERMITTED,
                 "cannot make inode " + inode + " of mount " + mutation.mount() + " private: "
@@ -55,10 +65,13 @@ final class ChmodCheck {
         if (mutation instanceof Mutation.SetAttr set) {
             return set.mode() != null && Creator.isPrivateMode(set.mode()) && !isCopy(set);
         }
-        PosixAcl acl = mutation instanceof Mutation.SetXattr set && PosixAcl.ACCESS.equals(set.name())
+        return aclOf(mutation) instanceof PosixAcl acl && Creator.isPrivateMode(acl.mode());
+    }
+
+    private static @Nullable PosixAcl aclOf(Mutation mutation) {
+        return mutation instanceof Mutation.SetXattr set && PosixAcl.ACCESS.equals(set.name())
                 ? PosixAcl.stored(set.value())
                 : null;
-        return acl != null && Creator.isPrivateMode(acl.mode());
     }
 
     /** Returns whether a step copies the state of another entry, as imports and restores do. A chmod sets neither facts nor a ctime. */

@@ -11,11 +11,13 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.PrivateEntries;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.Inodes;
+import java.util.List;
 
 /**
  * The rule of private entries for single mutations. An ordinary login cannot change, link or open a private inode of another login, and cannot create
@@ -119,6 +121,29 @@ public final class PrivateChanges {
             admit(m, state.type(), state.mode(), state.creator());
             setCreator(m, inode, state.creator());
         }
+    }
+
+    /**
+     * Makes a shared file with a private mode private to the login that writes it through a file system, where the mode promises that. The login could
+     * as well replace the file. A file system opens or closes the file in the same request, unlike a compaction, an import or a push.
+     */
+    static void claimOnWrite(ChangeSet changes, Mutation.WriteContent write, List<? extends Operation> request) {
+        Actor actor = CallContext.current().actor();
+        if (actor == null || actor.id() == Principals.NO_ID || request.stream().noneMatch(step -> handles(step, write.inode()))) {
+            return;
+        }
+        MutationChecks.check(write);
+        MountChanges m = changes.on(write.mount());
+        NamespaceReads.FoundInode found = m.hasPrivateFiles() ? m.reads.inode(write.inode()) : null;
+        Attributes of = found == null ? null : m.reads.accessAttributes(write.inode(), found);
+        if (of != null && Creator.isPrivateMode(of.mode()) && of.creator().privateTo(of.mode()) == Principals.NO_ID) {
+            setCreator(m, write.inode(), new Creator(actor.id(), Principals.name(actor.principal()), false));
+        }
+    }
+
+    private static boolean handles(Operation step, long inode) {
+        return (step instanceof Mutation.Open open && open.inode() == inode)
+                || (step instanceof Mutation.Close close && close.inode() == inode);
     }
 
     /** Keeps an inode shared when it gets a private mode. */
