@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.BlobTransfers;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ public final class MountContents implements AutoCloseable {
     /** The prefix of a checksum that holds the ETag of an S3 object. */
     public static final String ETAG_PREFIX = "etag:";
 
+    private static final int VERIFIED_CHUNK_BYTES = 1 << 20;
     private static final Duration RELEASE_POLL = Duration.ofSeconds(5);
     private static final Duration RELEASE_GRACE = Duration.ofHours(1);
     private static final int SPARE_UPLOAD_ARRAYS = 32;
@@ -229,6 +232,34 @@ public final class MountContents implements AutoCloseable {
             sizes.forEach(size -> size.cancel(false));
         }
         return missing;
+    }
+
+    /**
+     * Reads the blobs of some extents completely, and returns whether all that have checksums match them.
+     *
+     * @throws IOException if the store cannot be reached
+     */
+    public boolean areIntact(Collection<Extent> extents) throws IOException {
+        BlobStore store = shared.stores.require();
+        List<Transfer<Boolean>> reads = extents.stream().map(extent -> new Transfer<>(() -> {
+            try {
+                WholeBlob.read(store, extent.blob(), extent.checksumOffset(), VERIFIED_CHUNK_BYTES, data -> {});
+                return true;
+            } catch (MissingBytesException e) {
+                return false;
+            }
+        })).toList();
+        reads.forEach(shared.background.transfers()::execute);
+        try {
+            for (Transfer<Boolean> read : reads) {
+                if (!read.await()) {
+                    return false;
+                }
+            }
+            return true;
+        } finally {
+            reads.forEach(read -> read.cancel(false));
+        }
     }
 
     /** Marks the store as this mount's, and creates its directory if it is one. Fails if it belongs to another mount, unless {@code replace} is set. */

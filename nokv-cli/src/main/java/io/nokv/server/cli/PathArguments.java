@@ -16,7 +16,7 @@ final class PathArguments {
     private static final Set<String> LABELS = Set.of("FILE", "DIR", "DIR|FILE", "SRC", LOCATION);
     /** The commands whose positional arguments can be {@code s3://} addresses. */
     private static final Set<String> S3_READERS = Set.of("nokv import", "nokv load", "nokv export", "nokv backup",
-            "nokv restore", "nokv push");
+            "nokv restore", "nokv push", "nokv blobs repair");
 
     /** The commands in which PATH is a local path, and not one of the namespace. */
     private static final Set<String> LOCAL_PATHS = Set.of("nokv track", "nokv merge");

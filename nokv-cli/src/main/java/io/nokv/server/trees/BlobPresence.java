@@ -2,9 +2,11 @@ package io.nokv.server.trees;
 
 import io.nokv.content.MountContents;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -26,11 +28,25 @@ final class BlobPresence {
         try {
             return isUnreachable ? List.of() : source.missingBlobs(blobs);
         } catch (IOException e) {
-            isUnreachable = true;
-            warnings.accept("cannot verify that the blobs of the restored files still exist (" + e.getMessage()
-                    + "); run nokv blobs check --mount " + targetMount + " where the blob store is available");
+            warnOfStore(e);
             return List.of();
         }
+    }
+
+    /** Reads the blobs of some extents, and returns whether one is damaged. Like {@link #missing}, it only warns if the store cannot be read. */
+    boolean hasDamage(Collection<Extent> extents) {
+        try {
+            return !isUnreachable && !source.areIntact(extents);
+        } catch (IOException e) {
+            warnOfStore(e);
+            return false;
+        }
+    }
+
+    private void warnOfStore(IOException failure) {
+        isUnreachable = true;
+        warnings.accept("cannot verify that the blobs of the restored files still exist (" + failure.getMessage()
+                + "); run nokv blobs check --mount " + targetMount + " where the blob store is available");
     }
 
     /** Throws BLOB_NOT_FOUND if a blob is {@link #missing}. */

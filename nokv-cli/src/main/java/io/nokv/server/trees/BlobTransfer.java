@@ -17,16 +17,16 @@ import io.nokv.fsmeta.api.Uploads;
 import io.nokv.server.backup.BackupMount;
 import io.nokv.server.blobs.MountBlobs;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The step of a partial restore that gives the target the bytes of the files. The target shares the blobs of the original mount, so no bytes are copied.
- * A backup's included blobs are copied instead if the target database does not have all of them, or the target mount uses another store. Used once.
+ * A backup's included blobs are copied instead if the target database does not have all of them intact, or the target mount uses another store. Used once.
  */
 final class BlobTransfer implements AutoCloseable {
     private final BackupMount source;
@@ -40,7 +40,8 @@ final class BlobTransfer implements AutoCloseable {
     private final @Nullable MountContents original;
     /** Null if the target database has the original mount, which rejects the blobs that it has released, and the backup has no others. */
     private final @Nullable BlobPresence presence;
-    private final Set<BlobId> batch = new LinkedHashSet<>();
+    /** One extent of each blob. */
+    private final Map<BlobId, Extent> batch = new LinkedHashMap<>();
     private boolean hasBlobs;
     /** Whether the target should get copies of the included blobs. */
     private boolean wantsCopies;
@@ -104,7 +105,7 @@ final class BlobTransfer implements AutoCloseable {
         if (original == null) {
             presence.require(blobs);
         } else {
-            wantsCopies = !isRetained(original.mount(), blobs) || !presence.missing(blobs).isEmpty();
+            wantsCopies = !isRetained(original.mount(), blobs) || !presence.missing(blobs).isEmpty() || presence.hasDamage(batch.values());
         }
     }
 
@@ -200,7 +201,7 @@ final class BlobTransfer implements AutoCloseable {
         for (Extent extent : content == null || (isOriginal && !source.includesBlobs())
                 ? List.<Extent>of()
                 : content.extents()) {
-            batch.add(extent.blob());
+            batch.put(extent.blob(), extent);
             if (batch.size() == Uploads.MAX_BLOBS) {
                 flush(action);
             }
@@ -209,7 +210,7 @@ final class BlobTransfer implements AutoCloseable {
 
     private void flush(Consumer<List<BlobId>> action) {
         if (!batch.isEmpty()) {
-            action.accept(List.copyOf(batch));
+            action.accept(List.copyOf(batch.keySet()));
             batch.clear();
         }
     }

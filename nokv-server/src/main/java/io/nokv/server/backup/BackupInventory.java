@@ -26,7 +26,7 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
      * @param hasExactVersion false for files before format 7, which can have commits above the version if a stopped node was read
      */
     public record Entry(String name, long version, int files, long bytes, long takenAtMillis, Backup.Origin origin,
-            boolean hasExactVersion, boolean includesBlobs) {
+            boolean hasExactVersion, boolean includesBlobs, boolean isSelfContained) {
         /** Returns whether a version is in the backup's continuous history. */
         boolean covers(long other) {
             return Math.min(origin.fromVersion(), version) <= other && other <= version;
@@ -35,7 +35,7 @@ public record BackupInventory(List<Entry> entries, Map<String, String> unreadabl
         static Entry of(Backup backup, Backup.Origin origin) {
             return new Entry(backup.name(), backup.version(), backup.parts().size(), backup.bytes(),
                     origin.takenAtMillis() == 0 ? backup.created().toEpochMilli() : origin.takenAtMillis(), origin,
-                    !backup.layout().matches("nokv [1-6]( node)?"), backup.includesBlobs());
+                    !backup.layout().matches("nokv [1-6]( node)?"), backup.includesBlobs(), backup.isSelfContained());
         }
     }
 

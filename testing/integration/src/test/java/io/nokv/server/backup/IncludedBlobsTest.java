@@ -122,7 +122,11 @@ final class IncludedBlobsTest {
         project.ok("backup ./../backups");
         project.ok("restore ./../backups --path /ds --to /shared");
         assertEquals(1, blobsIn("project").size());
-        Files.delete(blobsIn("project").getFirst());
+        Path blob = blobsIn("project").getFirst();
+        flipBit(blob);
+        project.ok("restore ./../backups --path /ds --to /intact");
+        assertPulls(project, "/intact", 1);
+        Files.delete(blob);
         project.ok("restore ./../backups --path /ds --to /again --as-of v1");
         assertPulls(project, "/again", 1);
         project.ok("restore ./../backups --mount default --to-mount old");
@@ -219,6 +223,7 @@ final class IncludedBlobsTest {
         Path ofLabel = blobsIn("project").get(1);
         flipBit(ofLabel);
         project.fails(1, "lacks 1 blobs", "backup ./../backups --keep 1");
+        assertContains("incomplete", home.ok("backup ./backups --list").out());
         assertContains("none", home.run("backup", "./backups", "--verify").expect(1).out());
         project.fails(1, "--skip-lost", "blobs move ./../shared");
         push(3);
@@ -458,6 +463,8 @@ final class IncludedBlobsTest {
             assertReads("--data old" + s3, 1);
             home.ok("backup s3://acme/backups --verify" + s3);
             home.ok("restore s3://acme/backups --data new" + s3);
+            Files.delete(blobsIn("new-blobs").getFirst());
+            home.ok("blobs repair s3://acme/backups --data new" + s3);
             home.ok("pull /ds ./latest --data new");
             assertArrayEquals(large, Files.readAllBytes(home.file("latest/large")));
         }
