@@ -25,8 +25,10 @@ import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -56,6 +58,8 @@ public final class ColumnResolver {
                             .filter(TableColumn::isSystem))
             .map(TableColumn::name).collect(Collectors.toUnmodifiableSet());
 
+    private static final Set<SqlKind> COMPARISONS = Set.of(SqlKind.IN, SqlKind.NOT_IN, SqlKind.SOME, SqlKind.ALL);
+
     /** A name that means a column of the table {@code outer}, although the table {@code inner} is nearer and has a system column of that name. */
     public record PassedOver(SqlIdentifier name, String inner, String outer) {
         public SqlFailure failure() {
@@ -72,6 +76,8 @@ public final class ColumnResolver {
     private final Set<SystemColumn> qualified = new HashSet<>();
     /** The names that are the only column in an item of a select list. */
     private final Set<SqlParserPos> selected = new HashSet<>();
+    /** The names in the select lists of the subqueries of IN, ANY and ALL. */
+    private final Set<SqlParserPos> compared = new HashSet<>();
     private @Nullable PassedOver selectedOuter;
 
     /**
@@ -85,6 +91,29 @@ public final class ColumnResolver {
                 : skipped.entrySet().stream().filter(each -> !qualified.contains(each.getKey()))
                         .map(Map.Entry::getValue)
                         .findFirst().orElse(null);
+    }
+
+    /**
+     * Notes the subqueries of IN, ANY and ALL in a statement, before it is validated. If one selects only an outer column, the comparison holds for
+     * every row, so even a system column that does not compete is reported.
+     */
+    public void findComparisons(@Nullable SqlNode node) {
+        if (node instanceof SqlNodeList list) {
+            list.forEach(this::findComparisons);
+        } else if (node instanceof SqlCall call) {
+            if (call.isA(COMPARISONS)) {
+                markCompared(call.getOperandList().getLast());
+            }
+            call.getOperandList().forEach(this::findComparisons);
+        }
+    }
+
+    private void markCompared(@Nullable SqlNode query) {
+        if (query instanceof SqlSelect select) {
+            SystemColumnRewriter.namesIn(select.getSelectList()).forEach(name -> compared.add(name.getParserPosition()));
+        } else if (query instanceof SqlCall call && call.isA(SqlKind.QUERY)) {
+            call.getOperandList().forEach(this::markCompared);
+        }
     }
 
     /** Notes, before it is resolved, that a name is the only column in an item of a select list. */
@@ -139,7 +168,8 @@ public final class ColumnResolver {
     /** A stored view keeps its rows, so its names are not reported. */
     private void passOver(SqlIdentifier name, SystemColumn inner, SqlValidatorNamespace outer,
             SqlValidatorScope scope) {
-        if (Dialect.ofView() == null && CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name)) {
+        boolean isCompared = compared.contains(name.getParserPosition()) && selected.contains(name.getParserPosition());
+        if (Dialect.ofView() == null && (isCompared || CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name))) {
             PassedOver found = new PassedOver(SqlNode.clone(name), alias(inner.table, scope), alias(outer, scope));
             skipped.putIfAbsent(inner, found);
             selectedOuter = selected.contains(name.getParserPosition()) ? found : selectedOuter;

@@ -90,7 +90,7 @@ final class SystemColumnRewriter {
     }
 
     /** Returns the names in an expression, including those of its subqueries. */
-    private static Stream<SqlIdentifier> namesIn(@Nullable SqlNode node) {
+    static Stream<SqlIdentifier> namesIn(@Nullable SqlNode node) {
         return switch (node) {
             case SqlIdentifier name -> Stream.of(name);
             case SqlNodeList list -> list.stream().flatMap(SystemColumnRewriter::namesIn);

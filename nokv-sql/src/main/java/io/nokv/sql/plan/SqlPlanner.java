@@ -472,6 +472,7 @@ public final class SqlPlanner {
             deadline.check();
             grammar = base.with(relations.tables(), returned);
             ColumnResolver columns = new ColumnResolver();
+            columns.findComparisons(rewritten.query());
             ParameterValidator validator = grammar.validator(given, columns, deadline::check);
             validator.parameters().fix(parameters);
             validator.resolveEnumsWith(relations::enumType);
