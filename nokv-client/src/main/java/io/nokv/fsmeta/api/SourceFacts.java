@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param source the {@linkplain Import#number number} of the source that owns the entry, or 0
  * @param isShared whether a directory may contain the entries of other sources
  * @param merged the directories that other sources last had at this entry; empty unless it is shared
- * @param isUnconfirmed whether the entry was renamed, linked or restored in NoKV since a scan last found it at its path
+ * @param isUnconfirmed whether the entry was renamed, linked or restored in NoKV since a scan last found it at its path, or is a
+ *        directory that no scan has read at the current address of its source
  */
 public record SourceFacts(long allocatedBytes, String ownerName, String groupName, long inode, long birthNs,
         boolean isMountPoint, long ctimeNs, ScanState scanState, long handle, boolean isMapped, long source,

@@ -40,6 +40,17 @@ public final class KeptRecord {
         return SourceRecord.start(mount, SourceRecord.KEPT).toBytes();
     }
 
+    public static byte[] prefix(long mount, long top) {
+        return SourceRecord.start(mount, SourceRecord.KEPT).orderedUnsigned(top).toBytes();
+    }
+
+    /** Returns the directory of the scan in a key. */
+    public static long topOf(long mount, byte[] key) {
+        ByteReader in = new ByteReader(key);
+        in.raw(prefix(mount).length);
+        return in.orderedUnsigned();
+    }
+
     private static ByteWriter start(long mount, long top, Group group) {
         return SourceRecord.start(mount, SourceRecord.KEPT).orderedUnsigned(top).u8(group.code);
     }

@@ -56,6 +56,8 @@ public final class PathEntry {
     public boolean isPartial;
     /** Null keeps the stored state of a directory. */
     public SourceFacts.@Nullable ScanState scanState;
+    /** Whether a skipped directory is from a former address of its source. */
+    boolean losesConfirmation;
     /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
     public @Nullable Content content;
     /** The path of an earlier entry of which this one is a hard link, or null. */
@@ -207,7 +209,7 @@ public final class PathEntry {
                 scanState == null ? old.scanState() : scanState,
                 get(EntryField.SOURCE_HANDLE,
                         get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
-                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared(), List.of(), old.isUnconfirmed()),
+                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared(), List.of(), old.isUnconfirmed() || losesConfirmation),
                 isDirectory());
         return facts.isShared() ? facts.withMerged(scan.mergedAfter(old, has(EntryField.SOURCE_INODE))) : facts;
     }

@@ -66,6 +66,7 @@ public final class ScanRecord {
     private volatile boolean isRecorded;
     private volatile boolean ownsRow;
     private volatile long lastScanMillis;
+    private volatile boolean hasNewAddress;
     private volatile ScanStep.@Nullable Begin begun;
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
@@ -121,6 +122,8 @@ public final class ScanRecord {
         begin(identity);
         lastScanMillis = before.stream().filter(source -> source.number() == requireNonNull(owners).own())
                 .mapToLong(source -> source.coverage().startedAtMillis()).max().orElse(0);
+        hasNewAddress = before.stream().anyMatch(source -> source.number() == requireNonNull(owners).own()
+                && source.directory() == top && !place(source.address()).equals(place(settings.address)));
         return before.stream()
                 .filter(source -> settings.options.delete() && source.directory() == top
                         && (settings.options.mirrors() || source.number() == requireNonNull(owners).own())
@@ -289,7 +292,7 @@ public final class ScanRecord {
     SourceFacts claim(SourceFacts stored, boolean isDirectory) {
         ScanStatus.Owners known = owners;
         // A list can name any path, so it does not show that the source has the entry there.
-        SourceFacts facts = settings.kind == Import.Kind.LOAD ? stored : stored.withUnconfirmed(false);
+        SourceFacts facts = settings.kind == Import.Kind.LOAD ? stored : stored.withUnconfirmed(staysUnconfirmed(stored));
         if (known == null || known.own() == 0 || facts.source() == known.own()
                 || known.joint().contains(facts.source())) {
             return facts;
@@ -297,6 +300,16 @@ public final class ScanRecord {
             return facts.withSource(settings.kind == Import.Kind.LOAD ? facts.source() : known.own(), isDirectory);
         }
         return facts.withSource(known.own(), facts.isShared());
+    }
+
+    /** The entries below a directory that the scan has not read may be from the source's former address. */
+    private boolean staysUnconfirmed(SourceFacts stored) {
+        return stored.scanState() != SourceFacts.ScanState.READ && (stored.isUnconfirmed() || isOfFormerAddress(stored));
+    }
+
+    /** Returns whether the source has found an entry at an address that this scan has replaced. */
+    boolean isOfFormerAddress(SourceFacts stored) {
+        return hasNewAddress && stored.source() != 0 && !isForeign(stored);
     }
 
     /**

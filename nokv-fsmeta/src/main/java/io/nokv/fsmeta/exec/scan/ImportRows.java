@@ -63,6 +63,11 @@ record ImportRows(NamespaceReads reads, long top) {
         return rows;
     }
 
+    /** Returns the targets of the recorded sources. */
+    static List<Long> directories(NamespaceReads reads) {
+        return rows(reads).stream().map(row -> row.source().directory()).toList();
+    }
+
     private static void prefetch(NamespaceReads reads, List<ImportRecord> rows) {
         rows.stream().gather(Gatherers.windowFixed(RowPrefetch.batchSize(reads))).forEach(some -> {
             RowPrefetch prefetch = new RowPrefetch(reads).ancestors(true);

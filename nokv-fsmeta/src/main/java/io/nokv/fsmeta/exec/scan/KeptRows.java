@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.scan;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -17,8 +18,12 @@ import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.KeptRecord;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
@@ -104,6 +109,32 @@ record KeptRows(NamespaceReads reads, long top) {
                 .findFirst().orElse(null);
     }
 
+    /**
+     * Returns the directories whose removed entries belong to a scan of {@code top}, in the order of their keys: that directory, and the subdirectories
+     * that were refreshed alone. A file may have moved out of one of those.
+     */
+    static List<Long> topsOf(NamespaceReads reads, long top) {
+        Set<Long> tops = new TreeSet<>(Long::compareUnsigned);
+        byte[] end = Bytes.prefixEnd(KeptRecord.prefix(reads.mount));
+        for (byte[] from = KeptRecord.prefix(reads.mount); Arrays.compareUnsigned(from, end) < 0;) {
+            try (View.Rows rows = reads.view.scan(from, end, false)) {
+                if (!rows.next()) {
+                    break;
+                }
+                long found = KeptRecord.topOf(reads.mount, rows.key());
+                if (found != top && reads.inode(found) != null && OwnedInventory.isAtOrBelow(reads, found, top)) {
+                    tops.add(found);
+                }
+                from = Bytes.prefixEnd(KeptRecord.prefix(reads.mount, found));
+            }
+        }
+        if (!tops.isEmpty()) {
+            ImportRows.directories(reads).forEach(tops::remove);
+        }
+        tops.add(top);
+        return List.copyOf(tops);
+    }
+
     private byte[] key(KeptRecord.Group group, KeptAttributes.Id id) {
         return KeptRecord.key(reads.mount, top, group, id);
     }
@@ -115,7 +146,7 @@ record KeptRows(NamespaceReads reads, long top) {
     }
 
     void release(Txn txn, ScanStep.Release release) {
-        Stream.concat(release.settled().stream().map(id -> key(KeptRecord.Group.REMOVED, id)),
+        Stream.concat(topsOf(reads, top).stream().flatMap(each -> release.settled().stream().map(id -> KeptRecord.key(reads.mount, each, KeptRecord.Group.REMOVED, id))),
                 Stream.concat(release.settled().stream(), release.decided().stream())
                         .map(id -> key(KeptRecord.Group.PENDING, id)))
                 .filter(key -> txn.get(key) != null).forEach(txn::delete);

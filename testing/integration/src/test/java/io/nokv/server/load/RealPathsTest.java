@@ -149,6 +149,31 @@ class RealPathsTest {
     }
 
     @Test
+    void aWholeScanReturnsTheAttributesOfAFileThatHasLeftARefreshedDirectory() throws Exception {
+        shell("mkdir -p n/{a,b,c}; touch n/a/stays; echo 1 > n/a/f; echo 22 > n/a/g");
+        ok("import ./n");
+        sql("UPDATE files SET xattrs = '{\"user.keep\": \"x\"}' WHERE name IN ('f', 'g')");
+        shell("mv n/a/f n/b/f; mv n/a/g n/c/g");
+        ok("import ./n/a --path /a --delete");
+        ok("import ./n/c --path /c --delete");
+        ok("import ./n --delete");
+        assertEquals("/b/f /c/g", sql("SELECT path FROM files WHERE CAST(xattrs AS text) LIKE '%user.keep%' ORDER BY path"));
+        assertEquals("0", sql("SELECT count(*) FROM nokv.kept_attributes"));
+    }
+
+    @Test
+    void theUnreadEntriesOfAFormerAddressHaveNoRealPath() throws Exception {
+        shell("mkdir -p mon/skipped tue/skipped; touch mon/skipped/old tue/skipped/new {mon,tue}/f");
+        ok("import ./mon --path /t");
+        for (int scan = 0; scan < 2; scan++) {
+            ok("import ./tue --path /t --delete --exclude skipped");
+            assertEquals("/t/skipped /t/skipped/old", sql(UNKNOWN));
+        }
+        ok("import ./tue --path /t --delete");
+        assertEquals("~/tue/f ~/tue/skipped/new", sql("SELECT source_path FROM files WHERE type = 'FILE' ORDER BY path"));
+    }
+
+    @Test
     void anEntryThatWasMovedCopiedOrRestoredHasNoRealPathUntilAScanFindsIt() throws Exception {
         shell("mkdir -p a/{d/e,t,c}; touch a/{f,h,d/e/g,t/u,c/v}");
         ok("import ./a");
