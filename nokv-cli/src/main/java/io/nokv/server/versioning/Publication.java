@@ -133,15 +133,15 @@ final class Publication {
         }
     }
 
-    /** Names the files that a private mode would protect outside a dataset. */
+    /** Names the files and directories that a private mode would protect outside a dataset. */
     private void warnOfPrivateFiles() {
         Set<String> files = plan.writes.stream()
-                .filter(path -> plan.folder.item(path).isFile() && Creator.isPrivateMode(plan.folder.item(path).mode()))
+                .filter(path -> (plan.folder.item(path).isFile() || Item.isDirectory(plan.folder.item(path))) && Creator.isPrivateMode(plan.folder.item(path).mode()))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!files.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
             transfers.listener.warn(WarningCode.EXPOSED_DATA,
-                    "everybody who may read the dataset can read these files, despite their private mode: "
-                            + Report.sample(files) + "; to keep a file private, list it in .nokvignore");
+                    "everybody who may read the dataset can read these entries, despite their private mode: "
+                            + Report.sample(files) + "; to keep an entry private, list it in .nokvignore");
         }
     }
 
