@@ -1,6 +1,6 @@
 """The base of a local folder or file: the version that this package or the nokv command has last given to it.
 
-The package writes a record of its own, and reads only the headers of the command's state files. The command takes over a newer record.
+The package writes a record of its own, and reads the versions and the paths in the command's state files. The command takes over a newer record.
 """
 
 from __future__ import annotations
@@ -16,13 +16,16 @@ from nokv._folders import Folder
 from nokv.model import encode
 
 _FORMAT = b"nokv folder 3"
+_ITEM_BYTES = 69
+_SYMLINK = 2
 
 
 class _Base(NamedTuple):
     written_ns: int
     version: int
     is_interrupted: bool = False
-    is_recorded: bool = False
+    # The command's state file and the offset of its paths, or None for the package's record.
+    state: tuple[pathlib.Path, int] | None = None
 
 
 def _fingerprint(text: str) -> str:
@@ -49,10 +52,13 @@ def record_skipped(folder: Folder, paths: Iterable[str]) -> None:
         _skipped_of(folder).unlink(missing_ok=True)
 
 
-def skipped(folder: Folder) -> set[str]:
-    """Returns the recorded paths of the base that the folder has not received, and still lacks."""
+def skipped(folder: Folder, paths: Iterable[str]) -> set[str]:
+    """Returns those of the base's paths that the folder has not received, and still lacks."""
     base = _latest(folder)
-    if base is None or not base.is_recorded or not _skipped_of(folder).exists():
+    if base is not None and base.state is not None:
+        lacking = set(paths) - folder.items.keys()
+        return lacking.difference(_received(*base.state)) if lacking else lacking
+    if base is None or not _skipped_of(folder).exists():
         return set()
     return {path.decode("utf-8", "surrogateescape") for path in _skipped_of(folder).read_bytes().split(b"\0")[:-1]} - folder.items.keys()
 
@@ -78,7 +84,7 @@ def _recorded(folder: Folder, *, is_copy: bool = False) -> list[_Base]:
     try:
         fields = _pointers.read(_record_of(folder), "version", "inode")
         status = os.lstat(_record_of(folder))
-        base = _Base(status.st_ctime_ns, int(fields["version"]), "interrupted" in fields, True)
+        base = _Base(status.st_ctime_ns, int(fields["version"]), "interrupted" in fields)
         return [base] if (int(fields["inode"]) != status.st_ino) == is_copy else []
     except (FileNotFoundError, ValueError):
         return []
@@ -86,6 +92,19 @@ def _recorded(folder: Folder, *, is_copy: bool = False) -> list[_Base]:
 
 def _read_text(file: BinaryIO) -> bytes:
     return file.read(struct.unpack(">H", file.read(2))[0])
+
+
+def _received(state: pathlib.Path, offset: int) -> Iterator[str]:
+    """Yields the paths of the base in a state file."""
+    with open(state, "rb") as file:
+        file.seek(offset)
+        for _ in range(struct.unpack(">i", file.read(4))[0]):
+            _read_text(file)  # A mount point.
+        for _ in range(struct.unpack(">i", file.read(4))[0]):
+            # Java encodes each half of a surrogate pair by itself.
+            yield _read_text(file).decode("utf-8", "surrogatepass").encode("utf-16", "surrogatepass").decode("utf-16", "surrogatepass")
+            if file.read(_ITEM_BYTES)[0] == _SYMLINK:
+                _read_text(file)
 
 
 def _states(directory: pathlib.Path, inode: int) -> Iterator[tuple[int, _Base]]:
@@ -98,9 +117,9 @@ def _states(directory: pathlib.Path, inode: int) -> Iterator[tuple[int, _Base]]:
             _read_text(file)  # The identity of the state file.
             number, described = struct.unpack(">32xq16xQ8x", file.read(9 * 8))
             _read_text(file)  # The provenance.
-            is_whole = file.read(1) == b"\0" and started <= completed
+            is_whole = file.read(3)[0] == 0 and started <= completed
             if described == inode:
-                yield max(started, completed), _Base(os.fstat(file.fileno()).st_ctime_ns, number if is_whole else 0)
+                yield max(started, completed), _Base(os.fstat(file.fileno()).st_ctime_ns, number if is_whole else 0, False, (path, file.tell()))
 
 
 def _pulled(folder: Folder) -> Iterator[_Base]:

@@ -136,7 +136,8 @@ class Version:
             folder.fill_digests(progress)
             wanted = folder.visible(self._hashed(progress, folder.items))
             if not force:
-                _download.require_no_changes(folder, _without(self._base_of(folder, progress), _bases.skipped(folder)), wanted)
+                base = self._base_of(folder, progress)
+                _download.require_no_changes(folder, _without(base, _bases.skipped(folder, base)), wanted)
             received = dict(wanted)
             while True:
                 _download.mirror(folder, wanted, self._reader, files, progress)
@@ -181,7 +182,7 @@ class Version:
         folder.fill_digests(progress)
         parent = self._hashed(progress, folder.items)
         tree = _without(folder.items, folder.leftovers(parent))
-        visible = _without(folder.visible(parent), set() if replace else _bases.skipped(folder))
+        visible = _without(folder.visible(parent), set() if replace else _bases.skipped(folder, parent))
         for skipped in parent.keys() - visible.keys():
             for kept in (skipped, *_folders.ancestors(skipped)):
                 if tree.setdefault(kept, parent[kept]) != parent[kept]:

@@ -547,6 +547,21 @@ class ChildOfItsParentTest {
     }
 
     @Test
+    void pythonKeepsWhatAPullHasSkipped() throws Exception {
+        Files.createSymbolicLink(Files.createDirectories(data).resolve("0link"), Path.of("a"));
+        commit("v1", "a", "back\\slash", "dog/1", "gone");
+        UserShell colleague = team.cloneOf(repo, "bob");
+        Path rules = Files.writeString(colleague.file(".nokvignore"), "dog/\n");
+        colleague.ok("pull");
+        Files.delete(rules);
+        for (String name : List.of("0link", "back\\slash", "gone")) {
+            Files.delete(colleague.file("data/" + name));
+        }
+        GitTeam.python(colleague, "nokv.Version.of_pointer('data.nokv').publish('data', label='v2')");
+        assertEquals(Set.of("a", "dog/1"), team.filesOf("v2").keySet());
+    }
+
+    @Test
     void aPushKeepsWhatADownloadHasSkipped() throws Exception {
         commit("v1", "a", "dog/1");
         UserShell colleague = team.cloneOf(repo, "bob");
