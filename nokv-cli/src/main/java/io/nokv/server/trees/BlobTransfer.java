@@ -105,7 +105,8 @@ final class BlobTransfer implements AutoCloseable {
         if (original == null) {
             presence.require(blobs);
         } else {
-            wantsCopies = !isRetained(original.mount(), blobs) || !presence.missing(blobs).isEmpty() || presence.hasDamage(batch.values());
+            wantsCopies = !isRetained(original.mount(), blobs) || !presence.missing(blobs).isEmpty()
+                    || presence.hasDamage(batch.values());
         }
     }
 

@@ -136,7 +136,8 @@ final class Publication {
     /** Names the files and directories that a private mode would protect outside a dataset. */
     private void warnOfPrivateFiles() {
         Set<String> files = plan.writes.stream()
-                .filter(path -> (plan.folder.item(path).isFile() || Item.isDirectory(plan.folder.item(path))) && Creator.isPrivateMode(plan.folder.item(path).mode()))
+                .filter(path -> (plan.folder.item(path).isFile() || Item.isDirectory(plan.folder.item(path)))
+                        && Creator.isPrivateMode(plan.folder.item(path).mode()))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!files.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
             transfers.listener.warn(WarningCode.EXPOSED_DATA,

@@ -21,14 +21,16 @@ final class PythonDownload {
 
     /** Returns the path of the record, which need not exist. It is inside a tracked folder, or in a directory beside a tracked file. */
     static Path fileOf(LocalTree folder) {
-        return folder.top.resolve(folder.onlyName == null ? FILE : FILE + ".files/" + FileTree.fingerprint(folder.onlyName));
+        return folder.top
+                .resolve(folder.onlyName == null ? FILE : FILE + ".files/" + FileTree.fingerprint(folder.onlyName));
     }
 
     /** Returns the paths of the recorded version that the download has skipped, because they were ignored then. */
     static List<String> skipped(Path file) throws IOException {
         Path list = file.resolveSibling(file.getFileName() + ".skipped");
         return Files.isRegularFile(list, LinkOption.NOFOLLOW_LINKS)
-                ? Arrays.stream(new String(Files.readAllBytes(list), UTF_8).split("\0", -1)).filter(path -> !path.isEmpty()).toList()
+                ? Arrays.stream(new String(Files.readAllBytes(list), UTF_8).split("\0", -1))
+                        .filter(path -> !path.isEmpty()).toList()
                 : List.of();
     }
 

@@ -152,7 +152,8 @@ public final class WorkingCopy implements AutoCloseable {
             StoredTree tree = dataset.list(version, record);
             folder.compareWith(tree, transfers);
             NavigableMap<String, Item> base = new TreeMap<>(tree.items);
-            PythonDownload.skipped(file).stream().filter(skipped -> !folder.items.containsKey(skipped)).forEach(base::remove);
+            PythonDownload.skipped(file).stream().filter(skipped -> !folder.items.containsKey(skipped))
+                    .forEach(base::remove);
             state.setBase(base, number, folder);
             state.isForeign = false;
             state.complete();

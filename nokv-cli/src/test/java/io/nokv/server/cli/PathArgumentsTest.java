@@ -60,7 +60,8 @@ class PathArgumentsTest {
         tryArguments(root, root.getCommandSpec(), rejecting, accepting);
         assertEquals(
                 List.of("sql --backup " + URL, "import " + URL, "load " + URL, "export " + URL, "push " + URL,
-                        "blobs repair " + URL, "blobs move " + URL, "blobs delete-source " + URL, "backup " + URL, "restore " + URL),
+                        "blobs repair " + URL, "blobs move " + URL, "blobs delete-source " + URL, "backup " + URL,
+                        "restore " + URL),
                 accepting);
         assertTrue(rejecting.containsAll(List.of("sql --output " + URL,
                 "cluster up --dir " + URL)), rejecting.toString());

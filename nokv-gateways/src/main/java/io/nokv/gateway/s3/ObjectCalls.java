@@ -114,7 +114,8 @@ final class ObjectCalls {
         try (ObjectData data = ObjectData.copy(objects, from,
                 ChecksumAlgorithm.named(request.header("x-amz-checksum-algorithm")),
                 bytes -> uploads.limitByQuotas(request, bytes))) {
-            Attributes made = objects.putCopy(request.bucket(), request.key(), from.attributes(), data, xattrs, conditions);
+            Attributes made = objects.putCopy(request.bucket(), request.key(), from.attributes(), data, xattrs,
+                    conditions);
             answer.xml(copyResult("CopyObjectResult", made, data));
         }
     }

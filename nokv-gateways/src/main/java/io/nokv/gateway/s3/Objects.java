@@ -336,7 +336,8 @@ final class Objects {
     /** Publishes the copy of an object. A new key of a private file is private too. */
     Attributes putCopy(String bucket, String key, Attributes source, ObjectData data, Map<String, String> described,
             Preconditions conditions) {
-        boolean isPrivate = Creator.isPrivateMode(source.mode()) && namespace.mount(mount).has(MountOption.PRIVATE_FILES);
+        boolean isPrivate = Creator.isPrivateMode(source.mode())
+                && namespace.mount(mount).has(MountOption.PRIVATE_FILES);
         return put(bucket, key, isPrivate ? PRIVATE_FILE : FILE, data, described, conditions, List.of());
     }
 
@@ -353,7 +354,8 @@ final class Objects {
         return publish(bucket, key, created, data, xattrs, conditions, first);
     }
 
-    private Attributes publish(String bucket, String key, NewInode created, ObjectData data, Map<String, String> described,
+    private Attributes publish(String bucket, String key, NewInode created, ObjectData data,
+            Map<String, String> described,
             Preconditions conditions, List<Operation> first) {
         ObjectKey name = ObjectKey.of(key);
         boolean expectsParents = confined == null;

@@ -209,7 +209,8 @@ public final class PathEntry {
                 scanState == null ? old.scanState() : scanState,
                 get(EntryField.SOURCE_HANDLE,
                         get(EntryField.SOURCE_INODE, old.inode()) == old.inode() ? old.handle() : 0),
-                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared(), List.of(), old.isUnconfirmed() || losesConfirmation),
+                has(EntryField.MAPPED) || old.isMapped(), old.source(), old.isShared(), List.of(),
+                old.isUnconfirmed() || losesConfirmation),
                 isDirectory());
         return facts.isShared() ? facts.withMerged(scan.mergedAfter(old, has(EntryField.SOURCE_INODE))) : facts;
     }

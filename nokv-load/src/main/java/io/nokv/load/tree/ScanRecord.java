@@ -292,7 +292,9 @@ public final class ScanRecord {
     SourceFacts claim(SourceFacts stored, boolean isDirectory) {
         ScanStatus.Owners known = owners;
         // A list can name any path, so it does not show that the source has the entry there.
-        SourceFacts facts = settings.kind == Import.Kind.LOAD ? stored : stored.withUnconfirmed(staysUnconfirmed(stored));
+        SourceFacts facts = settings.kind == Import.Kind.LOAD
+                ? stored
+                : stored.withUnconfirmed(staysUnconfirmed(stored));
         if (known == null || known.own() == 0 || facts.source() == known.own()
                 || known.joint().contains(facts.source())) {
             return facts;
@@ -304,7 +306,8 @@ public final class ScanRecord {
 
     /** The entries below a directory that the scan has not read may be from the source's former address. */
     private boolean staysUnconfirmed(SourceFacts stored) {
-        return stored.scanState() != SourceFacts.ScanState.READ && (stored.isUnconfirmed() || isOfFormerAddress(stored));
+        return stored.scanState() != SourceFacts.ScanState.READ
+                && (stored.isUnconfirmed() || isOfFormerAddress(stored));
     }
 
     /** Returns whether the source has found an entry at an address that this scan has replaced. */

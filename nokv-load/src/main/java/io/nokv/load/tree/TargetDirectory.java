@@ -206,7 +206,8 @@ public final class TargetDirectory {
         List<Mutation> steps = new ArrayList<>();
         steps.add(new Mutation.Create(mount, above, name, real == null
                 ? EntryPlanner.IMPLIED_DIRECTORY
-                : new NewInode(FileType.DIRECTORY, (int) real.get(EntryField.MODE, 0), (int) real.get(EntryField.UID, 0),
+                : new NewInode(FileType.DIRECTORY, (int) real.get(EntryField.MODE, 0),
+                        (int) real.get(EntryField.UID, 0),
                         (int) real.get(EntryField.GID, 0), 0, 0, null, null).withCreator(Creator.NONE)));
         for (Xattr xattr : real == null ? List.<Xattr>of() : real.xattrs) {
             if (xattr.name().equals(PosixAcl.ACCESS)) {

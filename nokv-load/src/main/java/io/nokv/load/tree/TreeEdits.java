@@ -331,7 +331,8 @@ public final class TreeEdits {
         find(states.keySet()).forEach((path, stored) -> {
             PathEntry entry = new PathEntry();
             entry.scanState = states.get(path);
-            entry.losesConfirmation = entry.scanState != SourceFacts.ScanState.READ && context.scan().isOfFormerAddress(stored.attributes().facts());
+            entry.losesConfirmation = entry.scanState != SourceFacts.ScanState.READ
+                    && context.scan().isOfFormerAddress(stored.attributes().facts());
             if (stored.attributes().isDirectory()) {
                 if (entry.scanState != null) {
                     context.scan().coverage().set(path, entry.scanState);

@@ -110,7 +110,8 @@ public final class ColumnResolver {
 
     private void markCompared(@Nullable SqlNode query) {
         if (query instanceof SqlSelect select) {
-            SystemColumnRewriter.namesIn(select.getSelectList()).forEach(name -> compared.add(name.getParserPosition()));
+            SystemColumnRewriter.namesIn(select.getSelectList())
+                    .forEach(name -> compared.add(name.getParserPosition()));
         } else if (query instanceof SqlCall call && call.isA(SqlKind.QUERY)) {
             call.getOperandList().forEach(this::markCompared);
         }
@@ -169,7 +170,8 @@ public final class ColumnResolver {
     private void passOver(SqlIdentifier name, SystemColumn inner, SqlValidatorNamespace outer,
             SqlValidatorScope scope) {
         boolean isCompared = compared.contains(name.getParserPosition()) && selected.contains(name.getParserPosition());
-        if (Dialect.ofView() == null && (isCompared || CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name))) {
+        if (Dialect.ofView() == null
+                && (isCompared || CompetingColumns.of(relationOf(inner.table, inner.name)).contains(inner.name))) {
             PassedOver found = new PassedOver(SqlNode.clone(name), alias(inner.table, scope), alias(outer, scope));
             skipped.putIfAbsent(inner, found);
             selectedOuter = selected.contains(name.getParserPosition()) ? found : selectedOuter;

@@ -516,7 +516,8 @@ final class PostgresSession implements AutoCloseable {
 
     private void copy(Request request) {
         try {
-            if (copying.equals(cancelledCopy) && (request instanceof Request.CopyData || request instanceof Request.CopyDone)) {
+            if (copying.equals(cancelledCopy)
+                    && (request instanceof Request.CopyData || request instanceof Request.CopyDone)) {
                 throw new SqlFailure("57014", "CANCELLED", "the statement was cancelled", null);
             }
             switch (request) {

@@ -243,7 +243,8 @@ final class PrivateFilesTest {
         long key = mount.file("ada", mount.top, "key", 0600, "secret");
         // user::rw-, user:12345:r--, group::---, mask::r--, other::---
         PosixAcl named = PosixAcl.decode(HexFormat.of().parseHex(
-                "02000000" + "01000600ffffffff" + "0200040039300000" + "04000000ffffffff" + "10000400ffffffff" + "20000000ffffffff"));
+                "02000000" + "01000600ffffffff" + "0200040039300000" + "04000000ffffffff" + "10000400ffffffff"
+                        + "20000000ffffffff"));
         assertEquals(Reason.OPERATION_NOT_PERMITTED,
                 assertThrows(NamespaceException.class, () -> mount.as("ada").apply(setAcl(key, named), null)).reason());
         assertDenied(() -> mount.read("ben", key, 0));
@@ -259,8 +260,9 @@ final class PrivateFilesTest {
             mount.as("ada").apply(new Mutation.Open(NAME, file, session), null);
             mount.write("ada", file, "text");
             assertEquals("text", mount.read("cy", file, 0));
-            mount.as("ada").transact(List.of(new Mutation.Open(NAME, file, session), new Mutation.WriteContent(NAME, file,
-                    new ContentChange.Replace(Content.inline(new byte[]{'s'})))), null);
+            mount.as("ada")
+                    .transact(List.of(new Mutation.Open(NAME, file, session), new Mutation.WriteContent(NAME, file,
+                            new ContentChange.Replace(Content.inline(new byte[]{'s'})))), null);
             assertEquals("s", mount.read("ada", file, 0));
             assertDenied(() -> mount.read("ben", file, 0));
         }

@@ -97,12 +97,14 @@ class SystemColumnsTest {
         sql.update("CREATE TABLE pending (source_path text, creator text)");
         sql.update("INSERT INTO pending VALUES ('/never/imported', 'ada')");
         for (String condition : List.of("source_path IN (SELECT source_path FROM files)",
-                "creator NOT IN (SELECT lower(creator) FROM files)", "creator = ANY (SELECT creator FROM files ORDER BY 1 LIMIT 5)",
+                "creator NOT IN (SELECT lower(creator) FROM files)",
+                "creator = ANY (SELECT creator FROM files ORDER BY 1 LIMIT 5)",
                 "creator <> ALL (SELECT 'x' UNION SELECT creator FROM files)")) {
             assertEquals("42702", sql.state("DELETE FROM pending WHERE " + condition), condition);
         }
         assertAll(returns("0", "SELECT count(*) FROM pending WHERE source_path IN (SELECT f.source_path FROM files f)"),
-                returns("1", "SELECT count(*) FROM pending WHERE 'f' IN (SELECT name FROM files WHERE creator = 'ada')"),
+                returns("1",
+                        "SELECT count(*) FROM pending WHERE 'f' IN (SELECT name FROM files WHERE creator = 'ada')"),
                 returns("ada", "SELECT (SELECT creator FROM files) FROM pending"));
     }
 

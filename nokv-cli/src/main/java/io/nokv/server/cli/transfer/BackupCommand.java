@@ -304,7 +304,8 @@ public final class BackupCommand implements Callable<Integer> {
             table.row(entry.name(), entry.version(), entry.files(), entry.bytes(),
                     coverage == null ? null : coverage.from().toString(),
                     coverage == null ? null : coverage.to().toString(), entry.origin().databaseId(),
-                    kind(entry.origin()), entry.isSelfContained() ? "included" : entry.includesBlobs() ? "incomplete" : null);
+                    kind(entry.origin()),
+                    entry.isSelfContained() ? "included" : entry.includesBlobs() ? "incomplete" : null);
         }
         if (isMistimed) {
             terminal.warn(WarningCode.MISTIMED_BACKUP, RestorePoint.MISTIMED);

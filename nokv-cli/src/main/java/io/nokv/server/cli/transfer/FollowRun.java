@@ -60,7 +60,8 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
         // The address identifies the source at a restart, so it is not resolved.
         String prefix = prefixOf(NativePath.bytes(NativePath.absolute(given)));
         List<String> prefixes = List.of(prefix, prefixOf(source.source()), prefixOf(ImportCommand.realPath(given)));
-        return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, new LocalParents(source, Posix::open), events, new Hints(),
+        return run(ScanRecord.addressOf(BytePaths.bytes(prefix)), prefixes, new LocalParents(source, Posix::open),
+                events, new Hints(),
                 context -> new LocalMirror(source, watching, context, write.scratch(),
                         new LocalMirror.Host(ScanRecord.hostName(), Posix::open, HANG_MILLIS)));
     }
@@ -93,7 +94,8 @@ record FollowRun(Terminal terminal, FollowArguments follow, WriteArguments write
                 opened.register(new SqsEvents(follow.url(), clients, messages, this::notice));
             }
             String address = objects.source().toString();
-            return run(address, List.of(BytePaths.of(address.getBytes(UTF_8))), TargetDirectory.Parents.NONE, events, messages.hints(),
+            return run(address, List.of(BytePaths.of(address.getBytes(UTF_8))), TargetDirectory.Parents.NONE, events,
+                    messages.hints(),
                     context -> new BucketMirror(objects, context, write.scratch()));
         }
     }

@@ -129,7 +129,8 @@ public final class PrivateChanges {
      */
     static void claimOnWrite(ChangeSet changes, Mutation.WriteContent write, List<? extends Operation> request) {
         Actor actor = CallContext.current().actor();
-        if (actor == null || actor.id() == Principals.NO_ID || request.stream().noneMatch(step -> handles(step, write.inode()))) {
+        if (actor == null || actor.id() == Principals.NO_ID
+                || request.stream().noneMatch(step -> handles(step, write.inode()))) {
             return;
         }
         MutationChecks.check(write);

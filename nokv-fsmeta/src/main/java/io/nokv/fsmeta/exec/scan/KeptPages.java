@@ -46,9 +46,12 @@ final class KeptPages {
         return switch (query.selection()) {
             case LOST -> List.of(KeptRecord.prefix(reads.mount));
             case PENDING -> List.of(KeptRecord.prefix(reads.mount, top, KeptRecord.Group.PENDING));
-            case REMOVED_IDS -> KeptRows.topsOf(reads, top).stream().map(each -> KeptRecord.prefix(reads.mount, each, KeptRecord.Group.REMOVED)).toList();
+            case REMOVED_IDS -> KeptRows.topsOf(reads, top).stream()
+                    .map(each -> KeptRecord.prefix(reads.mount, each, KeptRecord.Group.REMOVED)).toList();
             case MATCHES ->
-                KeptRows.topsOf(reads, top).stream().flatMap(each -> query.matches().stream().distinct().map(match -> KeptRecord.matchPrefix(reads.mount, each, match)))
+                KeptRows.topsOf(reads, top).stream()
+                        .flatMap(each -> query.matches().stream().distinct()
+                                .map(match -> KeptRecord.matchPrefix(reads.mount, each, match)))
                         .sorted(Arrays::compareUnsigned).toList();
         };
     }

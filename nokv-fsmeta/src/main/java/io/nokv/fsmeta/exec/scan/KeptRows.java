@@ -146,7 +146,10 @@ record KeptRows(NamespaceReads reads, long top) {
     }
 
     void release(Txn txn, ScanStep.Release release) {
-        Stream.concat(topsOf(reads, top).stream().flatMap(each -> release.settled().stream().map(id -> KeptRecord.key(reads.mount, each, KeptRecord.Group.REMOVED, id))),
+        Stream.concat(
+                topsOf(reads, top).stream()
+                        .flatMap(each -> release.settled().stream()
+                                .map(id -> KeptRecord.key(reads.mount, each, KeptRecord.Group.REMOVED, id))),
                 Stream.concat(release.settled().stream(), release.decided().stream())
                         .map(id -> key(KeptRecord.Group.PENDING, id)))
                 .filter(key -> txn.get(key) != null).forEach(txn::delete);

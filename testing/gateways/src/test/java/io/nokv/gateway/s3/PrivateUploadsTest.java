@@ -126,8 +126,10 @@ final class PrivateUploadsTest {
     @Test
     void aCopyOfAPrivateFileIsPrivate() {
         ada.putObject(put -> put.bucket(BUCKET).key("diary"), RequestBody.fromString(SECRET));
-        server.namespace().apply(new Mutation.SetAttr(MOUNT, inode("/team/diary"), 0600, null, null, null, null, null, null), null);
-        ada.copyObject(copy -> copy.sourceBucket(BUCKET).sourceKey("diary").destinationBucket(BUCKET).destinationKey("diary.old"));
+        server.namespace().apply(
+                new Mutation.SetAttr(MOUNT, inode("/team/diary"), 0600, null, null, null, null, null, null), null);
+        ada.copyObject(copy -> copy.sourceBucket(BUCKET).sourceKey("diary").destinationBucket(BUCKET)
+                .destinationKey("diary.old"));
         assertEquals(SECRET, ada.getObjectAsBytes(get -> get.bucket(BUCKET).key("diary.old")).asUtf8String());
         fails("AccessDenied", () -> ben.getObjectAsBytes(get -> get.bucket(BUCKET).key("diary.old")));
     }

@@ -56,7 +56,8 @@ class SystemCatalogTest {
 
     @Test
     void sequelizeFindsATableAmongTheStatistics() throws SQLException {
-        assertEquals("entries", text(bob, "SELECT DISTINCT relname FROM pg_catalog.pg_statio_all_tables WHERE relname = 'entries'"));
+        assertEquals("entries",
+                text(bob, "SELECT DISTINCT relname FROM pg_catalog.pg_statio_all_tables WHERE relname = 'entries'"));
     }
 
     @Test

@@ -356,7 +356,8 @@ class LauncherTest {
         assertEquals(List.of("lint", ""), runnerArguments(environment, "lint"));
         assertEquals(new Ended(2, "", "nokv: --quick and --all cannot be combined.\n"),
                 run(tree.resolve("nokv"), environment, "test", "--quick", "--all"));
-        assertEquals(new Ended(2, "", "nokv: --with-lint requires --system, and cannot be combined with names of tests, -pl or --coverage.\n"),
+        assertEquals(new Ended(2, "",
+                "nokv: --with-lint requires --system, and cannot be combined with names of tests, -pl or --coverage.\n"),
                 run(tree.resolve("nokv"), environment, "test", "--with-lint"));
         Ended unknown = run(tree.resolve("nokv"), environment, "test", "NoTest");
         assertEquals(new Ended(2, "", "nokv: there is no test class NoTest.\n"), unknown);

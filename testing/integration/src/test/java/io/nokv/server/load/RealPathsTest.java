@@ -157,7 +157,8 @@ class RealPathsTest {
         ok("import ./n/a --path /a --delete");
         ok("import ./n/c --path /c --delete");
         ok("import ./n --delete");
-        assertEquals("/b/f /c/g", sql("SELECT path FROM files WHERE CAST(xattrs AS text) LIKE '%user.keep%' ORDER BY path"));
+        assertEquals("/b/f /c/g",
+                sql("SELECT path FROM files WHERE CAST(xattrs AS text) LIKE '%user.keep%' ORDER BY path"));
         assertEquals("0", sql("SELECT count(*) FROM nokv.kept_attributes"));
     }
 
@@ -170,7 +171,8 @@ class RealPathsTest {
             assertEquals("/t/skipped /t/skipped/old", sql(UNKNOWN));
         }
         ok("import ./tue --path /t --delete");
-        assertEquals("~/tue/f ~/tue/skipped/new", sql("SELECT source_path FROM files WHERE type = 'FILE' ORDER BY path"));
+        assertEquals("~/tue/f ~/tue/skipped/new",
+                sql("SELECT source_path FROM files WHERE type = 'FILE' ORDER BY path"));
     }
 
     @Test
