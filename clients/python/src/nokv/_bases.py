@@ -135,7 +135,7 @@ def _pulled(folder: Folder) -> Iterator[_Base]:
 
 def _latest(folder: Folder) -> _Base | None:
     bases = [*_recorded(folder), *_pulled(folder)] if folder.top.exists() else []
-    return max(bases, key=lambda base: base.written_ns, default=None)
+    return max(bases, key=lambda base: base.written_ns) if bases else None
 
 
 def version(folder: Folder) -> int | None:
