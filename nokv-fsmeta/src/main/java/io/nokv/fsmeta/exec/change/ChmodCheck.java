@@ -25,7 +25,8 @@ final class ChmodCheck {
      */
     static void require(ChangeSet changes, Mutation mutation, List<? extends Operation> request) {
         Actor actor = CallContext.current().actor();
-        boolean namesUsers = aclOf(mutation) instanceof PosixAcl acl && acl.admitsOnlyNamed();
+        PosixAcl acl = aclOf(mutation);
+        boolean namesUsers = acl != null && acl.admitsOnlyNamed();
         if (actor == null || !(namesUsers || setsPrivateMode(mutation)) || actor.id() == Principals.NO_ID) {
             return;
         }
@@ -66,7 +67,8 @@ final class ChmodCheck {
         if (mutation instanceof Mutation.SetAttr set) {
             return set.mode() != null && Creator.isPrivateMode(set.mode()) && !isCopy(set);
         }
-        return aclOf(mutation) instanceof PosixAcl acl && Creator.isPrivateMode(acl.mode());
+        PosixAcl acl = aclOf(mutation);
+        return acl != null && Creator.isPrivateMode(acl.mode());
     }
 
     private static @Nullable PosixAcl aclOf(Mutation mutation) {
