@@ -89,7 +89,8 @@ abstract class ReportBudgets {
         long caller = Thread.currentThread().threadId();
         RowCounter rows = new RowCounter(() -> Thread.currentThread().threadId() == caller);
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> rows.wrap(TestStore.KV.open(ports)), OPTIONS)) {
-            fill(fs.namespace());
+            // The rows of the totals depend on the commits that each checkpoint covers, so no checkpoint may race with a commit.
+            fill(fs.namespace(), fs::awaitBackground);
             fs.awaitBackground();
             for (Reader reader : Reader.values()) {
                 costs.put("server: " + reader.label, measure(fs.namespace(), fs.ports, reader, rows, run -> {
@@ -129,11 +130,11 @@ abstract class ReportBudgets {
             cluster.begin();
             cluster.await("all nodes serve", () -> cluster.serving().size() == 3);
             cluster.on(1, process -> process.namespace().registerMount(MOUNT));
-            cluster.on(1, process -> fill(process.namespace()));
+            cluster.on(1, process -> fill(process.namespace(), () -> {}));
             cluster.pause(5 * SimulatedCluster.SECOND);
         } else {
             var _ = new SpreadMount(cluster, stores, namespace -> {
-                List<Long> projects = fill((LocalNamespace) namespace).stream().sorted().toList();
+                List<Long> projects = fill((LocalNamespace) namespace, () -> {}).stream().sorted().toList();
                 return IntStream.range(1, regions).mapToObj(i -> projects.get(i * PROJECTS / regions)).toList();
             }, LAYOUTS.get(stores));
         }
@@ -144,15 +145,19 @@ abstract class ReportBudgets {
     }
 
     /** Creates the tree and the users, and returns the projects. Only the group 1 may list every second project. */
-    private static List<Long> fill(LocalNamespace namespace) {
+    private static List<Long> fill(LocalNamespace namespace, Runnable beforeChange) {
         long data = namespace.apply(SpreadMount.mkdir(ROOT, "data"), null).entry().inode();
         List<Long> projects = new ArrayList<>();
         for (int i = 0; i < PROJECTS; i++) {
+            beforeChange.run();
             long project = namespace.apply(SpreadMount.mkdir(data, "p" + i), null).entry().inode();
+            beforeChange.run();
             long run = namespace.apply(SpreadMount.mkdir(project, "run"), null).entry().inode();
+            beforeChange.run();
             namespace.transact(
                     IntStream.range(0, FILES).mapToObj(file -> SpreadMount.newFile(run, "f" + file)).toList(),
                     null);
+            beforeChange.run();
             if (i % 2 == 1) {
                 namespace.apply(new Mutation.SetAttr(MOUNT, project, 0750, null, 1, null, null, null, null), null);
             }
