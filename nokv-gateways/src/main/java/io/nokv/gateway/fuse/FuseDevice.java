@@ -114,11 +114,7 @@ record FuseDevice(int descriptor, String directory, Mounter mounter) {
             return;
         }
         String at = parent.toRealPath().resolve(absolute.getFileName()).toString();
-        String escaped = at.replace("\\", "\\134").replace(" ", "\\040");
-        String type = new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8).lines()
-                .map(line -> line.split(" ", -1)).filter(fields -> fields[1].equals(escaped)).map(fields -> fields[2])
-                .reduce("", (_, topmost) -> topmost);
-        if (!type.equals("fuse.nokv")) {
+        if (!isMountedOn(at)) {
             return;
         }
         if (mayMount()) {
@@ -126,6 +122,14 @@ record FuseDevice(int descriptor, String directory, Mounter mounter) {
         } else {
             Fusermount.unmount(at);
         }
+    }
+
+    /** Returns whether the topmost file system on a real path is NoKV's. */
+    static boolean isMountedOn(String directory) throws IOException {
+        String escaped = directory.replace("\\", "\\134").replace(" ", "\\040");
+        return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8).lines()
+                .map(line -> line.split(" ", -1)).filter(fields -> fields[1].equals(escaped)).map(fields -> fields[2])
+                .reduce("", (_, topmost) -> topmost).equals("fuse.nokv");
     }
 
     /** Unmounts the file system, unless the parent has mounted it. */

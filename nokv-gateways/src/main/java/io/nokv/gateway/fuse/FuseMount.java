@@ -229,6 +229,11 @@ public final class FuseMount implements AutoCloseable {
         FuseDevice.detachIfAbandoned(mountPoint);
     }
 
+    /** Returns whether a NoKV file system is mounted on an existing directory. */
+    public static boolean isMountedOn(Path directory) throws IOException {
+        return FuseDevice.isMountedOn(directory.toRealPath().toString());
+    }
+
     /**
      * Returns whether a mount point has the form {@code /dev/fd/N}, which names a descriptor that another program has mounted.
      *

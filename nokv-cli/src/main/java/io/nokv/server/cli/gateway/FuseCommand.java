@@ -110,6 +110,11 @@ public final class FuseCommand extends GatewayCommand {
                     "cannot mount on " + mountPoint + ": it is not a directory; create it, or run umount on it "
                             + "if an earlier nokv fuse was killed");
         }
+        // A repeated script would stack file systems, and its umount would end only the last.
+        if (background && FuseMount.isMountedOn(mountPoint)) {
+            throw new IOException("a NoKV file system is already mounted on " + mountPoint
+                    + "; unmount it first, or name another directory");
+        }
         cacheOptions.validate(mountPoint);
     }
 

@@ -108,6 +108,26 @@ class MountProcessTest {
     }
 
     @Test
+    void aMountInTheBackgroundKeepsNoLockOfItsCallerAndIsNotStacked() throws Exception {
+        Path mounted = Files.createDirectory(scratch.resolve("once"));
+        ProcessBuilder command = new ProcessBuilder("bash", "-ec", """
+                serve=(bash installed/bin/nokv fuse --addr "$0" --background --log once.log once)
+                flock once.lock "${serve[@]}"
+                flock -n once.lock echo unlocked
+                "${serve[@]}" || echo "exit code $?"
+                """, server.grpcAddress()).directory(scratch.toFile());
+        try {
+            Process script = start(command);
+            String output = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertEquals(0, script.waitFor(), output);
+            assertTrue(output.matches("(?s).*mounted on once\nunlocked\n.*already mounted on once.*exit code 2\n"),
+                    output);
+        } finally {
+            Linux.call("umount2", mounted.toString(), 2);
+        }
+    }
+
+    @Test
     void servesADescriptorThatAnotherProgramHasMounted() throws Exception {
         Path mounted = Files.createDirectory(scratch.resolve("descriptor"));
         client.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("served"), NewInode.file(0644)),
