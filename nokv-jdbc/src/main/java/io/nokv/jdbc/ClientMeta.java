@@ -364,6 +364,15 @@ final class ClientMeta extends MetaImpl {
         return replacement;
     }
 
+    /** Makes {@link #prepareIfCached} replace a statement. Returns false for a text with several statements, of which some may have run. */
+    boolean discardPlan(StatementHandle h) {
+        if (multiStatements.containsKey(h.id)) {
+            return false;
+        }
+        unsentTexts.put(h.id, h.signature.sql);
+        return true;
+    }
+
     /** Returns null for a single statement, and for an earlier server, which then rejects the text. */
     private MultiStatement multiStatement(String sql) {
         List<String> statements = MultiStatement.split(sql);

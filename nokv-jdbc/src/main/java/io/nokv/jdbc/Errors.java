@@ -49,6 +49,11 @@ final class Errors {
         return new SQLException(String.valueOf(e.getMessage()), "XX000", e);
     }
 
+    /** Returns whether a prepared statement has failed because the columns of its result have changed. */
+    static boolean isOfChangedColumns(SQLException e) {
+        return "0A000".equals(e.getSQLState()) && String.valueOf(e.getMessage()).contains("[RESULT_TYPE_CHANGED]");
+    }
+
     /** Avatica refuses without an SQLSTATE, and what it does not support without a sentence. */
     private static SQLException withState(SQLException bare) {
         String message = bare.getMessage() == null ? "this method is not supported" : bare.getMessage();

@@ -65,6 +65,8 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     private GeneratedKeys keys = new GeneratedKeys();
     private final StatementWarnings warnings = new StatementWarnings();
     private boolean hasFetchSize;
+    /** Whether the server's statement has other columns than its text would have now. */
+    private boolean isOutdated;
     private final NokvConnection owner;
     /** The types that the statement gives its parameters. An execution can replace those of the signature. */
     private final List<AvaticaParameter> inferred;
@@ -88,12 +90,34 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         return !getSignature().columns.isEmpty() && !keys.areWanted();
     }
 
+    /** Like pgJDBC, prepares the statement again if its columns have changed. If that error has aborted a transaction, the next execution succeeds. */
+    private ResultSet run(boolean update) throws SQLException {
+        if (isOutdated) {
+            prepareAtServer();
+        }
+        try {
+            return owner.runPrepared(this, update);
+        } catch (SQLException | RuntimeException e) {
+            SQLException failure = Errors.translate(e);
+            if (!owner.isLikePostgres() || !Errors.isOfChangedColumns(failure) || !owner.client().discardPlan(handle)) {
+                throw failure;
+            }
+            isOutdated = true;
+            try {
+                prepareAtServer();
+                return Errors.call(() -> owner.runPrepared(this, update));
+            } catch (SQLException again) {
+                throw "25P02".equals(again.getSQLState()) ? failure : again;
+            }
+        }
+    }
+
     @Override
     public boolean execute() throws SQLException {
         return Errors.call(() -> {
             checkOpen();
             updateCount = -1;
-            return owner.runPrepared(this, false) != null;
+            return run(false) != null;
         });
     }
 
@@ -105,7 +129,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
                 throw new SQLException("this statement returns no rows; use executeUpdate", "07005");
             }
             updateCount = -1;
-            return owner.runPrepared(this, false);
+            return run(false);
         });
     }
 
@@ -116,7 +140,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             if (returnsRows()) {
                 throw new SQLException("this statement returns rows; use executeQuery", "07005");
             }
-            if (owner.runPrepared(this, true) != null) {
+            if (run(true) != null) {
                 throw new SQLException("the statements were executed, but the first returns rows; use execute",
                         "07005");
             }
@@ -127,15 +151,17 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
     @Override
     public long[] executeLargeBatch() throws SQLException {
         keys.clear();
-        return parameterValueBatch.isEmpty() ? new long[0] : NokvStatement.batch(() -> {
-            try {
-                prepareAtServer();
-            } catch (SQLException e) {
-                parameterValueBatch.clear();
-                throw e;
-            }
-            return super.executeLargeBatch();
-        });
+        return parameterValueBatch.isEmpty()
+                ? new long[0]
+                : NokvStatement.batch(owner, parameterValueBatch.size(), () -> {
+                    try {
+                        prepareAtServer();
+                    } catch (SQLException e) {
+                        parameterValueBatch.clear();
+                        throw e;
+                    }
+                    return super.executeLargeBatch();
+                });
     }
 
     /** Prepares a statement that has only a cached signature, for a call that cannot carry its text. */
@@ -147,6 +173,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             connection.statementMap.remove(handle.id);
             handle = prepared;
             setSignature(prepared.signature);
+            isOutdated = false;
         }
     }
 

@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.util.Arrays;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
 
@@ -20,6 +21,7 @@ final class NokvStatement extends AvaticaStatement
     private final GeneratedKeys keys = new GeneratedKeys();
     private final StatementWarnings warnings = new StatementWarnings();
     private boolean hasFetchSize;
+    private int batchSize;
 
     NokvStatement(NokvConnection connection, Meta.StatementHandle h, int type, int concurrency, int holdability)
             throws SQLException {
@@ -72,21 +74,33 @@ final class NokvStatement extends AvaticaStatement
     @Override
     public void addBatch(String sql) throws SQLException {
         super.addBatch(sql == null ? "" : sql);
+        batchSize++;
+    }
+
+    @Override
+    public void clearBatch() throws SQLException {
+        super.clearBatch();
+        batchSize = 0;
     }
 
     @Override
     public long[] executeLargeBatch() throws SQLException {
-        return batch(super::executeLargeBatch);
+        return batch((NokvConnection) connection, batchSize, super::executeLargeBatch);
     }
 
-    /** A failed batch changed nothing in autocommit mode; in a transaction, how far it got is not told. */
-    static long[] batch(Errors.Body<long[]> body) throws SQLException {
+    /**
+     * Runs a batch. After a failure, all entries count as failed if errors abort transactions, as in pgJDBC. Otherwise there are no counts, because
+     * earlier entries can remain in the transaction.
+     */
+    static long[] batch(NokvConnection connection, int size, Errors.Body<long[]> body) throws SQLException {
         try {
             return body.run();
         } catch (SQLException | RuntimeException e) {
             SQLException why = Errors.translate(e);
+            long[] counts = new long[connection.isLikePostgres() ? size : 0];
+            Arrays.fill(counts, EXECUTE_FAILED);
             BatchUpdateException failure = new BatchUpdateException(why.getMessage(), why.getSQLState(),
-                    why.getErrorCode(), new long[0], why);
+                    why.getErrorCode(), counts, why);
             failure.setNextException(why);
             throw failure;
         }

@@ -11,6 +11,7 @@ import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointFixture.Way;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -165,6 +166,50 @@ final class DriverRoundTripsTest {
             run(c, QUERY);
             execute(second, "DROP TABLE t");
             assertFails("42P01", () -> c.prepareStatement(QUERY));
+        }
+    }
+
+    @Test
+    void anOpenStatementIsPreparedAgainWhenItsColumnsChange() throws Throwable {
+        try (Connection c = connect(AS_PGJDBC); PreparedStatement s = c.prepareStatement(QUERY)) {
+            s.setInt(1, 1);
+            assertEquals(2, s.executeQuery().getMetaData().getColumnCount());
+            // More rounds than the server's limit of open statements.
+            for (int columns = 3; columns < 8; columns++) {
+                elsewhere("ALTER TABLE t ADD COLUMN c" + columns + " int DEFAULT " + columns);
+                ResultSet rows = s.executeQuery();
+                assertTrue(rows.next());
+                assertEquals(columns, rows.getInt("c" + columns));
+            }
+            elsewhere("ALTER TABLE t DROP COLUMN c3");
+            c.setAutoCommit(false);
+            assertEquals(1, run(c, UPDATE));
+            assertFails("0A000", s::executeQuery);
+            assertFails("25P02", s::executeQuery);
+            c.rollback();
+            assertEquals(6, s.executeQuery().getMetaData().getColumnCount());
+            assertEquals(0, committed());
+        }
+    }
+
+    @Test
+    void eachEntryOfAFailedBatchCountsAsFailed() throws Throwable {
+        int[] failed = {Statement.EXECUTE_FAILED, Statement.EXECUTE_FAILED, Statement.EXECUTE_FAILED};
+        try (Connection c = connect(AS_PGJDBC);
+                Statement plain = c.createStatement();
+                PreparedStatement prepared = c.prepareStatement("INSERT INTO t VALUES (?, 0)")) {
+            for (int round = 0; round < 2; round++) {
+                for (int id : new int[]{5, 1, 6}) {
+                    plain.addBatch("INSERT INTO t VALUES (" + id + ", 0)");
+                    prepared.setInt(1, id);
+                    prepared.addBatch();
+                }
+                for (Statement each : List.of(plain, prepared)) {
+                    assertArrayEquals(failed,
+                            assertThrows(BatchUpdateException.class, each::executeBatch).getUpdateCounts());
+                }
+            }
+            assertEquals(1, plain.executeUpdate("DELETE FROM t"));
         }
     }
 
