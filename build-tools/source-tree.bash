@@ -40,8 +40,8 @@ HELP
 
 help_of_own_environment() {
   print_lines <<'HELP'
-  MAVEN                The Maven executable (3.8 or newer, on JDK 17 or newer). Default: mvn on the PATH, or else ./mvnw.
-  MVNW_REPOURL         The Maven repository from which ./mvnw installs Maven. Without it, ./mvnw needs micromamba.
+  MAVEN                The Maven executable (3.10 or newer). Default: mvn on the PATH, or ./mvnw if that is older or missing.
+  MVNW_REPOURL         The Maven repository from which ./mvnw installs Maven. Without it, ./mvnw needs mvn or micromamba.
   CI                   If set, a test fails when a tool that it needs is missing. Otherwise the test is skipped.
   NOKV_BUILD=off       Disables automatic builds. A command fails if it would need one.
 HELP
@@ -61,14 +61,16 @@ file_systems_class_path_file=$state/file-systems-class-path
 # ---- Maven -----------------------------------------------------------------------------------------------------
 
 maven=
+is_older_maven() { [[ $(JAVA_HOME=$java_home "$maven" --batch-mode --version 2>/dev/null) == *'Apache Maven 3.'[0-9].* ]]; }
+
 find_maven() {
   maven=${MAVEN:-$(command -v mvn 2>/dev/null)}
-  if [ -z "$maven" ] && [ -x "$root/mvnw" ] && "$root/mvnw" --can-install; then
+  if [ -z "${MAVEN:-}" ] && [ -x "$root/mvnw" ] && { [ -z "$maven" ] || is_older_maven; } && "$root/mvnw" --can-install; then
     maven=$root/mvnw
     export MAVEN=$maven # for the scripts that install the tools of tests
   fi
-  [ -n "$maven" ] || die 4 "Apache Maven 3.8 or newer is required to build, but mvn is not on the PATH." \
-    "Install it (Debian: apt-get install maven), point MAVEN at it, or set MVNW_REPOURL to a Maven repository to download it."
+  [ -n "$maven" ] || die 4 "Apache Maven 3.10 or newer is required to build, but mvn is not on the PATH." \
+    "Install it, point MAVEN at it, or set MVNW_REPOURL to a Maven repository to download it."
   command -v "$maven" >/dev/null 2>&1 || die 4 "cannot run $maven, which MAVEN points to."
   # The toolchain plugin looks at this variable among others, so the build uses the JDK found here.
   export JAVA25_HOME=$java_home

@@ -13,8 +13,8 @@
   <description>The HDFS NameNode and JuiceFS as targets of the namespace benchmark. Built only with -Dfile-systems.</description>
 
   <properties>
-    <commons-logging.version>1.3.5</commons-logging.version>
-    <juicefs.version>1.0.2</juicefs.version>
+    <commons-logging.version>1.4.0</commons-logging.version>
+    <juicefs.version>1.4.0</juicefs.version>
   </properties>
 
   <dependencies>

@@ -131,7 +131,7 @@ print(fs.cat_file("/default/wheel").decode())' "$grpc")"
 resolve() {
   place 644 check/pom.xml "$scratch/project/pom.xml"
   (without_sources "$maven" -B -ntp -s "$scratch/settings.xml" -f "$scratch/project/pom.xml" -Dnokv.module="$1" \
-    org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile="$scratch/class-path") \
+    org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath -Dmdep.outputFile="$scratch/class-path") \
     >"$scratch/out" 2>&1 || fails "$(cat "$scratch/out")"
 }
 

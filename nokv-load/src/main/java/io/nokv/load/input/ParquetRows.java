@@ -78,7 +78,7 @@ public final class ParquetRows implements RowSource {
             schema = file.getFileSchema().getRootNode().children();
             columns = schema.stream().map(SchemaNode::name).toList();
             rows = file.getFileMetaData().numRows() == 0 ? null : file.rowReader();
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             closeFile();
             throw unreadable("", e);
         }
@@ -117,7 +117,7 @@ public final class ParquetRows implements RowSource {
                 values.add(rows.isNull(i) ? null : plain(unsigned(rows.getValue(i), schema.get(i))));
             }
             return new Row(++number, values);
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             throw unreadable("row " + (number + 1) + ": ", e);
         }
     }
@@ -165,10 +165,15 @@ public final class ParquetRows implements RowSource {
 
     @Override
     public void close() {
-        if (rows != null) {
-            rows.close();
+        try {
+            if (rows != null) {
+                rows.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            closeFile();
         }
-        closeFile();
     }
 
     private void closeFile() {

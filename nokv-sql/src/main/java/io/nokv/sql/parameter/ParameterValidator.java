@@ -25,6 +25,7 @@ import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperatorTable;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUtil;
@@ -280,10 +281,11 @@ public abstract class ParameterValidator extends TypedValidator {
     }
 
     @Override
-    public void validateWindow(SqlNode windowOrName, SqlValidatorScope scope, @Nullable SqlCall call) {
+    public void validateWindow(SqlNode windowOrName, SqlValidatorScope scope, @Nullable SqlCall call,
+            @Nullable SqlNodeList groupOrder) {
         SqlWindow resolved = resolveWindow(windowOrName, scope);
         WindowFrames.withOrder(written(windowOrName, scope), resolved,
-                () -> super.validateWindow(windowOrName, scope, call));
+                () -> super.validateWindow(windowOrName, scope, call, groupOrder));
         frames().validate(resolved, scope);
     }
 

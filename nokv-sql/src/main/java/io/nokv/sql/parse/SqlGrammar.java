@@ -112,6 +112,7 @@ public final class SqlGrammar {
     private static final class TimedValidator extends ParameterValidator {
         private final List<SqlIdentifier> impliedKeys = new ArrayList<>();
         private final ColumnSuggestions suggestions = new ColumnSuggestions();
+        private final HiddenClauses hidden = new HiddenClauses();
         private final ColumnResolver columns;
         private final Runnable deadline;
 
@@ -210,9 +211,30 @@ public final class SqlGrammar {
             CommonColumns.rejoin(select.getFrom(), this);
         }
 
+        /** The last clause to be validated before OFFSET and FETCH, which {@link #validateCount} has checked. */
+        @Override
+        protected void validateQualifyClause(SqlSelect select) {
+            super.validateQualifyClause(select);
+            for (SqlNode count : new SqlNode[]{select.getOffset(), select.getFetch()}) {
+                if (count instanceof SqlDynamicParam) {
+                    setValidatedNodeType(count, typeFactory.createSqlType(SqlTypeName.INTEGER));
+                }
+            }
+            hidden.hideCounts(select);
+        }
+
         @Override
         protected RelDataType validateSelectList(SqlNodeList items, SqlSelect select, RelDataType targetRowType) {
-            return super.validateSelectList(withoutSystemFields(items, select), select, targetRowType);
+            hidden.restore(select);
+            SqlNodeList expanded = withoutSystemFields(items, select);
+            hidden.hideSelectList(select);
+            return super.validateSelectList(expanded, select, targetRowType);
+        }
+
+        @Override
+        public SqlValidatorScope getSelectScope(SqlSelect select) {
+            hidden.restore(select);
+            return super.getSelectScope(select);
         }
 
         @Override
@@ -264,7 +286,7 @@ public final class SqlGrammar {
         @Override
         protected void validateOrderList(SqlSelect select) {
             InputColumns.qualifyInOrderBy(select, this);
-            super.validateOrderList(select);
+            HiddenClauses.withoutFrom(select, () -> super.validateOrderList(select));
         }
 
         @Override

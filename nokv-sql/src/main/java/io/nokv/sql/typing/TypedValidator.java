@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.runtime.CalciteContextException;
 import org.apache.calcite.runtime.Resources;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlCharStringLiteral;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class TypedValidator extends SqlValidatorImpl {
     /** The functions whose result is plain text, in which the padding of a CHAR(n) would be significant. */
     private static final Set<String> UNPADDING = Set.of("string_agg", "STRING_AGG", "lag", "LAG", "lead", "LEAD");
+    private static final String WRONG_TYPES = Static.RESOURCE.canNotApplyOp2Type("", "", "").raw();
 
     private final Function<Dialect, FunctionTable> functions;
     private Function<String, @Nullable EnumType> enums = _ -> null;
@@ -137,6 +139,20 @@ public abstract class TypedValidator extends SqlValidatorImpl {
             }
         }
         return super.deriveType(scope, node);
+    }
+
+    /** Spells out the types of a call that has no matching signature. Calcite has no names for a {@link NamedType}. */
+    @Override
+    public CalciteContextException newValidationError(SqlNode node, Resources.ExInst<SqlValidatorException> error) {
+        if (!(node instanceof SqlCall call) || !error.raw().equals(WRONG_TYPES)) {
+            return super.newValidationError(node, error);
+        }
+        List<String> types = call.getOperandList().stream().filter(Objects::nonNull)
+                .map(this::getValidatedNodeTypeIfKnown).filter(Objects::nonNull).map(RelDataType::toString).toList();
+        return super.newValidationError(node, types.size() < call.operandCount()
+                ? error
+                : Static.RESOURCE.canNotApplyOp2Type(call.getOperator().getName(),
+                        SqlUtil.getOperatorSignature(call.getOperator(), types), ""));
     }
 
     private void requireAggregate(SqlNode function, Supplier<Resources.ExInst<SqlValidatorException>> error) {

@@ -1,6 +1,5 @@
 package io.nokv.sql.plan.convert;
 
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.OuterValue;
 import java.util.ArrayDeque;
@@ -61,7 +60,8 @@ final class NestedLateralJoins {
         }
 
         boolean bindsReferences() {
-            return inRightOperand && (nested || join.getRight() instanceof SqlJoin);
+            return inRightOperand && (nested || join.getRight() instanceof SqlJoin
+                    || join.getJoinType().generatesNullsOnLeft());
         }
     }
 
@@ -172,7 +172,8 @@ final class NestedLateralJoins {
             return null;
         }
         if (type.generatesNullsOnLeft()) {
-            throw referenceToOptionalSide();
+            throw SqlState.INVALID_COLUMN_REFERENCE
+                    .failure("a lateral item cannot refer to the left side of a right or full join");
         }
         int width = left.getRowType().getFieldCount();
         RexNode onRight = condition.accept(new RexShuttle() {
@@ -194,11 +195,6 @@ final class NestedLateralJoins {
         });
         return LogicalCorrelate.create(left, onRight.isAlwaysTrue() ? right : LogicalFilter.create(right, onRight),
                 List.of(), variable, at.usedColumns.build(), type);
-    }
-
-    static SqlFailure referenceToOptionalSide() {
-        return SqlState.INVALID_COLUMN_REFERENCE
-                .failure("a lateral item cannot refer to the left side of a right or full join");
     }
 
     /** Returns the converted statement with each reference replaced by a field of its join's correlation variable. */

@@ -38,7 +38,6 @@ import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
 import org.apache.calcite.rel.core.AggregateCall;
-import org.apache.calcite.rel.core.Correlate;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.RepeatUnion;
 import org.apache.calcite.rel.core.SetOp;
@@ -46,6 +45,7 @@ import org.apache.calcite.rel.hint.RelHint;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
@@ -69,6 +69,7 @@ import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.AggregatingSelectScope;
 import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorNamespace;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.RelBuilderFactory;
@@ -179,6 +180,29 @@ public final class TimedConverter extends SqlToRelConverter {
         if (!rows.equals(blackboard.root)) {
             blackboard.setRoot(rows, true);
         }
+        if (from != null && from.getKind() != SqlKind.JOIN) {
+            adoptTypes(blackboard.getValidator().getNamespace(from), rows.getRowType().getFieldList());
+        }
+    }
+
+    /**
+     * Gives an item of FROM the types of its converted columns, because Calcite types each reference from the item. The two differ for the table of a
+     * recursive query, which is validated with the types of the first part.
+     */
+    private void adoptTypes(@Nullable SqlValidatorNamespace item, List<RelDataTypeField> converted) {
+        if (item == null || item.getRowType().getFieldCount() != converted.size()) {
+            return;
+        }
+        RelDataTypeFactory.Builder row = typeFactory.builder().kind(item.getRowType().getStructKind());
+        boolean differs = false;
+        for (RelDataTypeField field : item.getRowType().getFieldList()) {
+            RelDataType type = converted.get(field.getIndex()).getType();
+            differs |= !SqlTypeUtil.equalSansNullability(typeFactory, type, field.getType());
+            row.add(field.getName(), type).nullable(type.isNullable() || field.getType().isNullable());
+        }
+        if (differs) {
+            item.setType(row.build());
+        }
     }
 
     @Override
@@ -192,11 +216,6 @@ public final class TimedConverter extends SqlToRelConverter {
             JoinRelType type) {
         RexNode condition = NullSafeEqualities.guard(written.accept(new PaddedJoinKeys(rexBuilder)), rexBuilder);
         RelNode lateral = nestedLaterals.join(left, right, condition, type);
-        if (lateral == null && type.generatesNullsOnLeft() && !RelOptUtil.getVariablesUsed(right).isEmpty()
-                && super.createJoin(blackboard, left, right, rexBuilder.makeLiteral(true),
-                        JoinRelType.INNER) instanceof Correlate) {
-            throw NestedLateralJoins.referenceToOptionalSide();
-        }
         return lateral != null ? lateral : super.createJoin(blackboard, left, right, condition, type);
     }
 
@@ -319,6 +338,19 @@ public final class TimedConverter extends SqlToRelConverter {
                             ? FunctionOperator.LONG_CASE
                             : operator instanceof Computed own ? own.inDialectOf(typeFactory) : operator,
                     guarded(operator, operands));
+        }
+
+        /** Keeps a cast between a text and a time. Calcite would convert a constant itself, to milliseconds and without the session's zone. */
+        @Override
+        public RexNode makeCast(SqlParserPos pos, RelDataType type, RexNode value, boolean matchNullability,
+                boolean safe, RexLiteral format) {
+            boolean isTextOrTime = value instanceof RexLiteral literal && !literal.isNull()
+                    && (SqlTypeUtil.isCharacter(type)
+                            ? SqlTypeUtil.isDatetime(value.getType())
+                            : SqlTypeUtil.isCharacter(value.getType()) && SqlTypeUtil.isDatetime(type));
+            return isTextOrTime
+                    ? makeAbstractCast(pos, type, value, safe, format)
+                    : super.makeCast(pos, type, value, matchNullability, safe, format);
         }
 
         /** A cast to the type that a value has is none. Calcite keeps it around a parameter, and filters refuse it. */

@@ -73,12 +73,27 @@ class LauncherTest {
         for (String command : List.of("stats", "build", "test", "lint", "format")) {
             Ended ended = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString()), command);
             assertEquals(4, ended.code, command + ": " + ended.err);
-            assertTrue(ended.err.startsWith("nokv: Apache Maven 3.8 or newer is required"), ended.err);
+            assertTrue(ended.err.startsWith("nokv: Apache Maven 3.10 or newer is required"), ended.err);
             assertEquals(2, ended.err.lines().count(), "noise beside the sentence: " + ended.err);
         }
         Ended wrong = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString(), "MAVEN", "/no/such/mvn"), "build");
         assertEquals(4, wrong.code, wrong.err);
         assertTrue(wrong.err.contains("/no/such/mvn"), wrong.err);
+    }
+
+    @Test
+    void theWrapperReplacesAnOlderMavenOnThePath() throws Exception {
+        Path calls = machine.resolve("calls");
+        script(tree.resolve("mvnw"), "[ \"$1\" = --can-install ] || echo wrapper >>" + calls);
+        Path programs = Files.createDirectory(machine.resolve("programs"));
+        Map<String, String> environment = Map.of("JAVA_HOME", jdk("jdk-25", "25.0.1").toString(), "PATH",
+                programs + ":/usr/bin:/bin");
+        for (String version : List.of("3.9.16", "3.10.3")) {
+            script(programs.resolve("mvn"), "[[ $* == *--version ]] && echo 'Apache Maven %s' || echo %s >>%s"
+                    .formatted(version, version, calls));
+            assertEquals(0, run(tree.resolve("nokv"), environment, "format").code);
+        }
+        assertEquals("wrapper\n3.10.3\n", Files.readString(calls));
     }
 
     @Test
