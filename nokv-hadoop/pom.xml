@@ -23,6 +23,8 @@
       <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId>
       <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Annotations in the classes of pgJDBC, without which the compiler warns. -->
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version><scope>provided</scope></dependency>
     <!-- Only the jars whose classes the catalog names. All of Spark is a download of 300 MB. -->
     <dependency>
       <groupId>org.apache.spark</groupId><artifactId>spark-catalyst_2.13</artifactId><version>${spark-catalog.version}</version><scope>provided</scope>

@@ -92,7 +92,7 @@ final class CallBatcher<T> {
             throw new InterruptedIOException("interrupted while waiting for a transfer of file contents");
         }
         if (own.isDone) {
-            return List.of();
+            return new ArrayList<>();
         }
         List<Request> batch = new ArrayList<>(List.of(queue.remove()));
         long bytes = own.bytes;

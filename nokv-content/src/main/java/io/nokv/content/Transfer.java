@@ -13,6 +13,7 @@ final class Transfer<T> extends FutureTask<T> {
     }
 
     /** Returns the result. The caller does the work itself if no thread has started it, so a busy pool delays nobody. */
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch.
     T await() throws IOException {
         run();
         try {

@@ -131,7 +131,7 @@ public final class StatementsBenchmark implements Callable<Integer> {
     private List<QueryTiming> antiJoins(Connection connection, Runnable settle, List<ProcessHandle> jvms)
             throws SQLException, IOException {
         if (!selected.isEmpty()) {
-            return List.of();
+            return new ArrayList<>();
         }
         LongFunction<String> image = number -> "/images/" + number / 100 + "/" + number + ".jpg";
         copy(connection, "files (path, size)", IMAGES, number -> image.apply(number) + "\t" + number);

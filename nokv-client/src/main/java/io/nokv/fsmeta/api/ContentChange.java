@@ -23,6 +23,7 @@ public sealed interface ContentChange {
     }
 
     /** Returns the extents that this change adds. */
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch.
     default List<Extent> added() {
         if (this instanceof Replace replace) {
             return replace.content.extents();

@@ -14,7 +14,7 @@ public final class Parallel {
     /** Returns the results in the order of {@code items}, once all have ended. Throws the first failure. */
     public static <T, A> List<A> map(Scheduler scheduler, List<T> items, Function<T, A> work) {
         if (items.size() == 1) {
-            return List.of(work.apply(items.getFirst()));
+            return new ArrayList<>(List.of(work.apply(items.getFirst())));
         }
         WaitFree.refuse();
         List<Promise<A>> promises = new ArrayList<>(items.size());

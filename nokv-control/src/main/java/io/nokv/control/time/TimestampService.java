@@ -184,7 +184,7 @@ public final class TimestampService {
 
     private Map<Long, Timestamp> marksAfter(Timestamp known) {
         if (!hasMarksAfter(known)) {
-            return Map.of();
+            return new TreeMap<>();
         }
         Map<Long, Timestamp> changed = new TreeMap<>();
         announcements.tailMap(known, false)

@@ -32,7 +32,7 @@ final class RemovedTree {
     /** Returns the trees that a commit with these events removed, by cursor. */
     static Map<Long, RemovedTree> of(Commit commit, List<FeedEvent> events) {
         if (events.stream().noneMatch(RemovedTree::createsHolder)) {
-            return Map.of();
+            return new HashMap<>();
         }
         Map<Long, RemovedTree> trees = new HashMap<>();
         Set<ChangeFeed.Watched> holders = new HashSet<>();

@@ -171,10 +171,10 @@ record ModelPaths(ModelClient client) {
         for (Condition condition : change.conditions()) {
             Walk walk = walk(state, condition.path() == null ? change.path() : condition.path(), context.identity());
             if (walk.reason() == Reason.PERMISSION_DENIED) {
-                return Set.of(Reason.PERMISSION_DENIED);
+                return EnumSet.of(Reason.PERMISSION_DENIED);
             }
             if (!holds(condition, walk.reason() == null ? walk.inode() : 0, versionsAt)) {
-                return Set.of(Reason.CONDITION_FAILED);
+                return EnumSet.of(Reason.CONDITION_FAILED);
             }
         }
         Mutation given = change.mutation();

@@ -244,12 +244,14 @@ public final class PostgresRelay implements AutoCloseable {
                     type == 'P' ? rewriter.apply(new String(body, ISO_8859_1)).getBytes(ISO_8859_1) : body));
             // Parse starts with the statement's name and text, Bind with the names of the portal and the statement.
             String[] strings = new String(body, 0, Math.min(body.length, 4096), UTF_8).split("\0", 3);
-            if (type == 'P') {
-                statements.put(strings[0], Point.of(strings[1]));
-            } else if (type == 'B') {
-                point = Collections.min(List.of(point, statements.getOrDefault(strings[1], Point.OTHER)));
-            } else if (type == 'S' || type == 'Q') {
-                return point;
+            switch (type) {
+                case 'P' -> statements.put(strings[0], Point.of(strings[1]));
+                case 'B' -> point = Collections.min(List.of(point, statements.getOrDefault(strings[1], Point.OTHER)));
+                case 'S', 'Q' -> {
+                    return point;
+                }
+                default -> {
+                }
             }
         }
     }

@@ -25,7 +25,7 @@ record UploadArea(String directory, int depth) {
     static List<UploadArea> above(Objects user, String bucket, String key) {
         if (user.isOfAccessKey()) {
             // The gateway has more rights than this user, and must not act on uploads that users can forge.
-            return List.of(OF_MOUNT);
+            return new ArrayList<>(List.of(OF_MOUNT));
         }
         List<UploadArea> areas = new ArrayList<>(List.of(OF_MOUNT));
         String path = "/" + bucket + "/" + key;

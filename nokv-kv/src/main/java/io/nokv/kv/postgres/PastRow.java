@@ -71,7 +71,7 @@ final class PastRow {
     /** Returns all versions in a stored row. */
     static List<WriteRecord> versions(long version, long expires, byte[] value) {
         if (expires != SHARED) {
-            return List.of(NewestRows.record(version, version, expires, false, value));
+            return new ArrayList<>(List.of(NewestRows.record(version, version, expires, false, value)));
         }
         List<WriteRecord> all = new ArrayList<>();
         for (ByteReader in = new ByteReader(value); in.remaining() > 0;) {

@@ -24,7 +24,7 @@ public record LocalParents(ImportOptions options, Supplier<Posix> opener) implem
             int depth = names.size() - 1 - count;
             if (depth < 0 || !(names.equals(namesOf(options.target())) || (ancestor != null
                     && FileIdentity.isSame(ancestor, posix.status(pathOf("/", names, depth), true))))) {
-                return List.of();
+                return new ArrayList<>();
             }
             // If an ACL cannot be read, only the owner gets access.
             LocalEntries entries = new LocalEntries(options, (_, _) -> {});

@@ -74,14 +74,14 @@ public final class ListFiles {
     /** Returns the files of a folder as Spark or Hive write it, without markers and checksums. */
     private static List<Part> expand(String argument, Consumer<String> shortfalls) {
         if (argument.equals("-") || argument.startsWith(S3)) {
-            return List.of(new Part(argument, Map.of()));
+            return new ArrayList<>(List.of(new Part(argument, Map.of())));
         }
         Path path = Path.of(argument);
         if (!Files.isReadable(path)) {
             throw new InputException(argument + " does not exist or cannot be read");
         }
         if (!Files.isDirectory(path)) {
-            return List.of(new Part(argument, Map.of()));
+            return new ArrayList<>(List.of(new Part(argument, Map.of())));
         }
         List<Part> parts = new ArrayList<>();
         try {

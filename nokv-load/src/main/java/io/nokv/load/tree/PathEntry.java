@@ -267,7 +267,7 @@ public final class PathEntry {
     /** Returns the changes that give a file the entry's content. A checksum alone keeps the file's references, unless the size changes. */
     public List<ContentChange> contentChanges(long storedSize) {
         if (content == null || (type != null && type != FileType.FILE)) {
-            return List.of();
+            return new ArrayList<>();
         }
         long size = get(SIZE, storedSize);
         List<ContentChange> changes = new ArrayList<>();

@@ -71,7 +71,7 @@ final class ProtectedDirectories {
         } catch (NamespaceException e) {
             // A dry run needs no write access.
             if (context.options().dryRun() && !NamespaceException.isRetryable(e)) {
-                return Map.of();
+                return new TreeMap<>();
             }
             throw e;
         }

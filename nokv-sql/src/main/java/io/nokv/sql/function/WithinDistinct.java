@@ -33,7 +33,7 @@ public final class WithinDistinct extends SqlAggFunction {
     private final int arity;
 
     private WithinDistinct(SqlAggFunction function, int arity) {
-        super(function.getName(), null, SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
+        super(function.getName(), null, SqlKind.OTHER_FUNCTION, function::inferReturnType, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM, false, false, Optionality.OPTIONAL);
         this.function = function;
         this.arity = arity;

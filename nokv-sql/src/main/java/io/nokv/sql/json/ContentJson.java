@@ -102,7 +102,7 @@ public final class ContentJson {
     private static List<Extent> extents(Jsonb value) {
         Jsonb listed = value.member("extents");
         if (listed == null) {
-            return List.of();
+            return new ArrayList<>();
         }
         if (listed.kind() != JsonValue.Kind.ARRAY) {
             throw invalid("its \"extents\" are not an array");

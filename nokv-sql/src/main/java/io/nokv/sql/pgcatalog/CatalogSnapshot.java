@@ -295,7 +295,7 @@ final class CatalogSnapshot {
                 grants.add(new TableGrant(grantee, TablePrivilege.letters(access.privileges())));
             }
         }
-        return grants;
+        return List.copyOf(grants);
     }
 
     /** Returns whether a user may grant the privileges on a relation. */

@@ -140,7 +140,7 @@ final class RandomTableRowsTest {
         } catch (SqlFailure e) {
             assertTrue(e.sqlState().matches("2.*|3B001"), () -> statement + ": " + e);
             // Which of several violations is found first depends on the order of the rows.
-            return List.of(e.sqlState().matches("2[13].*") ? "violation" : e.sqlState());
+            return new ArrayList<>(List.of(e.sqlState().matches("2[13].*") ? "violation" : e.sqlState()));
         }
     }
 

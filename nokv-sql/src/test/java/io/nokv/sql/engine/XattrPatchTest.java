@@ -66,7 +66,7 @@ final class XattrPatchTest {
             lines.addAll(sql.lines("SELECT path, xattrs, ctime > mtime FROM files WHERE type = 'FILE'"));
             return lines;
         } catch (SqlFailure e) {
-            return List.of(e.getMessage());
+            return new ArrayList<>(List.of(e.getMessage()));
         } finally {
             sql.update("ROLLBACK");
         }

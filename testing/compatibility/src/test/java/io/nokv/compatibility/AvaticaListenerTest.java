@@ -95,7 +95,7 @@ class AvaticaListenerTest {
     private static List<String> run(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             if (!statement.execute(sql)) {
-                return List.of(statement.getUpdateCount() + " row affected");
+                return new ArrayList<>(List.of(statement.getUpdateCount() + " row affected"));
             }
             List<String> lines = new ArrayList<>();
             ResultSet rows = statement.getResultSet();

@@ -22,6 +22,9 @@ import javax.tools.ToolProvider;
 
 /** A compiler with Error Prone's default checks and, for main sources, NullAway. It generates no classes. Not thread-safe. */
 final class Analyzer implements AutoCloseable {
+    /** Its methods return a type variable with a nullable bound, which NullAway takes for one that is never null. */
+    private static final String NULLABLE_VISITOR = "org.apache.calcite.sql.util.SqlBasicVisitor";
+
     private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     /** Shared by all runs, because it caches the index of each jar. */
     private final StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, UTF_8);
@@ -53,7 +56,7 @@ final class Analyzer implements AutoCloseable {
     List<String> findings(List<Path> files, String classPath, boolean test) throws IOException {
         String plugin = "-Xplugin:ErrorProne -Xep:NullAway:" + (test ? "OFF" : "WARN")
                 + " -XepOpt:NullAway:AnnotatedPackages=io.nokv -XepOpt:NullAway:UnannotatedSubPackages=io.nokv.proto"
-                + " -XepOpt:NullAway:UnannotatedClasses=" + String.join(",", exemptClasses);
+                + " -XepOpt:NullAway:UnannotatedClasses=" + NULLABLE_VISITOR + "," + String.join(",", exemptClasses);
         List<String> options = List.of(plugin, "-XDcompilePolicy=simple", "--should-stop=ifError=FLOW",
                 "-XDaddTypeAnnotationsToSymbol=true", "--add-exports=java.base/jdk.internal.vm=ALL-UNNAMED",
                 "-proc:none", "-implicit:none", "-processorpath", System.getProperty("java.class.path"), "-cp",

@@ -69,6 +69,7 @@ public final class WireSources {
                 info.hasScans() ? scans(info.getScans()) : null);
     }
 
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch.
     public static ChangeSourceRequest request(String mount, long directory, SourceChange change) {
         ChangeSourceRequest.Builder out = ChangeSourceRequest.newBuilder().setMount(mount).setDirectory(directory);
         if (change instanceof SourceChange.Claim claim) {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 public final class WireTables {
     private WireTables() {}
 
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no patterns in a switch.
     public static RestoreTablesRequest request(String mount, TableRestore step) {
         RestoreTablesRequest.Builder out = RestoreTablesRequest.newBuilder().setMount(mount);
         if (step instanceof TableRestore.Begin begin) {

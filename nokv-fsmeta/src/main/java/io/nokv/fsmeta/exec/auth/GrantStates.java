@@ -229,7 +229,7 @@ public final class GrantStates {
         NamespaceReads latest = mounts.reads(runner.latest(), mount);
         if (cached(latest.view).map(Held::grant)
                 .allMatch(grant -> grant.mount() != latest.mount || rule.apply(latest, grant).equals(grant))) {
-            return List.of();
+            return new ArrayList<>();
         }
         List<Transition> transitions = new ArrayList<>();
         changeUsers.accept(txn -> {

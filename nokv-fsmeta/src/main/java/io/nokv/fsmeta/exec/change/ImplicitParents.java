@@ -141,7 +141,7 @@ final class ImplicitParents {
     /** Returns the transaction's entries of the implicit directories whose names {@code view} has too. */
     List<Found> collisions(View view) {
         if (exposed.isEmpty()) {
-            return List.of();
+            return new ArrayList<>();
         }
         List<Found> own = exposed.stream().map(this::insertedEntry).filter(Objects::nonNull).toList();
         List<Found> collisions = new ArrayList<>();

@@ -24,7 +24,7 @@ public final class ReleaseQueue {
     public static List<BlobId> list(NamespaceReads reads, @Nullable BlobId after, int limit) {
         ContentReads.requireLimit(limit);
         if (!BlobOwners.isConfirmed(reads.view, BlobOwners.read(reads.view, reads.mount))) {
-            return List.of();
+            return new ArrayList<>();
         }
         byte[] prefix = Keys.kindPrefix(reads.mount, Keys.MOUNT_GROUP, RowKind.RELEASED_BLOB);
         byte[] from = after == null ? prefix : Bytes.concat(ContentKeys.released(reads.mount, after), new byte[1]);
@@ -41,7 +41,7 @@ public final class ReleaseQueue {
     public static List<BlobState> states(NamespaceReads reads, List<BlobId> blobs) {
         ContentReads.requireBatch(blobs.size());
         if (blobs.isEmpty()) {
-            return List.of();
+            return new ArrayList<>();
         }
         List<byte[]> keys = blobs.stream().map(blob -> ContentKeys.blob(reads.mount, blob)).toList();
         List<byte[]> rows = new ArrayList<>(reads.view.multiGet(keys));

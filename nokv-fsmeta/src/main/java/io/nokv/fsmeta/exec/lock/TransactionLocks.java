@@ -166,7 +166,7 @@ public final class TransactionLocks implements Leaseholder {
                 && guards.getFirst().stream().anyMatch(guard -> Arrays.equals(guard, awaited))) {
             Outcome outcome = excludeChildren(mount, List.of(awaited), Policy.WAIT).getFirst();
             if (!isHeld(outcome, policy)) {
-                return List.of(outcome);
+                return new ArrayList<>(List.of(outcome));
             }
             releaseSince(mark);
         }

@@ -413,7 +413,7 @@ final class FromParser {
     /** Reads an optional alias. Returns the name of the table and then those of its columns. */
     private List<SqlNode> alias() {
         if (!in.accept("AS") && !isBareAlias()) {
-            return List.of();
+            return new ArrayList<>();
         }
         boolean definitions = in.is("(");
         List<SqlNode> names = new ArrayList<>(definitions ? List.of() : List.of(in.label()));

@@ -64,7 +64,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
     /** Returns those of {@link #all} that may read the fewest rows. Only the data can decide between them. */
     public static List<TableAccess> candidates(List<TableAccess> all) {
         if (all.getFirst().isLookup()) {
-            return List.of(all.getFirst());
+            return new ArrayList<>(List.of(all.getFirst()));
         }
         List<TableAccess> candidates = new ArrayList<>();
         for (TableAccess access : all) {
@@ -79,7 +79,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
     public static List<List<TableAccess>> ofBranches(TableDefinition table, TableConditions conditions,
             Fact.Disjunction or) {
         if (or.branches().size() > MAX_BRANCHES) {
-            return List.of();
+            return new ArrayList<>();
         }
         TableConditions others = conditions.filter(each -> !each.isA(SqlKind.OR));
         // A union skips the rows within the bounds of an earlier branch, so that branch's index must have them all.
@@ -89,7 +89,7 @@ public record TableAccess(TableDefinition table, @Nullable Index index, List<Lis
             List<TableAccess> bounded = all(table, indexes, branch.and(others)).stream()
                     .filter(access -> !Collections.disjoint(access.used(), branch.all())).toList();
             if (bounded.isEmpty()) {
-                return List.of();
+                return new ArrayList<>();
             }
             branches.add(candidates(bounded));
         }

@@ -107,7 +107,9 @@ public final class LockingRel extends SingleRel {
         return LogicalTableScan.create(scan.getCluster(), RelOptTableImpl.create(scan.getTable().getRelOptSchema(),
                 numbered.getRowType(scan.getCluster().getTypeFactory()),
                 List.of(numbered.form().schema(relation.table()), relation.table().name()), numbered,
-                (TableExpressionFactory) null), List.of());
+                (TableExpressionFactory) _ -> {
+                    throw new UnsupportedOperationException("a scan has no generated code");
+                }), List.of());
     }
 
     /** Returns a projection of {@code input}, followed by the fields of its targets. */

@@ -158,7 +158,7 @@ final class CachedTablesBesidePostgresTest {
     private static List<String> run(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             if (!statement.execute(sql)) {
-                return List.of(Integer.toString(statement.getUpdateCount()));
+                return new ArrayList<>(List.of(Integer.toString(statement.getUpdateCount())));
             }
             List<String> lines = new ArrayList<>();
             try (ResultSet rows = statement.getResultSet()) {

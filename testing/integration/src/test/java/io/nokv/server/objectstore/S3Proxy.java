@@ -172,11 +172,12 @@ final class S3Proxy implements AutoCloseable {
                 : takeFault(exchange.getRequestMethod() + " " + exchange.getRequestURI());
         if (fault == Fault.CUT_REQUEST) {
             throw new IOException("an injected fault");
-        } else if (fault == Fault.THROTTLE) {
-            rejection = new Rejection(503, "SlowDown");
-        } else if (fault == Fault.EXPIRE_KEY) {
-            rejection = new Rejection(400, "ExpiredToken");
         }
+        rejection = switch (fault) {
+            case THROTTLE -> new Rejection(503, "SlowDown");
+            case EXPIRE_KEY -> new Rejection(400, "ExpiredToken");
+            case null, default -> rejection;
+        };
         if (rejection != null) {
             respond(exchange, rejection.status,
                     ("<Error><Code>" + rejection.code + "</Code><Message>rejected</Message></Error>").getBytes(UTF_8),

@@ -58,7 +58,7 @@ final class SqlClient implements AutoCloseable {
     private List<List<Object>> execute(PreparedSql statement, List<Object> parameters) {
         try (SqlResult result = session.execute(statement, parameters, 1, 0, 0)) {
             if (!statement.returnsRows()) {
-                return List.of(List.of(result.updateCount()));
+                return new ArrayList<>(List.of(List.of(result.updateCount())));
             }
             List<List<Object>> rows = new ArrayList<>();
             for (Object[] row = result.next(); row != null; row = result.next()) {

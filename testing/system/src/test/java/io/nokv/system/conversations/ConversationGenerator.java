@@ -52,7 +52,7 @@ final class ConversationGenerator {
     List<Message> next(char status, boolean skipping) {
         List<Message> messages = new ArrayList<>();
         if (skipping && !sql.oneIn(3)) {
-            return List.of(Message.SYNC);
+            return new ArrayList<>(List.of(Message.SYNC));
         }
         if (afterSimpleQuery && status == 'E') {
             // A simple query that fails in a block leaves PostgreSQL's internal unnamed portal behind. Executing it can crash PostgreSQL 17.6.
