@@ -45,7 +45,8 @@ public final class JuiceFsTarget implements Target {
     private void format(Path objects) throws IOException {
         String bucket = objects.toString().replace("\\", "\\\\").replace("\"", "\\\"");
         redis.set("setting", """
-                {"Name": "%s", "UUID": "%s", "Storage": "file", "Bucket": "%s/", "BlockSize": 4096, "MetaVersion": 1}"""
+                {"Name": "%s", "UUID": "%s", "Storage": "file", "Bucket": "%s/", "BlockSize": 4096, "MetaVersion": 1,
+                 "DirStats": true}"""
                 .formatted(VOLUME, UUID.randomUUID(), bucket).getBytes(StandardCharsets.UTF_8));
         ByteBuffer root = ByteBuffer.allocate(72);
         root.put((byte) 0); // flags
