@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class FileCommits {
     /** Each further attempt follows a concurrent change by another client, or the end of a lease or a session. */
     private static final int MAX_ATTEMPTS = 20;
-    /** A move of the blobs can reject two uploads: one whose lease it has aborted, and one that was written to the former store. */
-    private static final int MAX_REPEATED_UPLOADS = 2;
 
     private final String mount;
     private final MountContents contents;
@@ -51,7 +49,6 @@ final class FileCommits {
      */
     Attributes commit(Node node, WriteBatch batch, Mutation.@Nullable SetAttr attributes) throws IOException {
         boolean hasRenewed = false;
-        int repeatedUploads = 0;
         for (int attempt = 1;; attempt++) {
             try {
                 return send(node, batch, attributes);
@@ -63,8 +60,8 @@ final class FileCommits {
                     throw e;
                 }
                 batch.commit = null;
-                if (e.reason() == Reason.BLOB_NOT_FOUND && repeatedUploads++ < MAX_REPEATED_UPLOADS) {
-                    // The lease has expired during an outage, a restore has undone it, or the blobs have moved.
+                if (e.reason() == Reason.BLOB_NOT_FOUND && attempt < MAX_ATTEMPTS) {
+                    // The lease has expired during an outage, a restore has undone it, or a move has fenced the mount.
                     batch.writes.unseal();
                     session.renew();
                     contents.refreshSettings();

@@ -4,6 +4,7 @@ import static io.nokv.gateway.fuse.MountedNamespace.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.content.ContentOptions;
 import io.nokv.content.MountContents;
@@ -14,6 +15,7 @@ import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.MountStorage;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.RetryPolicy;
 import io.nokv.gateway.GatewayMetrics;
@@ -21,13 +23,16 @@ import io.nokv.server.blobs.BlobMover;
 import io.nokv.server.blobs.MountBlobs;
 import io.nokv.testing.Delays;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +110,35 @@ class FencedMountTest {
                         assertArrayEquals(bytes, reader.readAll(inode, 0), name);
                     }
                 }
+            }
+        }
+    }
+
+    /** Each run of an interrupted move sets the fence again, and so aborts the upload that the mount has just repeated. */
+    @Test
+    void aCloseOutlastsSeveralFences(@TempDir Path scratch) throws Exception {
+        byte[] bytes = new byte[100_000];
+        new Random(1).nextBytes(bytes);
+        AtomicInteger fences = new AtomicInteger();
+        try (MountedNamespace namespace = new MountedNamespace(scratch, TestServer::standalone)) {
+            Namespace client = namespace.client;
+            Namespace fenced = ObservedClient.of(client, (method, arguments) -> {
+                if (method.equals("transact")
+                        && ((List<?>) arguments[0]).stream().anyMatch(Mutation.WriteContent.class::isInstance)
+                        && fences.getAndDecrement() > 0) {
+                    MountBlobs.forEachPage(client, MOUNT, page -> MountBlobs.abortUploads(client, MOUNT, page));
+                }
+            });
+            Path mounted = scratch.resolve("fenced");
+            try (TestMount _ = TestMount.on(mounted, fenced, Namespace.ROOT_INODE, scratch, Duration.ZERO,
+                    Duration.ZERO, System::nanoTime)) {
+                fences.set(5);
+                Files.write(mounted.resolve("file"), bytes);
+                assertEquals(-1, fences.get(), "five commits are rejected, and the sixth succeeds");
+                assertArrayEquals(bytes, Files.readAllBytes(namespace.mounted.resolve("file")));
+
+                fences.set(Integer.MAX_VALUE);
+                assertThrows(IOException.class, () -> Files.write(mounted.resolve("endless"), bytes));
             }
         }
     }
