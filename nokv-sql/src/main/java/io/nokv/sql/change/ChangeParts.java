@@ -136,13 +136,15 @@ public final class ChangeParts implements AutoCloseable {
         TableWriter storage = txn.tables(table.mount());
         StatementLocks.lockForWriting(execution, storage, table.table());
         RowSet keys = null;
-        if (hasSeveralParts || change.joined() || change.verb() == Change.Verb.MERGE
-                || (change.conflict() != null && !change.skipsConflicts())) {
+        boolean isUpsert = change.conflict() != null && !change.skipsConflicts();
+        if (hasSeveralParts || change.joined() || change.verb() == Change.Verb.MERGE || isUpsert) {
             keys = new RowSet(execution.terms().workspace().scratch());
             touched.add(keys);
         }
-        return new StoredRows(change.definition(), storage, keys, execution.rowMemory().newSlot()::set,
-                (space, unique) -> StatementLocks.lockUniqueKeys(execution, table, space, unique),
+        StoredRows.KeyLocks locks = isUpsert
+                ? (space, unique) -> StatementLocks.lockUpsertKeys(execution, table, space, unique)
+                : (space, unique) -> StatementLocks.lockUniqueKeys(execution, table, space, unique);
+        return new StoredRows(change.definition(), storage, keys, execution.rowMemory().newSlot()::set, locks,
                 listener(change.definition(), txn));
     }
 

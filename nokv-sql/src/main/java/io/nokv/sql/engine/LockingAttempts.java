@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * locked. This gives the results of PostgreSQL's READ COMMITTED level. Each restart follows another transaction's commit.
  */
 final class LockingAttempts {
-    /** SKIP LOCKED looks at changed rows again at most this many times. After that they count as locked. */
+    /** A statement starts again without its locks at most this many times. After that, SKIP LOCKED skips changed rows, and an upsert keeps its keys. */
     private static final int MAX_REREADS = 3;
     /** The beginnings of the SQLSTATEs for which claimed changes are not at fault: conflicts, deadlocks, lock timeouts and outages of the server. */
     private static final List<String> TRANSIENT_STATES = List.of("40", "55P03", "08", "53000", "53100", "57P", "58");

@@ -36,7 +36,7 @@ public final class StatementLocks {
         NONE,
         /** A locked row has changed. The statement keeps its locks, so the row cannot change again. */
         KEEPING_LOCKS,
-        /** SKIP LOCKED has skipped changed rows, and found too few others. */
+        /** SKIP LOCKED has skipped changed rows, and found too few others, or an upsert has locked a key before its row. */
         RELEASING_LOCKS
     }
 
@@ -51,7 +51,7 @@ public final class StatementLocks {
     private final Clock clock;
     private final long timeoutMillis;
     private final TableWaits waits;
-    private final boolean rereadsSkipped;
+    private final boolean mayRelease;
     /** Whether each row was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
     private final Map<Request, Boolean> decided = new HashMap<>();
     private final int maxExclusive;
@@ -69,17 +69,17 @@ public final class StatementLocks {
 
     /**
      * @param timeoutMillis the limit for the wait for one lock; 0 for none
-     * @param rereadsSkipped whether {@link Restart#RELEASING_LOCKS} is possible
+     * @param mayRelease whether {@link Restart#RELEASING_LOCKS} is possible
      * @param maxExclusive the number of rows that a plain change locks exclusively, so that it waits for other plain changes instead of conflicting
      */
     public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, TableWaits waits,
-            boolean rereadsSkipped, int maxExclusive, LockEscalation escalation) {
+            boolean mayRelease, int maxExclusive, LockEscalation escalation) {
         this.waits = waits;
         this.escalation = escalation;
         this.txn = txn;
         this.clock = clock;
         this.timeoutMillis = timeoutMillis;
-        this.rereadsSkipped = rereadsSkipped;
+        this.mayRelease = mayRelease;
         this.maxExclusive = maxExclusive;
     }
 
@@ -157,7 +157,7 @@ public final class StatementLocks {
 
     /** Ends the attempt if a row that was skipped for having changed may belong to the result. */
     void inputExhausted() {
-        if (skippedChanged && rereadsSkipped) {
+        if (skippedChanged && mayRelease) {
             throw concurrentUpdate(Restart.RELEASING_LOCKS);
         }
     }
@@ -249,6 +249,24 @@ public final class StatementLocks {
                 && (keys.size() <= FEW_KEYS || locks.lockedExclusively + keys.size() <= locks.maxExclusive)) {
             locks.lockForWrite(execution, table.mount(),
                     constraintKeys(table, space, keys), List.of());
+        }
+    }
+
+    /**
+     * Works like {@link #lockUniqueKeys} for ON CONFLICT DO UPDATE. A changed key can have a new row, which the next attempt locks. That attempt starts
+     * without the keys, because every other change locks a row before its keys, and the reverse order would deadlock.
+     */
+    public static void lockUpsertKeys(Execution execution, TableDefinition.Stored table, long space,
+            List<byte[]> keys) {
+        try {
+            lockUniqueKeys(execution, table, space, keys);
+        } catch (SqlFailure e) {
+            StatementLocks locks = of(execution);
+            // A primary key has the same lock as its row.
+            if (locks.restart == Restart.KEEPING_LOCKS && locks.mayRelease && space != table.storage()) {
+                locks.restart = Restart.RELEASING_LOCKS;
+            }
+            throw e;
         }
     }
 

@@ -142,6 +142,30 @@ final class TableRowsTest {
         assertEquals("7", run(a, "SELECT n FROM jobs WHERE tag = 'x'"));
     }
 
+    /** A DELETE locks a row and then its unique keys, so an upsert must not keep a key while it waits for that row. */
+    @Test
+    @Tag(Tier.SYSTEM)
+    void anUpsertThatFindsANewRowDoesNotDeadlockWithItsDeletion() {
+        try (SqlSession c = SQL.openSession()) {
+            SQL.update(c, "SET nokv.read_committed = on");
+            Stream.of(a, b, c).forEach(session -> run(session, READ_COMMITTED));
+            run(c, "INSERT INTO jobs (id, tag) VALUES (6, 'y')");
+            // The upsert gets the key x, and waits for y. Its version then lacks the row of x.
+            run(a, "INSERT INTO jobs (id, tag) VALUES (5, 'x')");
+            CompletableFuture<String> upsert = blocked(b,
+                    "INSERT INTO jobs (id, tag) VALUES (7, 'x'), (8, 'y') ON CONFLICT (tag) DO UPDATE SET n = 7");
+            run(a, "COMMIT");
+            run(a, READ_COMMITTED);
+            assertEquals("5", run(a, "SELECT id FROM jobs WHERE tag = 'x' FOR UPDATE"));
+            run(c, "COMMIT");
+            assertEquals("changed 1", run(a, "DELETE FROM jobs WHERE tag = 'x'"));
+            assertEquals("changed 0", run(a, "COMMIT"));
+            assertEquals("changed 2", result(upsert));
+            assertEquals("changed 0", run(b, "COMMIT"));
+            assertEquals(List.of("6|y|7", "7|x|0"), SQL.lines("SELECT id, tag, n FROM jobs WHERE id > 4 ORDER BY id"));
+        }
+    }
+
     @Test
     void aBatchNamesTheRowThatIsRejected() {
         String insert = "INSERT INTO jobs (id, n) VALUES (?, ?)";
