@@ -2,6 +2,7 @@ package io.nokv.fsmeta.api;
 
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a {@link ScanStep}.
@@ -29,13 +30,19 @@ public record ScanStatus(Owners owners, List<Awaited> awaited, List<KeptAttribut
      * @param last sources with higher numbers were recorded after the scan began
      * @param separate the scan must not delete their entries
      * @param joint they mirror the same tree, or a part of it. It includes {@code own} if the scan reads a subdirectory of a recorded source
+     * @param enclosing null unless the scan is an import that updates a subdirectory of the source {@code own}
      */
-    public record Owners(long own, long last, Set<Long> separate, Set<Long> joint) {
+    public record Owners(long own, long last, Set<Long> separate, Set<Long> joint, @Nullable Enclosing enclosing) {
         public static final Owners NONE = new Owners(0, 0, Set.of(), Set.of());
 
         public Owners {
             separate = Set.copyOf(separate);
             joint = Set.copyOf(joint);
+        }
+
+        /** Creates the owners for a scan that has a source of its own. */
+        public Owners(long own, long last, Set<Long> separate, Set<Long> joint) {
+            this(own, last, separate, joint, null);
         }
 
         /** Returns whether an import or a follower reads a subdirectory of a recorded source. A server of release 0.8.0 never reports that. */
@@ -45,6 +52,20 @@ public record ScanStatus(Owners owners, List<Awaited> awaited, List<KeptAttribut
 
         public boolean isSeparate(long source) {
             return source > last || separate.contains(source);
+        }
+    }
+
+    /**
+     * The recorded source of which an import updates a subdirectory.
+     *
+     * @param directory the target of the source; 0 if the user may not search and change all of it
+     * @param path the path of the subdirectory, escaped and relative to the source
+     * @param exclusions those that can affect the subdirectory
+     */
+    public record Enclosing(long directory, String path, ScanExclusions exclusions) {
+        /** Returns the path from the subdirectory to the top of the source, with a final slash. */
+        public String relativeTop() {
+            return "../".repeat(path.split("/", -1).length);
         }
     }
 

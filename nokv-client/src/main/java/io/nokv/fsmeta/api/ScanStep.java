@@ -11,11 +11,18 @@ public sealed interface ScanStep {
      * @param top the identity of the source's top directory, with zeros if it has none
      * @param mirrors whether the other sources of the directory are dropped
      * @param isDryRun whether nothing is stored
+     * @param exclusions they replace those of the source, unless the scan reads only a subdirectory
      */
     record Begin(String address, Import.Kind kind, Sources.Identity top, boolean deletes, boolean mirrors,
-            boolean isDryRun) implements ScanStep {
+            boolean isDryRun, ScanExclusions exclusions) implements ScanStep {
+        /** Creates the first step of a scan without exclusions. */
+        public Begin(String address, Import.Kind kind, Sources.Identity top, boolean deletes, boolean mirrors,
+                boolean isDryRun) {
+            this(address, kind, top, deletes, mirrors, isDryRun, ScanExclusions.NONE);
+        }
+
         public Begin asDryRun() {
-            return new Begin(address, kind, top, deletes, mirrors, true);
+            return new Begin(address, kind, top, deletes, mirrors, true, exclusions);
         }
     }
 

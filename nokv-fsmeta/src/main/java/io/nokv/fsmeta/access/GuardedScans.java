@@ -128,11 +128,31 @@ record GuardedScans(LocalNamespace all, Rights rights, String mount) {
         }
         ScanStep checked = permitted;
         ScanStatus status = rights.asActor(() -> all.sources().scan(mount, directory, checked));
+        ScanStatus.Owners owners = visible(status.owners());
         // The paths and identities of other directories may be hidden from a user with a uid.
         return rights.identity() == null
-                ? status
-                : new ScanStatus(status.owners(), List.of(), List.of(),
+                ? new ScanStatus(owners, status.awaited(), status.kept(), status.suspended(), status.resumed())
+                : new ScanStatus(owners, List.of(), List.of(),
                         step instanceof ScanStep.SettleGrants ? List.of() : status.suspended(), List.of());
+    }
+
+    /** Hides the target of the enclosing source unless the user may search and change all of it. */
+    private ScanStatus.Owners visible(ScanStatus.Owners owners) {
+        ScanStatus.Enclosing source = owners.enclosing();
+        if (source == null || (rights.identity() == null && mayChange(source.directory()))) {
+            return owners;
+        }
+        return new ScanStatus.Owners(owners.own(), owners.last(), owners.separate(), owners.joint(),
+                new ScanStatus.Enclosing(0, source.path(), source.exclusions()));
+    }
+
+    private boolean mayChange(long directory) {
+        if (rights.changeable(mount) == null) {
+            return true;
+        }
+        try (NamespaceView view = CallGuard.latest(all)) {
+            return new StepRights(rights).mayChange(view, mount, directory);
+        }
     }
 
     private ScanStep permitted(NamespaceView view, long directory, ScanStep step) {

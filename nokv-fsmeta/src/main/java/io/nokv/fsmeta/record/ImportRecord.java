@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.SourceHealth;
 import io.nokv.fsmeta.api.Sources;
 import java.util.ArrayList;
@@ -16,14 +17,18 @@ import java.util.List;
  * @param host the machine that scanned a file tree last; empty for other sources
  * @param top the identity of the top directory in the source
  * @param takesOver whether the source replaces the entries of the sources above its directory, until its first scan has finished
+ * @param exclusions those of the latest scan of the whole source
  */
-public record ImportRecord(Import source, String host, Sources.Identity top, boolean takesOver) {
+public record ImportRecord(Import source, String host, Sources.Identity top, boolean takesOver,
+        ScanExclusions exclusions) {
     private static final List<Import.Kind> KINDS = List.of(Import.Kind.IMPORT, Import.Kind.LOAD, Import.Kind.FOLLOWER);
     private static final List<SourceHealth.AccessTimes> ACCESS_TIMES = List.of(SourceHealth.AccessTimes.UNKNOWN,
             SourceHealth.AccessTimes.MAINTAINED, SourceHealth.AccessTimes.NOT_MAINTAINED);
 
     /** The version that appends the rejected keys and the noncurrent bytes. Earlier releases ignore them. */
     private static final int WITH_OMITTED = 2;
+    /** The version that also appends the exclusions. */
+    private static final int WITH_EXCLUSIONS = 3;
 
     public static byte[] prefix(long mount) {
         return SourceRecord.start(mount, SourceRecord.IMPORT).toBytes();
@@ -41,7 +46,10 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
         Import.Coverage coverage = source.coverage();
         boolean hasOmitted = coverage.rejectedKeys() != Import.Coverage.UNKNOWN
                 || coverage.noncurrentBytes() != Import.Coverage.UNKNOWN;
-        ByteWriter out = ValueHeader.write(RowKind.SOURCE, hasOmitted ? WITH_OMITTED : ValueHeader.VERSION)
+        int version = !exclusions.equals(ScanExclusions.NONE)
+                ? WITH_EXCLUSIONS
+                : hasOmitted ? WITH_OMITTED : ValueHeader.VERSION;
+        ByteWriter out = ValueHeader.write(RowKind.SOURCE, version)
                 .varint(source.number()).varint(source.directory())
                 .bytes(source.address().getBytes(UTF_8)).u8(KINDS.indexOf(source.kind()))
                 .varint(source.startedAtMillis())
@@ -52,15 +60,20 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
         out.signedVarint(coverage.capacityBytes()).signedVarint(coverage.freeBytes())
                 .u8(ACCESS_TIMES.indexOf(coverage.accessTimes())).bytes(host.getBytes(UTF_8))
                 .u64(top.inode()).u64(top.birthNs()).u8(takesOver ? 1 : 0);
-        if (hasOmitted) {
+        if (version >= WITH_OMITTED) {
             out.signedVarint(coverage.rejectedKeys()).signedVarint(coverage.noncurrentBytes());
+        }
+        if (version >= WITH_EXCLUSIONS) {
+            out.u8(exclusions.oneFileSystem() ? 1 : 0).varint(exclusions.rules().size());
+            exclusions.rules()
+                    .forEach(rule -> out.bytes(rule.path().getBytes(UTF_8)).bytes(rule.pattern().getBytes(UTF_8)));
         }
         return out.toBytes();
     }
 
     public static ImportRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_OMITTED);
+        int version = ValueHeader.read(in, RowKind.SOURCE, WITH_EXCLUSIONS);
         ImportRecord row = new ImportRecord(
                 new Import(in.varint(), in.varint(), new String(in.bytes(), UTF_8),
                         KINDS.get(in.varint(KINDS.size() - 1)), in.varint(),
@@ -68,16 +81,29 @@ public record ImportRecord(Import source, String host, Sources.Identity top, boo
                                 readPaths(in),
                                 in.signedVarint(), in.signedVarint(),
                                 ACCESS_TIMES.get(in.varint(ACCESS_TIMES.size() - 1)))),
-                new String(in.bytes(), UTF_8), new Sources.Identity(in.u64(), in.u64()), in.u8() != 0);
+                new String(in.bytes(), UTF_8), new Sources.Identity(in.u64(), in.u64()), in.u8() != 0,
+                ScanExclusions.NONE);
         if (version >= WITH_OMITTED) {
             row = row.withCoverage(row.source.coverage().withOmitted(in.signedVarint(), in.signedVarint()));
         }
-        ValueHeader.end(in, version, WITH_OMITTED);
+        if (version >= WITH_EXCLUSIONS) {
+            row = new ImportRecord(row.source, row.host, row.top, row.takesOver, readExclusions(in));
+        }
+        ValueHeader.end(in, version, WITH_EXCLUSIONS);
         return row;
     }
 
     public ImportRecord withCoverage(Import.Coverage coverage) {
-        return new ImportRecord(source.withCoverage(coverage), host, top, takesOver);
+        return new ImportRecord(source.withCoverage(coverage), host, top, takesOver, exclusions);
+    }
+
+    private static ScanExclusions readExclusions(ByteReader in) {
+        boolean oneFileSystem = in.u8() != 0;
+        List<ScanExclusions.Rule> rules = new ArrayList<>();
+        for (int left = in.varint(ScanExclusions.MAX_BYTES); left > 0; left--) {
+            rules.add(new ScanExclusions.Rule(new String(in.bytes(), UTF_8), new String(in.bytes(), UTF_8)));
+        }
+        return new ScanExclusions(rules, oneFileSystem);
     }
 
     private static List<String> readPaths(ByteReader in) {

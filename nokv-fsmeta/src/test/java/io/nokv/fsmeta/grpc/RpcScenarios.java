@@ -84,6 +84,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RetainedBytes;
 import io.nokv.fsmeta.api.RollbackResult;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Session;
@@ -440,14 +441,17 @@ final class RpcScenarios {
                 c -> c.sources().imports(MOUNT, 9)));
         KeptAttributes.Id kept = new KeptAttributes.Id(-7, 8, 9);
         List<XattrName> labels = List.of(XattrName.of("user.a"));
+        ScanExclusions exclusions = new ScanExclusions(List.of(new ScanExclusions.Rule("é", "/é/*.tmp")), true);
         for (ScanStep step : List.of(
-                new ScanStep.Begin("file:///a/", Import.Kind.FOLLOWER, identities.getFirst(), true, false, true),
+                new ScanStep.Begin("file:///a/", Import.Kind.FOLLOWER, identities.getFirst(), true, false, true,
+                        exclusions),
                 new ScanStep.Finish(3, coverage), new ScanStep.Release(List.of(kept), List.of()),
                 new ScanStep.Keep(List.of(new ScanStep.Departure("é", 9, KeptAttributes.Fate.SEPARATED, labels, 1, 2)),
                         labels, true),
                 new ScanStep.SuspendGrants(ROOT), new ScanStep.SettleGrants())) {
             all.add(scenario(Rpc.RECORD_SCAN, call("sources.scan", MOUNT, ROOT, step),
-                    new ScanStatus(new ScanStatus.Owners(1, 4, Set.of(2L), Set.of(3L)),
+                    new ScanStatus(new ScanStatus.Owners(1, 4, Set.of(2L), Set.of(3L),
+                            new ScanStatus.Enclosing(6, "é", exclusions)),
                             List.of(new ScanStatus.Awaited(identities.getFirst(), 5)),
                             List.of(kept), List.of("/a"), List.of("/b")),
                     c -> c.sources().scan(MOUNT, ROOT, step)));

@@ -22,7 +22,7 @@ public interface Exclusion {
 
     /** Returns the rule for whichever directory is at a path. */
     static Anchored ofPath(String excluded) {
-        return (path, directory) -> directory != null && path.equals(excluded);
+        return RecordedExclusions.ofPath(excluded, (path, directory) -> directory != null && path.equals(excluded));
     }
 
     /**
@@ -33,10 +33,11 @@ public interface Exclusion {
     static Exclusion ofPattern(String glob) {
         List<Exclusion> rules = BraceExpansion.of(glob).stream().map(Exclusion::ofAlternative).toList();
         if (rules.size() == 1) {
-            return rules.getFirst();
+            return RecordedExclusions.ofPattern(glob, rules.getFirst());
         }
         Exclusion any = (path, directory) -> rules.stream().anyMatch(rule -> rule.matches(path, directory));
-        return rules.stream().anyMatch(Anchored.class::isInstance) ? (Anchored) any::matches : any;
+        return RecordedExclusions.ofPattern(glob,
+                rules.stream().anyMatch(Anchored.class::isInstance) ? (Anchored) any::matches : any);
     }
 
     /** Returns whether a pattern has a list in braces that is not expanded. */

@@ -76,6 +76,11 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
         return false;
     }
 
+    ImportOptions withExclusions(Set<? extends Exclusion> rules, boolean staysOnFileSystem) {
+        return new ImportOptions(source, mount, target, staysOnFileSystem, rules, stepsPerTransaction, inFlight, delete,
+                dryRun, xattrs, locations, scanThreads, forgottenMounts);
+    }
+
     public ImportOptions withDelete(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, value,
                 dryRun, xattrs, locations, scanThreads, forgottenMounts);

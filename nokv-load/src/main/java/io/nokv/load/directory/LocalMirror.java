@@ -122,6 +122,7 @@ public final class LocalMirror implements Mirror {
     private volatile long oldestHint;
 
     public LocalMirror(ImportOptions source, Watching watching, Context context, TemporarySpace scratch, Host host) {
+        context.target().scan().setExclusions(RecordedExclusions.of(source));
         LoadOptions given = context.options();
         SourceScans scans = context.scans();
         this.host = host.name();

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.load.labels.IdentityMap;
 import io.nokv.load.labels.MovedLabels;
 import io.nokv.load.posix.FileSystems;
@@ -124,6 +125,7 @@ public final class TreeImport {
                                     notices.add(notice);
                                 }
                             }));
+            scan.setExclusions(RecordedExclusions.of(options));
             scan.beginImport(IdentityMap.identityOf(top.status()))
                     .forEach(warning -> tally.warn(WarningCode.REPLACED_SOURCE, warning));
             return scan;
@@ -135,12 +137,14 @@ public final class TreeImport {
         long lastScanMillis = target.scan().lastScanMillis();
         try (Posix posix = opener.get();
                 ScanThreads threads = new ScanThreads(options.scanThreads(), opener)) {
-            DirectorySource source = new DirectorySource(namespace, options, tally, posix, lastScanMillis == 0
+            ScanStatus.Enclosing enclosing = target.scan().enclosing();
+            ImportOptions reading = enclosing == null ? options : RecordedExclusions.inherit(options, enclosing, posix);
+            DirectorySource source = new DirectorySource(namespace, reading, tally, posix, lastScanMillis == 0
                     ? null
                     : new LocalEntries.Postponement(TimeUnit.MILLISECONDS.toNanos(lastScanMillis - CTIME_TICK_MILLIS),
                             threads));
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
-            try (ImportedMoves moves = new ImportedMoves(edits, options, tally, opener);
+            try (ImportedMoves moves = new ImportedMoves(edits, reading, tally, opener);
                     MovedLabels labels = keepsLabels
                             ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>(), null)
                             : new MovedLabels(edits, 0, scratch, new HashSet<>(), null)) {

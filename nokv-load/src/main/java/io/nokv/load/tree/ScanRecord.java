@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Source;
@@ -68,6 +69,7 @@ public final class ScanRecord {
     private volatile long lastScanMillis;
     private volatile boolean hasNewAddress;
     private volatile ScanStep.@Nullable Begin begun;
+    private volatile ScanExclusions exclusions = ScanExclusions.NONE;
     /** The directories that suspended grants wait for, by their inode numbers in the source. */
     private volatile Map<Long, List<ScanStatus.Awaited>> awaited = Map.of();
     private final AtomicBoolean hasChanges = new AtomicBoolean();
@@ -107,6 +109,17 @@ public final class ScanRecord {
         } catch (IOException _) {
             return "unknown";
         }
+    }
+
+    /** Sets the exclusions that are stored with the source. Call it before the scan begins. */
+    public void setExclusions(ScanExclusions value) {
+        exclusions = value;
+    }
+
+    /** Returns the recorded source of which this import updates a subdirectory, or null. */
+    public ScanStatus.@Nullable Enclosing enclosing() {
+        ScanStatus.Owners known = owners;
+        return known == null ? null : known.enclosing();
     }
 
     /**
@@ -170,7 +183,7 @@ public final class ScanRecord {
                 address.getBytes(UTF_8).length > Source.MAX_TEXT_BYTES
                         ? address.substring(0, Source.MAX_TEXT_BYTES / 3)
                         : address,
-                settings.kind, identity, options.delete(), options.mirrors(), options.dryRun());
+                settings.kind, identity, options.delete(), options.mirrors(), options.dryRun(), exclusions);
         try {
             owners = send(begin).owners();
             isRecorded = !options.dryRun();

@@ -35,6 +35,7 @@ import io.nokv.load.directory.TreeImport;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.tree.BytePaths;
 import io.nokv.load.tree.LoadOptions;
+import io.nokv.load.tree.ScanRecord;
 import io.nokv.load.tree.TargetDirectory;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
@@ -214,7 +215,7 @@ final class FollowedTree implements AutoCloseable {
         hints = new Hints();
         follower = new Follower(interruptible(), TargetDirectory.existing(namespace, MOUNT, target(), false),
                 new Follower.Settings(MOUNT, "/" + subdirectory,
-                        "file://" + top.resolve(subdirectory) + (subdirectory.isEmpty() ? "" : "/"),
+                        ScanRecord.addressOf(top.resolve(subdirectory).toString().getBytes(UTF_8)),
                         !hasEvents ? Follower.NO_EVENTS : watching == Watching.NONE ? "stdin" : "inotify", "f",
                         3_600_000, 600_000, new LoadOptions(true, true, false, batch, 2)),
                 context -> new LocalMirror(options(), watching, context, LocalFile.temporarySpace(),

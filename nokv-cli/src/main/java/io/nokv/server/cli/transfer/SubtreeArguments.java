@@ -1,7 +1,9 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.load.directory.Exclusion;
 import io.nokv.load.directory.ImportOptions.FileId;
+import io.nokv.load.directory.RecordedExclusions;
 import io.nokv.load.posix.Posix;
 import io.nokv.load.posix.PosixException;
 import io.nokv.load.tree.BytePaths;
@@ -68,6 +70,10 @@ final class SubtreeArguments {
                 throw new CommandFailure(ExitCode.USAGE,
                         "invalid --exclude-pattern " + pattern + ": " + e.getMessage());
             }
+        }
+        if (RecordedExclusions.exceedLimit(rules)) {
+            warnings.accept("the exclusions exceed " + ScanExclusions.MAX_BYTES
+                    + " bytes and are not stored with the source; repeat them in each import of a subdirectory");
         }
         if (dataDirectory != null && Files.exists(dataDirectory)) {
             rules.add(identify(dataDirectory.toString()));

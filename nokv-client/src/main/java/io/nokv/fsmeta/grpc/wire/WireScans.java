@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.KeptAttributes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.SourceHealth;
@@ -77,6 +78,19 @@ public final class WireScans {
                 info.hasNoncurrentBytes() ? info.getNoncurrentBytes() : Import.Coverage.UNKNOWN);
     }
 
+    private static RecordScanRequest.Exclusions exclusions(ScanExclusions exclusions) {
+        RecordScanRequest.Exclusions.Builder out = RecordScanRequest.Exclusions.newBuilder()
+                .setOneFileSystem(exclusions.oneFileSystem());
+        exclusions.rules().forEach(rule -> out.addRulesBuilder().setPath(rule.path()).setPattern(rule.pattern()));
+        return out.build();
+    }
+
+    private static ScanExclusions exclusions(RecordScanRequest.Exclusions message) {
+        return new ScanExclusions(message.getRulesList().stream()
+                .map(rule -> new ScanExclusions.Rule(rule.getPath(), rule.getPattern())).toList(),
+                message.getOneFileSystem());
+    }
+
     public static ListImportsResponse imports(List<Import> imports) {
         ListImportsResponse.Builder out = ListImportsResponse.newBuilder();
         long chars = 0;
@@ -100,7 +114,8 @@ public final class WireScans {
         RecordScanRequest.Builder out = RecordScanRequest.newBuilder().setMount(mount).setDirectory(directory);
         if (step instanceof ScanStep.Begin begin) {
             out.getBeginBuilder().setAddress(begin.address()).setKind(kind(begin.kind())).setTop(identity(begin.top()))
-                    .setDeletes(begin.deletes()).setMirrors(begin.mirrors()).setDryRun(begin.isDryRun());
+                    .setDeletes(begin.deletes()).setMirrors(begin.mirrors()).setDryRun(begin.isDryRun())
+                    .setExclusions(exclusions(begin.exclusions()));
         }
         if (step instanceof ScanStep.Finish finish) {
             out.getFinishBuilder().setNumber(finish.number()).setCoverage(coverage(finish.coverage()));
@@ -134,7 +149,8 @@ public final class WireScans {
         RecordScanRequest.Keep keep = request.getKeep();
         return switch (request.getStepCase()) {
             case BEGIN -> new ScanStep.Begin(begin.getAddress(), constant(Import.Kind.class, begin.getKind()),
-                    identity(begin.getTop()), begin.getDeletes(), begin.getMirrors(), begin.getDryRun());
+                    identity(begin.getTop()), begin.getDeletes(), begin.getMirrors(), begin.getDryRun(),
+                    exclusions(begin.getExclusions()));
             case FINISH ->
                 new ScanStep.Finish(request.getFinish().getNumber(), coverage(request.getFinish().getCoverage()));
             case KEEP -> new ScanStep.Keep(keep.getDeparturesList().stream()
@@ -175,6 +191,11 @@ public final class WireScans {
         out.getSourcesBuilder().setOwn(owners.own()).setLast(owners.last())
                 .addAllSeparate(new TreeSet<>(owners.separate()))
                 .addAllJoint(new TreeSet<>(owners.joint()));
+        ScanStatus.Enclosing enclosing = owners.enclosing();
+        if (enclosing != null) {
+            out.getSourcesBuilder().getEnclosingBuilder().setDirectory(enclosing.directory()).setPath(enclosing.path())
+                    .setExclusions(exclusions(enclosing.exclusions()));
+        }
         status.awaited().forEach(each -> out.addAwaitedBuilder().setIdentity(identity(each.identity()))
                 .setReusedEntry(each.reusedEntry()));
         return out.build();
@@ -182,9 +203,14 @@ public final class WireScans {
 
     public static ScanStatus status(RecordScanResponse response) {
         RecordScanResponse.Sources owners = response.getSources();
+        RecordScanResponse.Enclosing enclosing = owners.getEnclosing();
         return new ScanStatus(
                 new ScanStatus.Owners(owners.getOwn(), owners.getLast(), Set.copyOf(owners.getSeparateList()),
-                        Set.copyOf(owners.getJointList())),
+                        Set.copyOf(owners.getJointList()),
+                        owners.hasEnclosing()
+                                ? new ScanStatus.Enclosing(enclosing.getDirectory(), enclosing.getPath(),
+                                        exclusions(enclosing.getExclusions()))
+                                : null),
                 response.getAwaitedList().stream()
                         .map(each -> new ScanStatus.Awaited(identity(each.getIdentity()), each.getReusedEntry()))
                         .toList(),

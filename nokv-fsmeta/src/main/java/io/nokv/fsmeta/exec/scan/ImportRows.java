@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Import;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.ScanStep;
 import io.nokv.fsmeta.api.Source;
@@ -126,6 +127,10 @@ record ImportRows(NamespaceReads reads, long top) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the address of a source must be 1 to " + Source.MAX_TEXT_BYTES + " bytes long, not " + length);
         }
+        if (begin.exclusions().bytes() > ScanExclusions.MAX_BYTES) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the exclusions of a source can have at most "
+                    + ScanExclusions.MAX_BYTES + " bytes, not " + begin.exclusions().bytes());
+        }
         byte[] counter = reads.view.get(ImportRecord.lastNumberKey(reads.mount));
         long last = counter == null ? 0 : NumberRecord.decode(counter, RowKind.SOURCE);
         List<ImportRecord> others = rows(reads);
@@ -136,7 +141,7 @@ record ImportRows(NamespaceReads reads, long top) {
         ImportRecord enclosing = enclosing(others, old, own, begin);
         if (enclosing != null) {
             own = new ImportRecord(new Import(enclosing.source().number(), top, own.source().address(), begin.kind(),
-                    nowMillis, Import.Coverage.NONE), own.host(), own.top(), false);
+                    nowMillis, Import.Coverage.NONE), own.host(), own.top(), false, ScanExclusions.NONE);
         }
         Set<Long> separate = new HashSet<>();
         Set<Long> joint = new HashSet<>();
@@ -167,7 +172,14 @@ record ImportRows(NamespaceReads reads, long top) {
             }
             txn.put(ImportRecord.key(reads.mount, own.source().number()), own.encode());
         }
-        return new ScanStatus.Owners(own.source().number(), last, separate, joint);
+        return new ScanStatus.Owners(own.source().number(), last, separate, joint,
+                enclosing == null ? null : describe(enclosing));
+    }
+
+    private ScanStatus.Enclosing describe(ImportRecord enclosing) {
+        long directory = enclosing.source().directory();
+        String below = SourceHealth.relativePath(reads.pathOf(directory), reads.pathOf(top));
+        return new ScanStatus.Enclosing(directory, below, enclosing.exclusions().affecting(below));
     }
 
     /**
@@ -248,14 +260,14 @@ record ImportRows(NamespaceReads reads, long top) {
         if (old == null) {
             return new ImportRecord(
                     new Import(newNumber, top, origin.address, begin.kind(), nowMillis, Import.Coverage.NONE),
-                    origin.host, begin.top(), begin.deletes());
+                    origin.host, begin.top(), begin.deletes(), begin.exclusions());
         }
         // A list that only adds to an imported tree, such as a list of labels, says nothing about its source.
         if (begin.kind() == Import.Kind.LOAD && old.source().kind() != Import.Kind.LOAD && !begin.deletes()) {
             return old;
         }
         return new ImportRecord(new Import(old.source().number(), top, origin.address, begin.kind(), nowMillis,
-                old.source().coverage()), origin.host, begin.top(), old.takesOver());
+                old.source().coverage()), origin.host, begin.top(), old.takesOver(), begin.exclusions());
     }
 
     /** Adds a source to one of the sets, unless the scan takes over its entries. */
@@ -289,7 +301,7 @@ record ImportRows(NamespaceReads reads, long top) {
         ImportRecord row = read(txn, key);
         if (row != null && row.source().directory() == top) {
             txn.put(key, new ImportRecord(row.source().withCoverage(coverage.withStart(row.source().startedAtMillis())),
-                    row.host(), row.top(), false).encode());
+                    row.host(), row.top(), false, row.exclusions()).encode());
         } else if (row != null && reads.inode(row.source().directory()) != null
                 && OwnedInventory.isAtOrBelow(reads, /* directory= */ top, /* top= */ row.source().directory())) {
             String below = SourceHealth.relativePath(reads.pathOf(row.source().directory()), reads.pathOf(top));

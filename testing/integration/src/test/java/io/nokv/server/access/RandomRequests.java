@@ -62,7 +62,7 @@ final class RandomRequests {
             entry("era", Arguments::era),
             entry("share_with", Arguments::label), entry("hourly", _ -> 0), entry("daily", _ -> 0),
             entry("weekly", _ -> 0),
-            entry("address", _ -> "s3://b/"), entry("events", _ -> "none"),
+            entry("address", _ -> "s3://b/"), entry("events", _ -> "none"), entry("Rule.pattern", _ -> "*.tmp"),
             entry("follower", Arguments::label), entry("Claim.lease_ms", _ -> 3_600_000), entry("lag_ms", _ -> -1),
             entry("compared_ms", _ -> -1), entry("served", _ -> 0), entry("problem", _ -> ""), entry("memo", _ -> ""),
             entry("limit_bytes", Arguments::small), entry("limit_inodes", Arguments::small),

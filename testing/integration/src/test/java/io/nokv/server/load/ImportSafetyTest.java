@@ -135,6 +135,17 @@ class ImportSafetyTest {
     }
 
     @Test
+    void anImportOfASubdirectoryStaysOnTheFileSystemOfItsSource() throws IOException {
+        assumeTrue(run("mkdir -p a/mnt; mount -t tmpfs none a/mnt; touch a/mnt/f a/mnt/g.tmp a/h.tmp") == 0,
+                "cannot mount");
+        target.importTree(source, "-x", "--exclude-pattern", "*.tmp").expect(0);
+        target.importTree(source.resolve("a"), "--path", "/a").expect(0);
+        assertEquals("a/ a/mnt/", target.paths());
+        target.importTree(source.resolve("a/mnt"), "--path", "/a/mnt").expect(0);
+        assertEquals("a/ a/mnt/ a/mnt/f a/mnt/g.tmp", target.paths());
+    }
+
+    @Test
     void anImportWithoutDeletionsKeepsTheEvidence() throws IOException {
         mount();
         target.importTree(source).expect(0);
