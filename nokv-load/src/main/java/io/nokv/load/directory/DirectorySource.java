@@ -20,6 +20,7 @@ import io.nokv.load.tree.PathEntry;
 import io.nokv.load.tree.TreeEdits;
 import io.nokv.load.tree.TreeSource;
 import io.nokv.load.tree.TreeWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,9 +58,13 @@ final class DirectorySource implements TreeSource {
     /**
      * Passes all entries to the writer.
      *
+     * @param outside null unless new hard links are joined with the names that their files have outside the target
+     * @return whether any name was joined in that way. Only a further pass updates the attributes of its file
      * @throws PosixException if the top directory cannot be read
      */
-    void read(TreeWriter writer, ScanThreads threads, TreeEdits edits, FirstNames firstNames, ImportedMoves imported) {
+    boolean read(TreeWriter writer, ScanThreads threads, TreeEdits edits, FirstNames firstNames, ImportedMoves imported,
+            @Nullable OutsideNames outside) {
+        boolean hasJoined = false;
         moves = imported;
         skippedStates.clear();
         unmounted.clear();
@@ -82,12 +87,14 @@ final class DirectorySource implements TreeSource {
             isEmpty = scan.isEmpty();
             writer.accept(entry);
             for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
-                switch (item) {
-                    case TreeScan.Found found -> {
-                        clamped.check(found.entry());
-                        write(found, writer, firstNames);
-                    }
-                    case TreeScan.Skipped skipped -> skip(skipped, writer);
+                if (outside != null && OutsideNames.isLinked(item)) {
+                    // One lookup serves the hard links of a whole batch.
+                    List<TreeScan.Item> batch = batchFrom(item, scan);
+                    Map<String, String> outsideNames = outside.find(batch);
+                    hasJoined |= !outsideNames.isEmpty();
+                    batch.forEach(each -> pass(each, writer, clamped, firstNames, outsideNames));
+                } else {
+                    pass(item, writer, clamped, firstNames, Map.of());
                 }
                 if (skippedStates.size() >= options.stepsPerTransaction()) {
                     edits.setScanStates(skippedStates);
@@ -95,6 +102,27 @@ final class DirectorySource implements TreeSource {
                 }
             }
             edits.setScanStates(skippedStates);
+        }
+        return hasJoined;
+    }
+
+    private List<TreeScan.Item> batchFrom(TreeScan.Item first, TreeScan scan) {
+        List<TreeScan.Item> batch = new ArrayList<>();
+        for (TreeScan.Item item = first; item != null;) {
+            batch.add(item);
+            item = batch.size() < options.stepsPerTransaction() ? scan.next() : null;
+        }
+        return batch;
+    }
+
+    private void pass(TreeScan.Item item, TreeWriter writer, ClampedTimes clamped, FirstNames firstNames,
+            Map<String, String> outsideNames) {
+        switch (item) {
+            case TreeScan.Found found -> {
+                clamped.check(found.entry());
+                write(found, writer, firstNames, outsideNames);
+            }
+            case TreeScan.Skipped skipped -> skip(skipped, writer);
         }
     }
 
@@ -114,7 +142,8 @@ final class DirectorySource implements TreeSource {
                 skipped.failure() == null ? SourceFacts.ScanState.EXCLUDED : SourceFacts.ScanState.UNREAD);
     }
 
-    private void write(TreeScan.Found found, TreeWriter writer, FirstNames firstNames) {
+    private void write(TreeScan.Found found, TreeWriter writer, FirstNames firstNames,
+            Map<String, String> outsideNames) {
         PathEntry entry = found.entry();
         if (found.failure() != null) {
             tally.note(found.failure());
@@ -131,7 +160,10 @@ final class DirectorySource implements TreeSource {
                 tally.fileSystem(FileSystems.accessTimes(entries.localPath(entry.path)));
             }
         } else if (found.status().linkCount() > 1) {
-            entry.linkTo = firstNames.add(entry.path, found.status());
+            String outside = outsideNames.get(BytePaths.of(entry.path));
+            byte[] name = outside == null ? entry.path : BytePaths.bytes(outside);
+            byte[] first = firstNames.add(name, found.status());
+            entry.linkTo = first == null && outside != null ? name : first;
         }
         if (!entry.isDirectory() && entry.linkTo == null && tally.overflows(found.status().size())) {
             firstNames.remove(found.status());

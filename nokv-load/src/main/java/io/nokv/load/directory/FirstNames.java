@@ -18,13 +18,13 @@ final class FirstNames implements AutoCloseable {
         byFile = new SpillMap(scratch, CACHE_BYTES);
     }
 
-    private static byte[] key(FileStatus file) {
+    private static byte[] key(ImportOptions.FileId file) {
         return new ByteWriter().varint(file.device()).u64(file.inode()).u64(file.birthNs()).toBytes();
     }
 
     /** Returns the path of an earlier name of the same file, or null if this name is the first. */
     byte @Nullable [] add(byte[] path, FileStatus file) {
-        byte[] key = key(file);
+        byte[] key = key(ImportOptions.FileId.of(file));
         byte[] known = byFile.get(key);
         ByteReader in = known == null ? null : new ByteReader(known);
         long remaining = (in == null ? file.linkCount() : in.varint()) - 1;
@@ -37,8 +37,13 @@ final class FirstNames implements AutoCloseable {
         return first;
     }
 
+    /** Returns whether some, but not all, names of a file have been added. */
+    boolean has(ImportOptions.FileId file) {
+        return byFile.get(key(file)) != null;
+    }
+
     void remove(FileStatus file) {
-        byFile.remove(key(file));
+        byFile.remove(key(ImportOptions.FileId.of(file)));
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** One import of a local directory. Call {@link #run} once; other threads may read the progress meanwhile. */
@@ -145,6 +146,9 @@ public final class TreeImport {
                             threads));
             TreeEdits edits = new TreeEdits(namespace, target, writing, source, counters);
             try (ImportedMoves moves = new ImportedMoves(edits, reading, tally, opener);
+                    OutsideNames outside = enclosing == null || enclosing.directory() == 0
+                            ? null
+                            : new OutsideNames(enclosing, edits, reading, posix, threads, scratch);
                     MovedLabels labels = keepsLabels
                             ? MovedLabels.ofComparison(edits, namespace.readVersion(), scratch, new HashSet<>(), null)
                             : new MovedLabels(edits, 0, scratch, new HashSet<>(), null)) {
@@ -155,9 +159,10 @@ public final class TreeImport {
                     repeatUntilSettled(moves, counters, () -> {
                         try (FirstNames firstNames = new FirstNames(scratch);
                                 TreeWriter writer = new TreeWriter(namespace, target, writing, source, counters)) {
-                            source.read(writer, threads, edits, firstNames, moves);
+                            boolean hasJoined = source.read(writer, threads, edits, firstNames, moves, outside);
                             writer.finish();
                             source.markUnmounted(edits);
+                            return hasJoined && !options.dryRun();
                         }
                     });
                 } catch (NamespaceException e) {
@@ -183,12 +188,17 @@ public final class TreeImport {
         return true;
     }
 
-    private void repeatUntilSettled(ImportedMoves moves, LoadCounters counters, Runnable pass) {
+    /** Repeats a pass while it defers directories. If a pass returns true and defers none, one further pass follows. */
+    private void repeatUntilSettled(ImportedMoves moves, LoadCounters counters, BooleanSupplier pass) {
+        boolean mayRepeat = true;
         while (true) {
             try {
-                pass.run();
+                boolean needsRepetition = pass.getAsBoolean();
                 if (!moves.settle()) {
-                    return;
+                    if (!needsRepetition || !mayRepeat) {
+                        return;
+                    }
+                    mayRepeat = false;
                 }
             } catch (NamespaceException e) {
                 // A deferred tree still uses its quota.

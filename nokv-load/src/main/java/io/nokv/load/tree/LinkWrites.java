@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.ScanStatus;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class LinkWrites {
     }
 
     void write(List<Link> links) {
-        found.putAll(context.findAll(top, links.stream().map(link -> firstName(link.entry)).toList()));
+        findFirstNames(links.stream().map(link -> firstName(link.entry)).toList());
         Map<Directory, List<Link>> byDirectory = new LinkedHashMap<>();
         links.forEach(link -> byDirectory.computeIfAbsent(link.directory, _ -> new ArrayList<>()).add(link));
         byDirectory.forEach((directory, siblings) -> {
@@ -54,6 +55,19 @@ final class LinkWrites {
             }
         });
         planner.batch.commit();
+    }
+
+    /** Looks up the first names. In an import of a subdirectory, a first name can lead through the top of the enclosing source. */
+    private void findFirstNames(List<String> paths) {
+        found.putAll(context.findAll(top, paths.stream().filter(path -> !path.startsWith("../")).toList()));
+        ScanStatus.Enclosing source = context.scan().enclosing();
+        if (source != null) {
+            String prefix = source.relativeTop();
+            context.findAll(source.directory(),
+                    paths.stream().filter(path -> path.startsWith(prefix)).map(path -> path.substring(prefix.length()))
+                            .toList())
+                    .forEach((path, entry) -> found.put(prefix + path, entry));
+        }
     }
 
     private void write(Directory directory, FileName name, PathEntry entry, @Nullable Entry stored,

@@ -60,7 +60,7 @@ public final class PathEntry {
     boolean losesConfirmation;
     /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
     public @Nullable Content content;
-    /** The path of an earlier entry of which this one is a hard link, or null. */
+    /** The path of an earlier entry of which this one is a hard link, or null. The path of an entry in the enclosing source starts with "../". */
     public byte @Nullable [] linkTo;
     /** The index of the mount, in a source with several mounts. */
     public int mount;

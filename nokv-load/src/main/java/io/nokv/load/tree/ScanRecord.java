@@ -297,7 +297,7 @@ public final class ScanRecord {
     }
 
     /** Returns whether a scan of this tree has written an entry. */
-    boolean isOwn(SourceFacts facts) {
+    public boolean isOwn(SourceFacts facts) {
         return (facts.source() != 0 || facts.inode() != 0) && !isForeign(facts);
     }
 

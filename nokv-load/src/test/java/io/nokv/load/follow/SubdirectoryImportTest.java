@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Import;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.ScanExclusions;
 import io.nokv.fsmeta.api.ScanStatus;
@@ -18,11 +20,16 @@ import io.nokv.load.directory.ImportReport;
 import io.nokv.load.directory.LocalMirror.Watching;
 import io.nokv.load.tree.ScanRecord;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +125,80 @@ class SubdirectoryImportTest {
                         new ScanExclusions.Rule("", "/*/team/*.key"), new ScanExclusions.Rule(TEAM + "/cache", ""),
                         new ScanExclusions.Rule(TEAM + "/logs", "./project//team/logs/")), false)),
                 source);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ln other/f project/team/a", "ln other/f project/team/a; ln other/f project/team/z",
+            "ln -f other/f project/team/old", "echo more >> other/f; chmod 600 other/f; ln other/f project/team/a",
+            "cp -al other project/team/copy", "ln other/g project/team/a; ln other/g project/team/old-g2",
+            "ln project/team/old-g project/team/a",
+            "mkdir project/team/d; for i in $(seq 300); do ln other/f project/team/d/$i; done"})
+    void aNewHardLinkSharesTheEntryOfItsFile(String script) {
+        tree.shell("echo f > other/f; echo g > other/g; ln -s f other/s; touch project/team/old; ln other/g project/team/old-g");
+        tree.runImport();
+        tree.label("other/f", "f");
+        long labelled = tree.stat("other/f").inode();
+        tree.shell(script);
+        refresh(TEAM);
+
+        Map<Long, Long> entriesByFile = new HashMap<>();
+        for (String line : tree.shell("find project/team other ! -type d -printf '%p %i %n %s %m\\n'").split("\n", -1)) {
+            if (!line.isEmpty()) {
+                String path = line.substring(0, line.indexOf(' '));
+                Attributes stored = tree.stat(path);
+                assertEquals(line, path + " " + stored.facts().inode() + " " + stored.linkCount() + " " + stored.size()
+                        + " " + Integer.toOctalString(stored.mode()));
+                assertEquals(entriesByFile.computeIfAbsent(stored.facts().inode(), _ -> stored.inode()), stored.inode());
+                assertFalse(stored.facts().isUnconfirmed(), path);
+            }
+        }
+        assertEquals(labelled, tree.stat("other/f").inode());
+        assertEquals("f", tree.labels().get("other/f"));
+        ImportReport again = refresh(TEAM);
+        assertEquals(0, again.created() + again.updated());
+    }
+
+    @Test
+    void aStaleEntryIsNotTakenForAnotherNameOfAFile() {
+        tree.shell("touch other/f");
+        tree.runImport();
+        tree.shell("ln other/f ../outside; mv other/f project/team/a; touch other/f");
+        refresh(TEAM);
+        assertEquals(1, tree.stat(TEAM + "/a").linkCount());
+    }
+
+    @Test
+    void onlyANewNameOfAFileWithOutsideNamesCausesASearch() {
+        tree.shell("touch ../outside; ln ../outside project/team/old");
+        tree.runImport();
+        tree.shell("touch project/team/a; ln project/team/a project/team/b");
+        AtomicBoolean hasSearched = new AtomicBoolean();
+        tree.importer = (Namespace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Namespace.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("listSubtree") && arguments[1].equals(ROOT)) {
+                        hasSearched.set(true);
+                    }
+                    try {
+                        return method.invoke(tree.namespace, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        refresh(TEAM);
+        assertFalse(hasSearched.get());
+        tree.shell("ln ../outside project/team/new");
+        refresh(TEAM);
+        assertTrue(hasSearched.get());
+    }
+
+    @Test
+    void aUserOfTheSubdirectoryStoresAHardLinkAsASeparateFile() {
+        tree.shell("touch other/f");
+        tree.runImport();
+        importAsUserOfTeam();
+        tree.shell("ln other/f project/team/a");
+        refresh(TEAM);
+        assertEquals(1, tree.stat(TEAM + "/a").linkCount());
     }
 
     @Test

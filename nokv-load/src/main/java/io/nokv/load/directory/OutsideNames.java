@@ -1,0 +1,161 @@
+package io.nokv.load.directory;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.SpillMap;
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.ScanStatus;
+import io.nokv.fsmeta.api.SourceFacts;
+import io.nokv.load.posix.FileStatus;
+import io.nokv.load.posix.Posix;
+import io.nokv.load.posix.PosixException;
+import io.nokv.load.tree.BytePaths;
+import io.nokv.load.tree.FileIdentity;
+import io.nokv.load.tree.TreeEdits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The search for the stored names that the hard-linked files of a subdirectory have elsewhere in its source. An import has no identity map, so the search
+ * reads the source's stored entries. It does so at most once, and only if a file with a new name also has a name outside the subdirectory. Not thread-safe.
+ */
+final class OutsideNames implements AutoCloseable {
+    /** The limit on the stored names of one file that are checked in the source. One that still exists is enough. */
+    private static final int MAX_NAMES = 64;
+
+    private final ScanStatus.Enclosing source;
+    private final TreeEdits edits;
+    private final LocalEntries entries;
+    private final Posix posix;
+    private final ScanThreads threads;
+    private final TemporarySpace scratch;
+    /** The stored paths by inode number and birth time, relative to the subdirectory. */
+    private final SpillMap storedNames;
+    private final Set<Long> devices = new HashSet<>();
+    /** The files that have names outside the subdirectory. Null until the first new name needs them. */
+    private @Nullable FirstNames incomplete;
+    private boolean isSearched;
+
+    OutsideNames(ScanStatus.Enclosing source, TreeEdits edits, ImportOptions options, Posix posix, ScanThreads threads,
+            TemporarySpace scratch) {
+        this.source = source;
+        this.edits = edits;
+        // The import itself reports the attributes that cannot be read.
+        this.entries = new LocalEntries(options, (_, _) -> {}, new LocalEntries.Postponement(Long.MAX_VALUE, threads));
+        this.posix = posix;
+        this.threads = threads;
+        this.scratch = scratch;
+        this.storedNames = new SpillMap(scratch);
+    }
+
+    static boolean isLinked(TreeScan.Item item) {
+        return item instanceof TreeScan.Found found && found.status().type() != FileType.DIRECTORY
+                && found.status().linkCount() > 1;
+    }
+
+    /** Returns a stored name outside the subdirectory for each hard link among the items that has no entry yet. The values start with "../". */
+    Map<String, String> find(List<TreeScan.Item> items) {
+        Map<String, FileStatus> linked = new HashMap<>();
+        items.stream().filter(OutsideNames::isLinked).map(TreeScan.Found.class::cast)
+                .forEach(found -> linked.put(BytePaths.of(found.entry().path), found.status()));
+        Map<String, Entry> stored = edits.find(linked.keySet());
+        Map<String, String> names = new HashMap<>();
+        linked.forEach((path, file) -> {
+            Entry entry = stored.get(path);
+            if ((entry == null || !FileIdentity.isSame(entry.attributes(), file))
+                    && incomplete().has(ImportOptions.FileId.of(file))) {
+                searchOnce();
+                namesOf(key(file.inode(), file.birthNs())).stream().filter(name -> isNameOf(name, file)).findFirst()
+                        .ifPresent(name -> names.put(path, name));
+            }
+        });
+        return names;
+    }
+
+    /** Counts the names in the subdirectory, which costs less than a search of the whole source. */
+    private FirstNames incomplete() {
+        if (incomplete == null) {
+            incomplete = new FirstNames(scratch);
+            try (TreeScan scan = new TreeScan(entries.options(), entries, posix, threads,
+                    posix.status(entries.options().source(), true).device())) {
+                for (TreeScan.Item item = scan.next(); item != null; item = scan.next()) {
+                    if (item instanceof TreeScan.Found found && isLinked(found)) {
+                        incomplete.add(new byte[0], found.status());
+                        devices.add(found.status().device());
+                    }
+                }
+            }
+        }
+        return incomplete;
+    }
+
+    private void searchOnce() {
+        if (isSearched) {
+            return;
+        }
+        isSearched = true;
+        long subdirectory = edits.directory(Map.of(), "");
+        edits.walk(source.directory(), (path, entry) -> {
+            SourceFacts facts = entry.attributes().facts();
+            if (!entry.attributes().isDirectory() && edits.scan().isOwn(facts) && devices.stream().anyMatch(
+                    device -> incomplete().has(new ImportOptions.FileId(device, facts.inode(), facts.birthNs())))) {
+                add(key(facts.inode(), facts.birthNs()), source.relativeTop() + path);
+            }
+            return entry.inode() != subdirectory;
+        });
+    }
+
+    private static byte[] key(long inode, long birthNs) {
+        return new ByteWriter().u64(inode).u64(birthNs).toBytes();
+    }
+
+    private void add(byte[] key, String path) {
+        List<String> known = namesOf(key);
+        if (known.size() < MAX_NAMES) {
+            ByteWriter value = new ByteWriter().varint(known.size() + 1L);
+            known.forEach(name -> value.bytes(BytePaths.bytes(name)));
+            storedNames.put(key, value.bytes(BytePaths.bytes(path)).toBytes());
+        }
+    }
+
+    private List<String> namesOf(byte[] key) {
+        List<String> names = new ArrayList<>();
+        byte[] value = storedNames.get(key);
+        if (value != null) {
+            ByteReader in = new ByteReader(value);
+            for (long left = in.varint(); left > 0; left--) {
+                names.add(BytePaths.of(in.bytes()));
+            }
+        }
+        return names;
+    }
+
+    /** Confirms a stored name in the source, because an entry has no device number, and may be stale. */
+    private boolean isNameOf(String path, FileStatus file) {
+        try {
+            return ImportOptions.FileId.of(posix.status(entries.localPath(BytePaths.bytes(path)), false))
+                    .equals(ImportOptions.FileId.of(file));
+        } catch (PosixException e) {
+            if (!e.vanished() && !e.isDenied()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        try (storedNames) {
+            if (incomplete != null) {
+                incomplete.close();
+            }
+        }
+    }
+}
