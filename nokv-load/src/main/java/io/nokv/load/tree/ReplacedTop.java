@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The protection of the grants on the target directory of an import or a follower. The top of a source keeps its grants when its identity changes. A
+ * The protection of the grants on the target directory of a scan. The top of a source keeps its grants when its identity changes. A
  * subdirectory of a source does not, even if a scan starts there.
  */
 final class ReplacedTop {
@@ -29,10 +29,15 @@ final class ReplacedTop {
      */
     static void suspendGrants(WriteContext context, PathEntry top, Attributes stored) {
         ScanRecord scan = context.scan();
-        if (!scan.writesIdentities() || !scan.displaces(top, stored) || isSameDirectory(context, top, stored)) {
+        if (!scan.writesIdentities() || !scan.displaces(top, stored)
+                || (scan.isLoad() ? !scan.loadsSubdirectory(stored) : isSameDirectory(context, top, stored))) {
             return;
         }
         Entry entry = context.namespace().stat(context.mount(), EntryPath.ofInode(stored.inode()), 0).entry();
+        if (scan.isLoad()) {
+            context.source().checkSuccessor(top, entry);
+            return;
+        }
         if (!scan.isOfSubdirectory() && !hasSameParent(context, entry)) {
             return;
         }

@@ -153,9 +153,23 @@ public final class ScanRecord {
         return lastScanMillis;
     }
 
-    /** Returns whether an import or a follower has begun, and is no dry run. */
+    /** Returns whether the scan has begun, and is no dry run. */
     boolean writesIdentities() {
-        return begun != null && settings.kind != Import.Kind.LOAD && !settings.options.dryRun();
+        return begun != null && !settings.options.dryRun();
+    }
+
+    boolean isLoad() {
+        return settings.kind == Import.Kind.LOAD;
+    }
+
+    /**
+     * Returns whether the target of a load is a subdirectory of a source above it. A list has no address to show that, but the target's entry names the
+     * source that has brought it.
+     */
+    public boolean loadsSubdirectory(Attributes target) {
+        ScanStatus.Owners known = owners;
+        return known != null && (known.joint().contains(target.facts().source())
+                || (target.facts().isShared() && !known.joint().isEmpty()));
     }
 
     /** Queries whether the scan reads a subdirectory of a recorded source. That source may have been recorded since the scan began. */

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +49,10 @@ class MatchesByAttributesTest {
     }
 
     private void load(String text, Map<String, String> options) {
+        load(text, options, "/", true);
+    }
+
+    private void load(String text, Map<String, String> options, String target, boolean deletes) {
         tree.database.clock.passMillis(10_000);
         try (PathList list = new PathList(LocalFile.temporarySpace(), 1 << 16, row -> Assertions.fail(row.message()))) {
             ListReader reader = new ListReader(list, MOUNT, () -> {});
@@ -55,8 +60,8 @@ class MatchesByAttributesTest {
                     _ -> Assertions.fail())
                     .read(List.of("-"), new InputOptions(options, false));
             reader.finish();
-            new ListLoad(tree.interruptible(), new LoadOptions(true, true, false, 50, 2), new LoadCounters(),
-                    tree.notices::add).run(list, MOUNT, MOUNT, new byte[]{'/'});
+            new ListLoad(tree.interruptible(), new LoadOptions(true, deletes, false, 50, 2), new LoadCounters(),
+                    tree.notices::add).run(list, MOUNT, MOUNT, target.getBytes(UTF_8));
         }
     }
 
@@ -131,6 +136,41 @@ class MatchesByAttributesTest {
             assertTrue(tree.items().containsKey(path + "/secret"), next);
             assertEquals(isGranted && !isOther, isGranted && tree.granted().contains(tree.stat(path).inode()), next);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, /team, ''", "false, /team, ''", "true, /, team", "false, /, team"})
+    void aLoadOfASubdirectoryGivesNoGrantToAnotherDirectory(boolean wasImported, String target, String top) {
+        Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
+        tree.shell("mkdir -p team/part; touch -d @7 team team/part");
+        if (wasImported) {
+            tree.runImport();
+        } else {
+            load(tree.shell("find . -printf '" + format.get("printf") + "'"), format);
+        }
+        Set<Long> granted = Set.of(tree.grant("team"), tree.grant("team/part"));
+        String below = top.isEmpty() ? "" : top + "/";
+        String rows = top + ",d,UID,TIME,INODE1\n" + below + "part,d,UID,TIME,INODE2\n";
+        rows = rows.replace("UID", Integer.toUnsignedString(tree.stat("team").uid()));
+
+        // A remount or a restore changes only the inode numbers.
+        load(rows.replace("TIME", "7").replace("INODE", "1"), format, target, false);
+        assertEquals(granted, tree.granted());
+
+        tree.afterEachTransaction = () -> assertEquals(Set.of(), tree.granted());
+        load(rows.replace("TIME", "8").replace("INODE", "2") + below + "secret,f,1,7,33\n", format, target, false);
+        assertTrue(tree.items().containsKey("team/secret"));
+        assertEquals(Set.of(), tree.granted());
+    }
+
+    @Test
+    void theTopOfAnotherListInsideTheTargetKeepsItsGrant() {
+        Map<String, String> format = Map.of("printf", "%P,%y,%U,%T@,%i\\n");
+        tree.runImport();
+        load(",d,1,7,11\n", format, "/copy", true);
+        long copy = tree.grant("copy");
+        load(",d,2,8,22\n", format, "/copy", true);
+        assertEquals(Set.of(copy), tree.granted());
     }
 
     @Test

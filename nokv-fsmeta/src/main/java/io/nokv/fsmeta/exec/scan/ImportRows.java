@@ -200,12 +200,17 @@ record ImportRows(NamespaceReads reads, long top) {
 
     /** Returns whether a source is an import or a follower of a directory above the target. */
     private boolean isOuter(Import source) {
-        return source.kind() != Import.Kind.LOAD && source.directory() != top && reads.inode(source.directory()) != null
+        return source.kind() != Import.Kind.LOAD && isAbove(source);
+    }
+
+    private boolean isAbove(Import source) {
+        return source.directory() != top && reads.inode(source.directory()) != null
                 && OwnedInventory.isAtOrBelow(reads, /* directory= */ top, /* top= */ source.directory());
     }
 
+    /** Returns whether a source of any kind has a directory above the target. */
     boolean hasOuterSource() {
-        return rows(reads).stream().anyMatch(row -> isOuter(row.source()));
+        return rows(reads).stream().anyMatch(row -> isAbove(row.source()));
     }
 
     /**
