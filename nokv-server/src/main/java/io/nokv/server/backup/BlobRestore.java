@@ -2,7 +2,9 @@ package io.nokv.server.backup;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.content.s3.S3Settings;
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.BlobMove.Store;
+import io.nokv.server.blobs.BlobBytes;
 import io.nokv.server.blobs.BlobTasks;
 import io.nokv.server.blobs.OpenStore;
 import io.nokv.server.database.BlobDirectories;
@@ -23,7 +25,7 @@ public final class BlobRestore {
         LOCAL,
         /** Those that the mounts had at the time of the backup. */
         RECORDED,
-        /** No store. The restore checks that the recorded ones still have the blobs. */
+        /** No store. The restore checks that the recorded ones still have the blobs intact. */
         NONE
     }
 
@@ -76,20 +78,33 @@ public final class BlobRestore {
                 backup.blobs().stream().collect(Collectors.toMap(IncludedBlobs::mount, mount -> mount.store().url())));
     }
 
-    /** Checks that a store has the blobs. The original database may have deleted some, because a self-contained backup holds none. */
+    /** Checks that a store has the blobs intact. The original database may have deleted some, because a self-contained backup holds none. */
     private void check(BlobArchive archive, IncludedBlobs mount) {
         long[] missing = {0};
         try (OpenStore store = new OpenStore(OpenStore.forwarded(mount.store(), mount.owner(), s3), s3)) {
             boolean isLost = store.isAbsentDirectory();
             mount.index().forEach(part -> BlobTasks.run(archive.readIndex(part), CHECK_THREADS,
-                    blob -> isLost || store.find(blob) == null, (_, isMissing) -> missing[0] += isMissing ? 1 : 0));
+                    blob -> !isLost && isIntact(archive, store, blob), (_, isIntact) -> missing[0] += isIntact ? 0 : 1));
         } catch (NokvException e) {
             warnings.add("cannot check the blobs of mount " + mount.mount() + ": " + e.getMessage());
         }
         if (missing[0] > 0) {
             damages.add("the blob store of mount " + mount.mount() + " lacks " + missing[0]
-                    + " blobs of the backup; copy them from the backup with nokv blobs repair");
+                    + " blobs of the backup, which are missing or damaged there; copy them from the backup with nokv blobs repair");
         }
+    }
+
+    /** The extents are not readable yet, so the archived copy decides about a blob that does not end with its checksums. */
+    private static boolean isIntact(BlobArchive archive, OpenStore store, BlobId blob) {
+        BlobBytes stored = store.find(blob);
+        if (stored == null || store.isIntact(blob, stored.size())) {
+            return stored != null;
+        }
+        long size = archive.verify(blob);
+        // A blob of the archived size may have no checksums. A longer blob may have further bytes after its checksums.
+        return size == stored.size()
+                ? stored.checksum() == archive.open(blob).checksum()
+                : size >= 0 && store.isIntact(blob, size);
     }
 
     private void copy(BlobArchive archive, IncludedBlobs mount, OpenStore store) {

@@ -253,6 +253,19 @@ public final class OpenStore implements AutoCloseable {
         return new SealedBytes(store, blob, dataBytes, this::failure);
     }
 
+    /** Returns whether the first {@code size} bytes of a blob end with checksums, and pass the test of {@link io.nokv.content.WholeBlob}. */
+    public boolean isIntact(BlobId blob, long size) {
+        try {
+            sealed(blob, SealedBytes.dataBytesOf(size)).read(_ -> {});
+            return true;
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.CORRUPTION && e.code() != FailureCode.FILE_NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     private record Stored(OpenStore in, BlobId blob, long size) implements BlobBytes {
         @Override
         public void read(Consumer<byte[]> next) {

@@ -58,7 +58,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean asNode;
 
     @Option(names = "--blobs", paramLabel = "local|recorded|none", description = "Where a whole restore writes the blobs that the backup includes: beside the data directory, into the "
-            + "stores that the mounts record, or nowhere. Default: local, or recorded with --as-node. With none, it checks that the recorded stores have them. Exits with 1 if some are damaged or missing.")
+            + "stores that the mounts record, or nowhere. Default: local, or recorded with --as-node. With none, it reads them from the recorded stores, and verifies their checksums. Exits with 1 if some are damaged or missing.")
     private String blobTarget;
 
     @Mixin

@@ -36,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -240,7 +241,16 @@ final class IncludedBlobsTest {
         assertEquals("[]", project.ok("hold list --json").out().replaceAll("\\s", ""));
 
         home.ok("restore ./backups --data intact --blobs none");
-        Files.delete(blobsIn("project").getFirst());
+        Path blob = blobsIn("project").getFirst();
+        byte[] intact = Files.readAllBytes(blob);
+        Files.write(blob, Arrays.copyOf(intact, intact.length + 9));
+        home.ok("restore ./backups --data padded --blobs none");
+        Files.write(blob, Arrays.copyOf(intact, intact.length - 1));
+        home.fails(1, "lacks 1 blobs", "restore ./backups --data truncated --blobs none");
+        Files.write(blob, intact);
+        flipBit(blob);
+        home.fails(1, "lacks 1 blobs", "restore ./backups --data damaged --blobs none");
+        Files.delete(blob);
         home.fails(1, "lacks 1 blobs", "restore ./backups --data new --blobs none");
         Directories.delete(project.file("nokv-data-blobs"));
         home.fails(1, "lacks 1 blobs", "restore ./backups --data storeless --blobs none");
