@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.BlobPage;
 import io.nokv.fsmeta.api.BlobState;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -69,32 +71,44 @@ public final class MountBlobs {
     static Map<BlobId, Long> checksumOffsets(Namespace namespace, String mount, Collection<BlobId> blobs) {
         Set<BlobId> unseen = new HashSet<>(blobs);
         Map<BlobId, Long> found = new HashMap<>();
-        if (!unseen.isEmpty()) {
-            search(namespace, mount, Namespace.ROOT_INODE, 0, unseen, found);
-            search(namespace, mount, Namespace.TRASH_INODE, 0, unseen, found);
-            namespace.snapshots(mount)
-                    .forEach(one -> search(namespace, mount, one.rootInode(), one.readVersion(), unseen, found));
-        }
+        forEachContent(namespace, mount, unseen::isEmpty,
+                content -> content.extents().stream()
+                        .filter(extent -> unseen.remove(extent.blob()) && extent.checksumOffset() > 0)
+                        .forEach(extent -> found.put(extent.blob(), extent.checksumOffset())));
         return found;
     }
 
-    private static void search(Namespace namespace, String mount, long top, long version, Set<BlobId> unseen,
-            Map<BlobId, Long> found) {
+    /** Passes the contents of the files, the trash and the snapshots to {@code visitor}, each with all its extents, until {@code isDone} holds. */
+    static void forEachContent(Namespace namespace, String mount, BooleanSupplier isDone, Consumer<Content> visitor) {
+        if (!isDone.getAsBoolean()) {
+            search(namespace, mount, Namespace.ROOT_INODE, 0, isDone, visitor);
+            search(namespace, mount, Namespace.TRASH_INODE, 0, isDone, visitor);
+            namespace.snapshots(mount)
+                    .forEach(one -> search(namespace, mount, one.rootInode(), one.readVersion(), isDone, visitor));
+        }
+    }
+
+    private static Content whole(Namespace namespace, String mount, long file, ContentPage first) {
+        List<Extent> extents = new ArrayList<>(first.content().extents());
+        for (ContentPage at = first; at.next() != 0;) {
+            at = namespace.contents().read(mount, file, at.next(), 0, Content.MAX_EXTENTS, at.version());
+            extents.addAll(at.content().extents());
+        }
+        return first.content().withExtents(extents);
+    }
+
+    private static void search(Namespace namespace, String mount, long top, long version, BooleanSupplier isDone,
+            Consumer<Content> visitor) {
         try {
-            for (byte[] next = new byte[0]; next != null && !unseen.isEmpty();) {
+            for (byte[] next = new byte[0]; next != null && !isDone.getAsBoolean();) {
                 TreePage page = namespace.listSubtree(mount, top, TreeRange.ALL.from(next), List.of(), BATCH, version);
                 List<Long> files = page.items().stream().map(item -> item.entry().inode()).toList();
                 for (int done = 0; done < files.size();) {
                     for (ContentPage first : namespace.contents().readAll(mount, files.subList(done, files.size()),
                             version)) {
                         long file = files.get(done++);
-                        for (ContentPage at = first; at != null; at = at.next() == 0
-                                ? null
-                                : namespace.contents().read(mount, file, at.next(), 0, Content.MAX_EXTENTS,
-                                        at.version())) {
-                            at.content().extents().stream()
-                                    .filter(extent -> unseen.remove(extent.blob()) && extent.checksumOffset() > 0)
-                                    .forEach(extent -> found.put(extent.blob(), extent.checksumOffset()));
+                        if (first != null) {
+                            visitor.accept(whole(namespace, mount, file, first));
                         }
                     }
                 }

@@ -1,6 +1,7 @@
 package io.nokv.server.backup;
 
 import static io.nokv.server.cli.UserShell.assertContains;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,8 +37,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -268,6 +272,47 @@ final class IncludedBlobsTest {
             home.fails(1, "no intact copy of 1 blobs", "blobs repair ./backups " + at);
             assertReads(at, 1);
         }
+    }
+
+    @Test
+    void aRepairRebuildsTheBlobsOfLabelsFromLocalFiles() throws IOException {
+        byte[] large = new byte[20 << 20];
+        new Random(1).nextBytes(large);
+        Files.write(project.file("folder/large"), large);
+        push(2);
+        List<Path> blobs = blobsIn("project");
+        flipBit(blobs.get(0));
+        Files.delete(blobs.get(1));
+        Files.write(blobs.get(2), new byte[7]);
+        Files.delete(blobs.getLast());
+        project.fails(2, "does not exist", "blobs repair --from-files ./absent");
+
+        // The folder has only the second version, and a file with the size of the first.
+        Files.writeString(project.file("folder/other"), content(1).replace('1', 'x'));
+        project.fails(1, "no intact copy of 1 blobs", "blobs repair --from-files ./folder");
+        assertPulls(project, "/ds@v2", 2);
+        assertArrayEquals(large, Files.readAllBytes(home.file("out" + pulls + "/large")));
+
+        Files.writeString(project.file("renamed"), content(1));
+        project.ok("blobs repair --from-files ./renamed");
+        project.ok("blobs check");
+        assertPulls(project, "/ds@v1", 1);
+    }
+
+    @Test
+    void aRepairTrustsNoChecksumThatALabelContradicts() throws IOException, NoSuchAlgorithmException {
+        byte[] other = content(1).replace('1', 'x').getBytes(UTF_8);
+        Files.write(project.file("folder/f"), other);
+        String checksum = Content.SHA256_PREFIX
+                + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(other));
+        try (Database database = Database.open(project.file("nokv-data"), DatabaseOptions.defaults())) {
+            long file = database.namespace().stat("default", EntryPath.of("/ds/f"), 0).entry().inode();
+            database.namespace()
+                    .apply(new Mutation.WriteContent("default", file, new ContentChange.SetChecksum(checksum)), null);
+        }
+        Files.delete(blobsIn("project").getFirst());
+        project.fails(1, "no intact copy of 1 blobs", "blobs repair --from-files ./folder");
+        assertEquals(List.of(), blobsIn("project"));
     }
 
     @Test
