@@ -2814,20 +2814,36 @@ class ReadPatchResponse(_message.Message):
 class RecordScanRequest(_message.Message):
     __slots__ = ["begin", "directory", "drop", "finish", "keep", "mount", "release", "settle_grants", "suspend_grants"]
     class Begin(_message.Message):
-        __slots__ = ["address", "deletes", "dry_run", "kind", "mirrors", "top"]
+        __slots__ = ["address", "deletes", "dry_run", "exclusions", "kind", "mirrors", "top"]
         ADDRESS_FIELD_NUMBER: _ClassVar[int]
         DELETES_FIELD_NUMBER: _ClassVar[int]
         DRY_RUN_FIELD_NUMBER: _ClassVar[int]
+        EXCLUSIONS_FIELD_NUMBER: _ClassVar[int]
         KIND_FIELD_NUMBER: _ClassVar[int]
         MIRRORS_FIELD_NUMBER: _ClassVar[int]
         TOP_FIELD_NUMBER: _ClassVar[int]
         address: str
         deletes: bool
         dry_run: bool
+        exclusions: RecordScanRequest.Exclusions
         kind: ImportInfo.Kind
         mirrors: bool
         top: FindIdentitiesRequest.Identity
-        def __init__(self, address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., top: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., deletes: bool = ..., mirrors: bool = ..., dry_run: bool = ...) -> None: ...
+        def __init__(self, address: _Optional[str] = ..., kind: _Optional[_Union[ImportInfo.Kind, str]] = ..., top: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., deletes: bool = ..., mirrors: bool = ..., dry_run: bool = ..., exclusions: _Optional[_Union[RecordScanRequest.Exclusions, _Mapping]] = ...) -> None: ...
+    class Exclusions(_message.Message):
+        __slots__ = ["one_file_system", "rules"]
+        class Rule(_message.Message):
+            __slots__ = ["path", "pattern"]
+            PATH_FIELD_NUMBER: _ClassVar[int]
+            PATTERN_FIELD_NUMBER: _ClassVar[int]
+            path: str
+            pattern: str
+            def __init__(self, path: _Optional[str] = ..., pattern: _Optional[str] = ...) -> None: ...
+        ONE_FILE_SYSTEM_FIELD_NUMBER: _ClassVar[int]
+        RULES_FIELD_NUMBER: _ClassVar[int]
+        one_file_system: bool
+        rules: _containers.RepeatedCompositeFieldContainer[RecordScanRequest.Exclusions.Rule]
+        def __init__(self, rules: _Optional[_Iterable[_Union[RecordScanRequest.Exclusions.Rule, _Mapping]]] = ..., one_file_system: bool = ...) -> None: ...
     class Finish(_message.Message):
         __slots__ = ["coverage", "number"]
         COVERAGE_FIELD_NUMBER: _ClassVar[int]
@@ -2898,17 +2914,28 @@ class RecordScanResponse(_message.Message):
         identity: FindIdentitiesRequest.Identity
         reused_entry: int
         def __init__(self, identity: _Optional[_Union[FindIdentitiesRequest.Identity, _Mapping]] = ..., reused_entry: _Optional[int] = ...) -> None: ...
+    class Enclosing(_message.Message):
+        __slots__ = ["directory", "exclusions", "path"]
+        DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+        EXCLUSIONS_FIELD_NUMBER: _ClassVar[int]
+        PATH_FIELD_NUMBER: _ClassVar[int]
+        directory: int
+        exclusions: RecordScanRequest.Exclusions
+        path: str
+        def __init__(self, directory: _Optional[int] = ..., path: _Optional[str] = ..., exclusions: _Optional[_Union[RecordScanRequest.Exclusions, _Mapping]] = ...) -> None: ...
     class Sources(_message.Message):
-        __slots__ = ["joint", "last", "own", "separate"]
+        __slots__ = ["enclosing", "joint", "last", "own", "separate"]
+        ENCLOSING_FIELD_NUMBER: _ClassVar[int]
         JOINT_FIELD_NUMBER: _ClassVar[int]
         LAST_FIELD_NUMBER: _ClassVar[int]
         OWN_FIELD_NUMBER: _ClassVar[int]
         SEPARATE_FIELD_NUMBER: _ClassVar[int]
+        enclosing: RecordScanResponse.Enclosing
         joint: _containers.RepeatedScalarFieldContainer[int]
         last: int
         own: int
         separate: _containers.RepeatedScalarFieldContainer[int]
-        def __init__(self, own: _Optional[int] = ..., last: _Optional[int] = ..., separate: _Optional[_Iterable[int]] = ..., joint: _Optional[_Iterable[int]] = ...) -> None: ...
+        def __init__(self, own: _Optional[int] = ..., last: _Optional[int] = ..., separate: _Optional[_Iterable[int]] = ..., joint: _Optional[_Iterable[int]] = ..., enclosing: _Optional[_Union[RecordScanResponse.Enclosing, _Mapping]] = ...) -> None: ...
     AWAITED_FIELD_NUMBER: _ClassVar[int]
     KEPT_FIELD_NUMBER: _ClassVar[int]
     RESUMED_FIELD_NUMBER: _ClassVar[int]
