@@ -174,6 +174,29 @@ class CopiesBetweenMountsTest(MountCase):
             self.fs.cp(f"/{client.mount}{top}/s", copy, recursive=True)
             self.assertEqual([0o700, 0o600, 0o644], [self.fs.info(f"{copy}/{name}")["mode"] for name in ("keys", "keys/key", "one")])
 
+    def test_an_upload_and_a_download_of_a_private_entry_are_private(self):
+        self.addCleanup(os.umask, os.umask(0o022))
+        self.client.set_option("private_files", True)
+        modes = {"": 0o700, "keys": 0o700, "keys/open": 0o644, "key": 0o600, "script": 0o500, "one": 0o644}
+        source = self.local / "s"
+        (source / "keys").mkdir(parents=True)
+        for name, mode in modes.items():
+            if not (source / name).is_dir():
+                (source / name).write_bytes(name.encode() * 1000)
+            (source / name).chmod(mode)
+        for index, options in enumerate([{}, {"maxdepth": 2}]):
+            stored, got = f"{self.root}/put{index}", self.local / f"got{index}"
+            with self.fs.transaction if options else contextlib.nullcontext():
+                self.fs.put(str(source), stored, recursive=True, **options)
+            self.assertEqual(modes, {name: self.fs.info(f"{stored}/{name}")["mode"] for name in modes})
+            self.fs.get(stored, str(got), recursive=True, **options)
+            self.assertEqual(modes, {name: (got / name).stat().st_mode & 0o777 for name in modes})
+        self.fs.put_file(source / "key", self.root + "/key.gz", compression="gzip")
+        self.fs.put_file(source / "key", self.root + "/put0/one")
+        self.fs.put_file(source / "key", f"/default{self.top}/key")
+        self.assertEqual([0o600, 0o644, 0o644],
+                         [self.fs.info(path)["mode"] for path in (self.root + "/key.gz", self.root + "/put0/one", f"/default{self.top}/key")])
+
     def test_a_small_file_is_part_of_the_transaction(self):
         self.fs.pipe_file(f"/default{self.top}/small", b"1")
         with self.fs.transaction:

@@ -20,13 +20,14 @@ def require_local(paths: Any) -> None:
 
 
 @contextlib.contextmanager
-def replacing(target: str) -> Iterator[BinaryIO]:
-    """Opens a temporary file that replaces `target` if the block succeeds. It has the rights of the old file."""
+def replacing(target: str, mode: int | None = None) -> Iterator[BinaryIO]:
+    """Opens a temporary file that replaces `target` if the block succeeds. It has the rights of the old file, or else `mode`."""
     os.makedirs(os.path.dirname(target), exist_ok=True)
     partial = os.path.join(os.path.dirname(target), f".nokv-{os.urandom(8).hex()}.tmp")
     exists = os.path.exists(target)
+    initial = 0o600 if exists else 0o666 if mode is None else mode
     try:
-        with open(partial, "xb", opener=lambda path, flags: os.open(path, flags, 0o600 if exists else 0o666)) as file:
+        with open(partial, "xb", opener=lambda path, flags: os.open(path, flags, initial)) as file:
             if exists and hasattr(os, "fchown"):
                 _copy_rights(target, file.fileno())
             yield file

@@ -184,10 +184,17 @@ def _literal_copies(origin: AbstractFileSystem, source: Any, destination: Abstra
 
 def _with_trees(origin: AbstractFileSystem, pairs: list[tuple[str, str]], maxdepth: int | None,
                 expanded: set[str]) -> list[tuple[str, str]]:
-    """Adds the entries below each directory that is not `expanded`. As in fsspec, `maxdepth` copies only files."""
+    """Adds the entries below each directory that is not `expanded`. As in fsspec, `maxdepth` copies only directories that get files."""
     copies = []
     for top, copy in pairs:
         copies.append((top, copy))
         if top not in expanded and origin.isdir(top):
-            copies += [(name, copy + name[len(top):]) for name in LinkedTrees(origin, [top]).entries(top, maxdepth)]
+            # Each directory needs a copy of its own, which keeps it private.
+            names = dict.fromkeys(path for name in LinkedTrees(origin, [top]).entries(top, maxdepth) for path in _leading_to(name, top))
+            copies += [(name, copy + name[len(top):]) for name in names]
     return copies
+
+
+def _leading_to(name: str, top: str) -> list[str]:
+    """Returns the directories between `top` and a path below it, followed by that path."""
+    return [name[:end] for end in range(len(top) + 1, len(name)) if name[end] == "/"] + [name]

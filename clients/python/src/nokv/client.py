@@ -192,10 +192,10 @@ class Client(DraftCalls, AdminCalls, SessionCalls, JournalCalls, PatchCalls, Lea
     compact = _applying(steps.compact)
     set_checksum = _applying(steps.set_checksum)
 
-    def makedirs(self, path: PathLike) -> Entry:
-        """Creates a directory and its parents, unless it exists."""
+    def makedirs(self, path: PathLike, *, mode: int | None = None) -> Entry:
+        """Creates a directory and its parents, unless it exists. `mode` applies only to the last directory."""
         try:
-            return self.apply(steps.mkdir(path, parents=True))
+            return self.apply(steps.mkdir(path, mode=mode, parents=True))
         except AlreadyExists:
             entry = self.stat(following(path))
             if not entry.is_directory:

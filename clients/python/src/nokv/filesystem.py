@@ -16,11 +16,12 @@ from fsspec.core import get_compression
 from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
-from nokv import _batches, _discovery, _local, _patterns, steps
+from nokv import _batches, _discovery, _local, _modes, _patterns, steps
 from nokv._calls import batches
 from nokv._listing import TreeListings
 from nokv._mapping import Mapper
 from nokv._read_directories import ReadDirectories
+from nokv._reading import ReadFile
 from nokv._snapshot_cache import DEFAULT_CACHE_BYTES, SnapshotCache
 from nokv._transactions import OpenTransactions, SharedTransaction
 from nokv._url_servers import UrlServers
@@ -410,7 +411,7 @@ class NokvFileSystem(AbstractFileSystem):
         transaction = self._transactions.current()
         autocommit = options.pop("autocommit", transaction is None)
         file = self._open(self._strip_protocol(path), mode, block_size, autocommit, cache_options, **options)
-        file.batch = options.get("_batch")
+        file.batch, file.created_mode = options.get("_batch"), options.get("_created_mode")
         if not autocommit:
             (transaction or self.transaction).add(file)
         return file if codec is None else CompressedFile(file, compr[codec])
@@ -421,8 +422,8 @@ class NokvFileSystem(AbstractFileSystem):
             client, entry = self._stat(path, content=True)
             if entry.is_directory:
                 raise IsADirectory("IS_A_DIRECTORY", f"cannot open {path}: it is a directory")
-            return _ReadFile(self, path, entry, self._reader(client), block_size or self._block_size,
-                             options.get("cache_type", "readahead"), cache_options)
+            return ReadFile(self, path, entry, self._reader(client), block_size or self._block_size,
+                            options.get("cache_type", "readahead"), cache_options)
         if mode not in ("wb", "xb", "ab"):
             raise NotImplementedError(f"mode {mode!r} is not supported; use r, w, x or a")
         client, inner = self._writable(path)
@@ -550,7 +551,9 @@ class NokvFileSystem(AbstractFileSystem):
                 callback.relative_update(1)
 
         # Of several downloads to one target, the last one must win.
-        self._run_batch(download, copies, batch_size if len({target for _, target in copies}) == len(copies) else 1)
+        concurrency = batch_size if len({target for _, target in copies}) == len(copies) else 1
+        for level in _modes.parents_first(copies):
+            self._run_batch(download, level, concurrency)
 
     def put(self, lpath: Any, rpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
         _local.require_local(lpath)
@@ -570,15 +573,18 @@ class NokvFileSystem(AbstractFileSystem):
             _planned.append((lpath, rpath))
             return
         callback = callback or NoOpCallback()
+        client, inner = self._writable(rpath)
         if os.path.isdir(lpath):
             os.scandir(lpath).close()  # fsspec lists a local directory that it cannot read as empty.
-            self.makedirs(rpath, exist_ok=mode != "create")
+            _modes.copy_directory(os.stat(lpath).st_mode, client, inner, exist_ok=mode != "create")
             return
-        with open(lpath, "rb") as source, self.open(rpath, "xb" if mode == "create" else "wb", **options) as target:
-            callback.set_size(os.fstat(source.fileno()).st_size)
-            while data := source.read(self.blocksize):
-                target.write(data)
-                callback.relative_update(len(data))
+        with open(lpath, "rb") as source:
+            status = os.fstat(source.fileno())
+            with self.open(rpath, "xb" if mode == "create" else "wb", _created_mode=_modes.of_copy(status.st_mode, client), **options) as target:
+                callback.set_size(status.st_size)
+                while data := source.read(self.blocksize):
+                    target.write(data)
+                    callback.relative_update(len(data))
 
     def get_file(self, rpath: str, lpath: Any = None, callback: Any = None, outfile: Any = None,
                  _planned: list[tuple[str, Any]] | None = None, **options: Any) -> None:
@@ -600,14 +606,16 @@ class NokvFileSystem(AbstractFileSystem):
         if outfile is not None or not isinstance(lpath, (str, os.PathLike)):
             download(lpath if outfile is None else outfile)
             return
-        if self.isdir(rpath):
-            os.makedirs(lpath, exist_ok=True)
+        client, entry = (self._client, None) if self._strip_protocol(rpath) == "/" else self._stat(rpath, content=True)
+        mode = None if entry is None else _modes.of_copy(entry.mode, client)
+        if entry is None or entry.is_directory:
+            os.makedirs(lpath, 0o777 if mode is None else 0o700, exist_ok=True)
             return
         if os.path.exists(lpath) and not os.path.isfile(lpath):
             with open(lpath, "wb") as device:
                 download(device)
             return
-        with _local.replacing(os.path.realpath(lpath)) as file:
+        with _local.replacing(os.path.realpath(lpath), mode) as file:
             download(file)
 
     def cp_file(self, path1: str, path2: str, _planned: list[tuple[str, str]] | None = None, **_: Any) -> None:
@@ -617,27 +625,23 @@ class NokvFileSystem(AbstractFileSystem):
             return
         client, entry = self._stat(path1, content=True)
         target, inner = self._writable(path2)
-        # As with cp, a new copy of a private entry is private.
-        mode = entry.mode & 0o700 if not entry.mode & 0o077 and target.mount_info(cached=True).private_files else None
+        mode = _modes.of_copy(entry.mode, target)
         if entry.is_directory:
-            if mode is not None and not target.exists(inner):
-                target.mkdir(inner, mode=mode | 0o700, parents=True)
-            self.makedirs(path2, exist_ok=True)
+            _modes.copy_directory(entry.mode, target, inner)
         elif entry.content is None:
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: it is a {entry.type}")
         elif entry.content.kind == "none" and entry.size > 0:
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: NoKV has no reference to its {entry.size} bytes")
         elif entry.content.kind != "extents" and client.mount != target.mount:
-            with self.open(path2, "wb") as file:
-                file.copied_content, file.created_mode = entry.content, mode
+            with self.open(path2, "wb", _created_mode=mode) as file:
+                file.copied_content = entry.content
         elif entry.content.kind != "extents":
             target.put(inner, entry.content, parents=True, mode=mode)
         elif client.mount == target.mount:
             target.put(inner, Content.of_extents(client.extents(entry), entry.size, entry.content.checksum), parents=True, mode=mode)
         else:
             reader = self._reader(client)
-            with self.open(path2, "wb") as file:
-                file.created_mode = mode
+            with self.open(path2, "wb", _created_mode=mode) as file:
                 for start in range(0, entry.size, file.blocksize):
                     file.write(reader.read(entry, start, start + file.blocksize))
 
@@ -677,21 +681,3 @@ def _remove(client: Client, path: str, recursive: bool) -> None:
         for entry in client.listdir(path):
             _remove(client, f"{path}/{entry.name}", True)
     client.rmdir(path)
-
-
-class _ReadFile(AbstractBufferedFile):
-    """A file as of the version at which it was opened."""
-
-    def __init__(self, filesystem: NokvFileSystem, path: str, entry: Entry, reader: ContentReader, block_size: int | None,
-                 cache_type: str, cache_options: Any) -> None:
-        self._arguments = (filesystem, path, entry, reader, block_size, cache_type, cache_options)
-        self._entry = entry
-        self._reader = reader
-        self.details = filesystem._details(path, entry)
-        super().__init__(filesystem, path, "rb", block_size, cache_type=cache_type, cache_options=cache_options, size=entry.size)
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        return _ReadFile, self._arguments, {"loc": self.loc}
-
-    def _fetch_range(self, start: int, end: int) -> bytes:
-        return self._reader.read(self._entry, start, end)
