@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 import unittest
+from unittest import mock
 
 import nokv
 from nokv import Content, Version, _folders
@@ -53,18 +54,79 @@ class VersionTest(MountCase):
         (self.folder / "a").write_bytes(b"file")
         self.assertEqual({"a": b"file", "b": LARGE}, self.files(child.publish(self.folder)))
 
+    def edit(self, edits):
+        """Applies the edits of `publish_edits` to the folder."""
+        for name, data in edits.items():
+            path = self.folder / name
+            if data is None:
+                (shutil.rmtree if path.is_dir() else os.unlink)(path)
+            else:
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_bytes(data)
+
+    def local_files(self):
+        return {name: (self.folder / name).read_bytes() for name, item in _folders.Folder(self.folder, None).items.items() if item.is_file}
+
     def test_a_download_keeps_local_changes_unless_it_is_forced(self):
-        v2 = self.v1.publish_edits({"b": b"new"})
+        # The new rules make the download list the folder again.
+        v2 = self.v1.publish_edits({"b": b"new", "d/large": None, ".nokvignore": b"*.log\n"})
         self.download(self.v1)
-        (self.folder / "a").write_bytes(b"mine")
-        (self.folder / "d/small").unlink()
-        self.assertIn("a, d/small", str(self.assertReason("CONDITION_FAILED", self.download, v2)))
-        self.assertEqual(b"mine", (self.folder / "a").read_bytes())
+        self.edit({"a": b"mine", "d/small": None, "e/own": b"own"})
         self.assertReason("CONDITION_FAILED", v2.publish, self.folder)
+        for version in (self.v1, v2, self.v1, v2):
+            self.assertWarnsRegex(UserWarning, "changes of a, d/small, e, e/own;", self.download, version)
+        self.assertEqual({"a": b"mine", "b": b"new", "e/own": b"own", ".nokvignore": b"*.log\n"}, self.files(v2.publish(self.folder)))
+        self.edit({"a": b"again"})
         self.download(v2, force=True)
-        self.assertEqual(b"first", (self.folder / "a").read_bytes())
+        self.assertEqual(self.files(v2), self.local_files())
+
+    def test_a_download_merges_local_changes_or_changes_nothing(self):
+        cases = [({"a": b"mine"}, {"a": b"ours"}, "a"), ({"a": None}, {"a": b"ours"}, "a"), ({"a": b"mine"}, {"a": None}, "a"),
+                 ({"n": b"mine"}, {"n/f": b"ours"}, "n"), ({"d/n/f": b"mine"}, {"d": None}, "d/n, d/n/f"), ({"d": None}, {"d/n": b"ours"}, "d/n"),
+                 ({"a": None, "b": b"first"}, {"a": None, "c": b"first"}, "a"), ({"a": None, "b": b"first"}, {"a": None}, "a"),
+                 ({"a": None}, {"a": None, "d/a": b"moved and changed"}, "a"),
+                 ({"d": None, "d/1": b"1"}, {"d/large": None, "d/small": None, "d/2": b"2"}, "d"),
+                 ({"d/small": None, "d/1": b"1"}, {"d/small": None, "d/2": b"2"}, None), ({"a": b"same", "n/1": b"1"}, {"a": b"same", "n/2": b"2"}, None)]
+        for mine, theirs, conflicts in cases:
+            with self.subTest(mine=mine, theirs=theirs):
+                version = self.v1.publish_edits(theirs)
+                self.download(self.v1, force=True)
+                self.edit(mine)
+                before = self.local_files()
+                if conflicts:
+                    self.assertIn(f": {conflicts};", str(self.assertReason("CONDITION_FAILED", self.download, version)))
+                    self.assertEqual(before, self.local_files())
+                else:
+                    self.assertWarns(UserWarning, self.download, version)
+                    self.assertEqual({name: data for name, data in {**self.files(version), **mine}.items() if data}, self.local_files())
+
+    def test_a_conflict_is_found_without_recorded_digests(self):
+        versions = []
+        for data in (b"one", b"two"):
+            self.client.put("/ds/a", Content.inline(data))
+            self.client.snapshot("/ds", data.decode(), fixed=True)
+            versions.append(Version.of_label("/ds", data.decode(), self.client))
+        self.download(versions[0])
+        self.edit({"a": b"longer"})
+        self.assertReason("CONDITION_FAILED", self.download, versions[1])
+
+    def test_only_the_version_of_an_interrupted_download_keeps_local_changes(self):
+        v2 = self.v1.publish_edits({"b": b"new", "c": b"new", "d": None})
         self.download(self.v1)
-        self.assertFalse((self.folder / "b").exists())
+        self.edit({"a": b"mine"})
+        replace = os.replace
+        with mock.patch("os.replace", lambda old, new: replace(old, self.local / "missing/c" if new == self.folder / "c" else new)):
+            self.assertRaises(FileNotFoundError, self.download, v2)
+        self.assertEqual({"a": b"mine", "b": b"new"}, self.local_files())
+        self.assertReason("CONDITION_FAILED", self.download, self.v1)
+        self.assertWarnsRegex(UserWarning, "changes of a;", self.download, v2)
+        self.assertEqual({"a": b"mine", "b": b"new", "c": b"new"}, self.files(v2.publish(self.folder)))
+
+    def test_the_files_of_another_version_or_dataset_are_no_local_changes(self):
+        v2 = self.v1.publish_edits({"b": b"new"})
+        copy = shutil.copytree(self.download(v2), self.local / "copy")
+        self.assertReason("CONDITION_FAILED", self.v1.download, copy)
+        self.assertReason("CONDITION_FAILED", self.download, Version.of_label("/ds/d", v2.label, self.client))
 
     def test_a_download_uses_only_intact_files_of_the_cache(self):
         phases = {}

@@ -9,13 +9,15 @@ import hashlib
 import os
 import pathlib
 import struct
-from typing import BinaryIO, Iterable, Iterator, NamedTuple
+from typing import BinaryIO, Iterable, Iterator, Mapping, NamedTuple
 
 from nokv import _local, _pointers
 from nokv._folders import Folder
+from nokv.admin import Mount
 from nokv.model import encode
 
 _FORMAT = b"nokv folder 3"
+_STATE_PREFIX = ".nokv-push-state-"
 _ITEM_BYTES = 69
 _SYMLINK = 2
 
@@ -23,13 +25,22 @@ _SYMLINK = 2
 class _Base(NamedTuple):
     written_ns: int
     version: int
+    # The `identity` of the dataset.
+    dataset: str
     is_interrupted: bool = False
+    # The version of an interrupted download, or 0 if the folder may also have files of a third version.
+    target: int = 0
     # The command's state file and the offset of its paths, or None for the package's record.
     state: tuple[pathlib.Path, int] | None = None
 
 
 def _fingerprint(text: str) -> str:
     return hashlib.sha256(encode(text)).hexdigest()[:32]
+
+
+def identity(mount: Mount, dataset: str) -> str:
+    """Returns the text that identifies a dataset. The command names its state files by the same text."""
+    return _fingerprint(f"{mount.name} {mount.registered_ms} {dataset}")
 
 
 def _record_of(folder: Folder) -> pathlib.Path:
@@ -54,17 +65,36 @@ def record_skipped(folder: Folder, paths: Iterable[str]) -> None:
 
 def skipped(folder: Folder, paths: Iterable[str]) -> set[str]:
     """Returns those of the base's paths that the folder has not received, and still lacks."""
+    return unreceived(folder, set(paths) - folder.items.keys())
+
+
+def unreceived(folder: Folder, paths: set[str]) -> set[str]:
+    """Returns those of the base's paths that the folder has not received."""
     base = _latest(folder)
     if base is not None and base.state is not None:
-        lacking = set(paths) - folder.items.keys()
-        return lacking.difference(_received(*base.state)) if lacking else lacking
+        return paths.difference(_received(*base.state)) if paths else paths
     if base is None or not _skipped_of(folder).exists():
         return set()
-    return {path.decode("utf-8", "surrogateescape") for path in _skipped_of(folder).read_bytes().split(b"\0")[:-1]} - folder.items.keys()
+    return paths & {path.decode("utf-8", "surrogateescape") for path in _skipped_of(folder).read_bytes().split(b"\0")[:-1]}
 
 
-def record(folder: Folder, version: int, *, is_interrupted: bool = False) -> None:
-    """Records the version that a folder or file has, or that it had before a download which may not end.
+def record(folder: Folder, version: int, dataset: str) -> None:
+    """Records the version that a folder or file has, and the `identity` of its dataset."""
+    _write_record(folder, {"version": version, "dataset": dataset})
+
+
+def record_interrupted(folder: Folder, unreceived_paths: Iterable[str], target: int) -> None:
+    """Records that a download may not end, and takes over the base from the command's state.
+
+    `target` is the version of the download, or 0 if it starts from files that the base does not explain.
+    """
+    base = _latest(folder) or _Base(0, 0, "")
+    record_skipped(folder, unreceived_paths)
+    _write_record(folder, {"version": base.version, "dataset": base.dataset, "interrupted": "true", "target": target})
+
+
+def _write_record(folder: Folder, fields: Mapping[str, object]) -> None:
+    """Replaces the package's record.
 
     The record contains its own inode number, so that a copy of it is invalid.
     """
@@ -74,7 +104,7 @@ def record(folder: Folder, version: int, *, is_interrupted: bool = False) -> Non
         (directory / ".gitignore").write_text("*\n")
     partial = directory / f"{_pointers.OWN_PREFIX}.{os.urandom(8).hex()}"
     with open(partial, "x", encoding="utf-8") as out:
-        out.write(_pointers.lines({"version": version, "inode": os.fstat(out.fileno()).st_ino, "interrupted": "true" if is_interrupted else ""}))
+        out.write(_pointers.lines({**fields, "inode": os.fstat(out.fileno()).st_ino}))
         out.flush()
         os.fsync(out.fileno())
     os.replace(partial, _record_of(folder))
@@ -84,7 +114,7 @@ def _recorded(folder: Folder, *, is_copy: bool = False) -> list[_Base]:
     try:
         fields = _pointers.read(_record_of(folder), "version", "inode")
         status = os.lstat(_record_of(folder))
-        base = _Base(status.st_ctime_ns, int(fields["version"]), "interrupted" in fields)
+        base = _Base(status.st_ctime_ns, int(fields["version"]), fields.get("dataset", ""), "interrupted" in fields, int(fields.get("target", 0)))
         return [base] if (int(fields["inode"]) != status.st_ino) == is_copy else []
     except (FileNotFoundError, ValueError):
         return []
@@ -109,7 +139,7 @@ def _received(state: pathlib.Path, offset: int) -> Iterator[str]:
 
 def _states(directory: pathlib.Path, inode: int) -> Iterator[tuple[int, _Base]]:
     """Yields the bases that a state directory has for the folder with an inode, one for each dataset, with their sequence numbers."""
-    for path in directory.glob(".nokv-push-state-*"):
+    for path in directory.glob(_STATE_PREFIX + "*"):
         with open(path, "rb") as file:
             if _read_text(file) != _FORMAT:
                 continue
@@ -119,7 +149,8 @@ def _states(directory: pathlib.Path, inode: int) -> Iterator[tuple[int, _Base]]:
             _read_text(file)  # The provenance.
             is_whole = file.read(3)[0] == 0 and started <= completed
             if described == inode:
-                yield max(started, completed), _Base(os.fstat(file.fileno()).st_ctime_ns, number if is_whole else 0, False, (path, file.tell()))
+                yield max(started, completed), _Base(os.fstat(file.fileno()).st_ctime_ns, number if is_whole else 0,
+                                                     path.name.removeprefix(_STATE_PREFIX), state=(path, file.tell()))
 
 
 def _pulled(folder: Folder) -> Iterator[_Base]:
@@ -147,6 +178,17 @@ def version(folder: Folder) -> int | None:
 def copied_version(folder: Folder) -> int | None:
     """Returns the version in a record that was copied with the folder, like `version`. It does not prove that the copy is complete."""
     return next((0 if base.is_interrupted else base.version for base in _recorded(folder, is_copy=True)), None)
+
+
+def explains_changes(folder: Folder, dataset: str, target: int) -> bool:
+    """Returns whether the user has made each difference from the base, apart from the steps of an interrupted download of `target`."""
+    base = _latest(folder)
+    return base is not None and base.dataset == dataset and (not base.is_interrupted or base.target == target)
+
+
+def is_interrupted(folder: Folder) -> bool:
+    base = _latest(folder)
+    return base is not None and base.is_interrupted
 
 
 def last_completed(folder: Folder) -> int:

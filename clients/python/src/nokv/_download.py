@@ -10,15 +10,14 @@ import re
 import shutil
 import tempfile
 from dataclasses import replace
-from typing import Iterable, Iterator
+from typing import Callable, Iterable, Iterator
 
-from nokv import _bases, _folders
+from nokv import _folders
 from nokv._folders import Folder, Tree
 from nokv._progress import Phase, ProgressLike
 from nokv.blobs import ContentReader
 from nokv.errors import ConditionFailed, NokvError
 
-_PATHS_IN_MESSAGE = 10
 # The space that even the smallest file takes.
 _MIN_ENTRY_BYTES = 4096
 
@@ -72,16 +71,6 @@ def exclusively(directory: pathlib.Path) -> Iterator[None]:
         yield
 
 
-def require_no_changes(folder: Folder, base: Tree, wanted: Tree) -> None:
-    """Fails if a download would undo a change that the user has made since the folder got `base`. An interrupted download is no change."""
-    leftovers = folder.leftovers(base, wanted)
-    changed = [path for path, item in folder.items.items() if item not in (base.get(path), wanted.get(path)) and path not in leftovers]
-    changed += [path for path, item in base.items() if folder.items and path not in folder.items and wanted.get(path) == item]
-    if changed:
-        raise ConditionFailed("CONDITION_FAILED", f"the download would undo local changes in {folder.top}: "
-                              f"{', '.join(sorted(changed)[:_PATHS_IN_MESSAGE])}; publish them, or discard them with force=True")
-
-
 def _write(file: pathlib.Path, mode: int, chunks: Iterable[bytes], phase: Phase) -> str:
     """Writes a new file durably, and returns its SHA-256."""
     result = hashlib.sha256()
@@ -96,11 +85,9 @@ def _write(file: pathlib.Path, mode: int, chunks: Iterable[bytes], phase: Phase)
     return result.hexdigest()
 
 
-def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache, progress: ProgressLike) -> None:
-    """Makes a folder equal to a tree, apart from its skipped entries. It changes the folder only after it has verified all files.
-
-    It first marks the folder's base as interrupted, so the caller must record the new base.
-    """
+def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache, progress: ProgressLike,
+           before_changes: Callable[[], None]) -> None:
+    """Makes a folder equal to a tree, apart from its skipped entries. It changes the folder only after it has verified all files."""
     kept = {above for path in folder.skipped for above in _folders.ancestors(path)}
     for path in kept:
         if path in wanted and wanted[path].kind != "d":
@@ -125,7 +112,7 @@ def mirror(folder: Folder, wanted: Tree, reader: ContentReader, cache: FileCache
                 cache.add(staged[path], sha256)
 
             _folders.in_parallel(fetch, files)
-        _bases.record(folder, _bases.last_completed(folder), is_interrupted=True)
+        before_changes()
         for path, old in sorted(folder.items.items(), reverse=True):
             if path not in kept and wanted.get(path) != old and not (old.is_file and path in staged):
                 (os.rmdir if old.kind == "d" else os.unlink)(folder.top / path)

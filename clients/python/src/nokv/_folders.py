@@ -19,6 +19,7 @@ from nokv.model import Entry, Path, encode
 
 CHUNK_BYTES = 4 << 20
 _THREADS = 16
+_PATHS_IN_MESSAGE = 10
 _RESERVED = re.compile(r"\.nokv(-displaced|-push-.*|-[0-9a-f]{8})?|\.s3-uploads", re.DOTALL)
 _SHA256 = re.compile("sha256:([0-9a-f]{64})")
 _T = TypeVar("_T")
@@ -60,6 +61,12 @@ def ancestors(path: str) -> Iterator[str]:
     """Yields the directories above a relative path, the nearest first."""
     while path := path.rpartition("/")[0]:
         yield path
+
+
+def sample(paths: Iterable[str]) -> str:
+    """Returns the first few paths for a message."""
+    ordered = sorted(paths)
+    return ", ".join(ordered[:_PATHS_IN_MESSAGE]) + (f" and {len(ordered) - _PATHS_IN_MESSAGE} more" if len(ordered) > _PATHS_IN_MESSAGE else "")
 
 
 def in_parallel(action: Callable[[_T], object], items: Sequence[_T]) -> None:

@@ -9,7 +9,7 @@ import time
 import warnings
 from typing import Any, Mapping
 
-from nokv import _bases, _discovery, _download, _folders, _ignore, _pointers, _publish
+from nokv import _bases, _discovery, _download, _folders, _ignore, _local_changes, _pointers, _publish
 from nokv._connection import _parse_servers
 from nokv._folders import Folder, Item, Tree
 from nokv._progress import ProgressLike
@@ -125,22 +125,27 @@ class Version:
 
     def download(self, path: _PathLike, *, force: bool = False, cache: _PathLike | None = None, cache_bytes: int = _DEFAULT_CACHE_BYTES,
                  progress: ProgressLike = None) -> pathlib.Path:
-        """Makes a local folder or file equal to this version, and returns its path. Ignored files stay.
+        """Updates a local folder or file to this version, and returns its path. Ignored files stay, and so do local changes, with a warning.
 
-        It raises `ConditionFailed` if that would undo a local change, unless `force` is set. The cache is below `cache`, NOKV_CACHE_DIR
-        or ~/.cache, and `cache_bytes=0` disables it.
+        It raises `ConditionFailed` if a local change conflicts with this version, or if the path has no base to identify local changes.
+        `force` discards all local changes instead. The cache is below `cache`, NOKV_CACHE_DIR or ~/.cache, and `cache_bytes=0` disables it.
         """
         files = _download.FileCache(cache, cache_bytes)
         with _download.exclusively(self._top_of(path)):
             folder = self._folder(path)
             folder.fill_digests(progress)
-            wanted = folder.visible(self._hashed(progress, folder.items))
-            if not force:
-                base = self._base_of(folder, progress)
-                _download.require_no_changes(folder, _without(base, _bases.skipped(folder, base)), wanted)
-            received = dict(wanted)
+            self._hashed(progress, folder.items)
+            base = None if force else self._base_of(folder)
+            unreceived = set() if base is None else set(base._listed())
+            if folder.items:  # As in a pull, an emptied folder gets all files again.
+                unreceived = _bases.unreceived(folder, unreceived)
+            kept = {} if force else self._kept_changes(folder, base, unreceived, progress)
+            deleted = {name for name, item in kept.items() if item is None}
+            received = _without(folder.visible(self._listed()), set(kept))
+            wanted = {**received, **{name: item for name, item in kept.items() if item is not None}}
             while True:
-                _download.mirror(folder, wanted, self._reader, files, progress)
+                _download.mirror(folder, wanted, self._reader, files, progress,
+                                 lambda: _bases.record_interrupted(folder, unreceived, 0 if base is None else self.snapshot.version))
                 self._listed().update({name: wanted[name] for name in received})
                 if all(folder.items.get(name) == wanted.get(name) for name in folder.items.keys() | wanted.keys()
                        if name.rpartition("/")[2] == _ignore.FILE):
@@ -148,21 +153,42 @@ class Version:
                 # The version has brought other rules. The local files that these rules uncover stay as local changes.
                 folder = self._folder(path)
                 received = {name: item for name, item in folder.visible(self._listed()).items() if name not in folder.items
+                            and deleted.isdisjoint((name, *_folders.ancestors(name)))
                             and all(folder.items.get(above, Item("d")).kind == "d" for above in _folders.ancestors(name))}
                 wanted = {**folder.items, **received}
-            _bases.record_skipped(folder, self._listed().keys() - wanted.keys())
-            _bases.record(folder, self.snapshot.version)
+            _bases.record_skipped(folder, self._listed().keys() - wanted.keys() - deleted)
+            _bases.record(folder, self.snapshot.version, self._identity())
+        if kept:
+            warnings.warn(f"{folder.path} differs from {self.label}, because the download has kept local changes of {_folders.sample(kept)}; "
+                          "force=True discards them", stacklevel=2)
         return pathlib.Path(path)
 
-    def _base_of(self, folder: Folder, progress: ProgressLike) -> Tree:
-        """Returns the entries that a folder or file has from its base."""
+    def _identity(self) -> str:
+        return _bases.identity(self.client.mount_info(cached=True), self.dataset)
+
+    def _base_of(self, folder: Folder) -> Version | None:
+        """Returns the version that a folder or file was last given completely, or None if that is unknown or retired."""
         number = _bases.last_completed(folder)
         if number in self._numbers:
-            return folder.visible(self._listed())
+            return self
         for label in _labels(self.client, self._top) if number else []:
             if label.version == number:
-                return folder.visible(Version(self.client, label, self.dataset, None, self._blob_options)._hashed(progress, folder.items))
-        return {}
+                return Version(self.client, label, self.dataset, None, self._blob_options)
+        return None
+
+    def _kept_changes(self, folder: Folder, base: Version | None, unreceived: set[str], progress: ProgressLike) -> _local_changes.Changes:
+        """Returns the local changes that a download keeps, or fails if it cannot keep them."""
+        old = {} if base is None else _without(folder.visible(base._hashed(progress, folder.items)), unreceived)
+        if base is None or not _bases.explains_changes(folder, self._identity(), self.snapshot.version):
+            _local_changes.require_none(folder, old, folder.visible(self._listed()))
+            return {}
+        if base is not self:
+            # Where the folder has another size, only digests can show whether the two versions differ.
+            changed = {name: item for name, item in old.items() if folder.items.get(name) != item}
+            base._hashed(progress, {name: item for name, item in self._listed().items() if name in changed})
+            self._hashed(progress, changed)
+        return _local_changes.merge(folder, {name: base._listed()[name] for name in old}, folder.visible(self._listed()),
+                                    _bases.is_interrupted(folder))
 
     def publish(self, path: _PathLike, *, label: str | None = None, message: str = "", pointer: _PathLike | None = None,
                 replace: bool = False, progress: ProgressLike = None) -> Version:
@@ -190,7 +216,7 @@ class Version:
         child = self._publish(tree, {name: folder.top / name for name in folder.items}, [], label, message, pointer, progress)
         if os.access(folder.top, os.W_OK):
             _bases.record_skipped(folder, tree.keys() - folder.items.keys())
-            _bases.record(folder, child.snapshot.version)
+            _bases.record(folder, child.snapshot.version, self._identity())
         return child
 
     def _has_other_base(self, folder: Folder) -> bool:

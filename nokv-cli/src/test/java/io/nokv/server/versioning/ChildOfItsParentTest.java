@@ -562,6 +562,19 @@ class ChildOfItsParentTest {
     }
 
     @Test
+    void aPushPublishesTheChangesThatADownloadHasKept() throws Exception {
+        commit("v1", "edited", "deleted", "replaced");
+        commit("v2", "replaced", "added");
+        checkOut("v1");
+        write(data, "edited", "mine");
+        Files.delete(data.resolve("deleted"));
+        git("checkout -q v2");
+        GitTeam.python(repo, "nokv.Version.of_pointer('data.nokv').download('data')");
+        repo.ok("push --label v3");
+        assertEquals(Map.of("edited", "mine", "replaced", "replacedv2", "added", "addedv2"), team.filesOf("v3"));
+    }
+
+    @Test
     void aPushKeepsWhatADownloadHasSkipped() throws Exception {
         commit("v1", "a", "dog/1");
         UserShell colleague = team.cloneOf(repo, "bob");
