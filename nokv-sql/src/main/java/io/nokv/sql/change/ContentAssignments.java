@@ -33,6 +33,11 @@ final class ContentAssignments {
         return assigned.stream().anyMatch(column -> rows.given(row, column) != null);
     }
 
+    /** Returns whether a row copies the content of a file with a private mode. */
+    boolean isPrivate(Object[] row) {
+        return rows.given(row, "content") instanceof Jsonb json && ContentJson.isPrivate(json);
+    }
+
     /** Returns the changes for a new inode. NULL gives it no content. */
     List<ContentChange> ofInsert(Object[] row, FileType type) {
         if (assigned.isEmpty() || !hasValue(row)) {

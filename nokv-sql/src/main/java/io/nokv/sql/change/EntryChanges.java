@@ -24,6 +24,7 @@ import java.util.Locale;
 final class EntryChanges {
     private static final long MAX_OWNER = 0xFFFF_FFFFL;
     private static final int FILE_MODE = 0644;
+    private static final int PRIVATE_FILE_MODE = 0600;
     static final int DIRECTORY_MODE = 0755;
     private static final int SYMLINK_MODE = 0777;
     private static final List<String> ATTRIBUTES = List.of("size", "mode", "uid", "gid", "atime", "mtime", "ctime",
@@ -187,6 +188,9 @@ final class EntryChanges {
                                     : "column \"target\" can be set only for a symlink, but the type is " + type);
         }
         Integer mode = integer(row, "mode");
+        if (mode == null && contents.isPrivate(row)) {
+            mode = PRIVATE_FILE_MODE;
+        }
         long size = rows.given(row, "size") == null ? 0 : ((Number) rows.given(row, "size")).longValue();
         if (size < 0) {
             throw SqlState.INVALID_PARAMETER.failure("size must not be negative: " + size);

@@ -2,6 +2,7 @@ package io.nokv.sql.exec;
 
 import com.google.common.base.Strings;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.MountOption;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -53,7 +54,14 @@ record StatementPaths(Execution x) implements PathFunctions {
                     : ofSource == SourceColumn.SOURCE_PATH ? place.path() : Strings.emptyToNull(place.host());
         }
         ContentColumn named = ContentColumn.named(column);
-        return named == null ? null : ContentColumnReader.read(x.views().at(version), mount, inode, named);
+        return named == null
+                ? null
+                : ContentColumnReader.read(x.views().at(version), mount, inode, named, this::hasPrivateFiles);
+    }
+
+    private boolean hasPrivateFiles(String mount) {
+        return x.memos().<Map<String, Boolean>>stateOf(MountOption.PRIVATE_FILES, HashMap::new).computeIfAbsent(mount,
+                _ -> x.namespace().mount(mount).has(MountOption.PRIVATE_FILES));
     }
 
     private SourcePaths sourcePaths(NamespaceView view, String mount) {

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /** The JSON form of a file's content, which is the value of the column {@code files.content}. */
@@ -20,7 +21,7 @@ public final class ContentJson {
     public static final String HIDDEN = "{\"kind\": \"HIDDEN\"}";
 
     private static final Set<String> MEMBERS = Set.of("kind", "size", "location", "version_id", "etag", "checksum",
-            "data", "extents");
+            "data", "extents", "private");
     private static final int EXTENT_FIELDS = 5;
 
     private ContentJson() {}
@@ -29,11 +30,15 @@ public final class ContentJson {
      * Returns the JSON text of a content with all its extents.
      *
      * @param pages reads the page that starts at an offset
+     * @param isPrivate returns whether a new copy of the file must be private
      */
-    public static String format(LongFunction<ContentPage> pages) {
+    public static String format(LongFunction<ContentPage> pages, BooleanSupplier isPrivate) {
         ContentPage page = pages.apply(0);
         Content content = page.content();
         StringBuilder out = new StringBuilder("{\"kind\":\"" + content.kind() + "\",\"size\":" + content.size());
+        if (isPrivate.getAsBoolean()) {
+            out.append(",\"private\":true");
+        }
         append("location", content.location(), out);
         append("version_id", content.versionId(), out);
         append("etag", content.etag(), out);
@@ -81,6 +86,15 @@ public final class ContentJson {
         return new Content(kind(text(value, "kind")), number("size", text(value, "size")), extents(value),
                 text(value, "location"), data(text(value, "data")), text(value, "checksum"), text(value, "version_id"),
                 text(value, "etag"));
+    }
+
+    /** Returns whether a value comes from a file with a private mode, or fails with 22023. */
+    public static boolean isPrivate(Jsonb value) {
+        Jsonb member = value.kind() == JsonValue.Kind.OBJECT ? value.member("private") : null;
+        if (member != null && member.kind() != JsonValue.Kind.BOOLEAN) {
+            throw invalid("its \"private\" is not true or false");
+        }
+        return member != null && "true".equals(member.unquoted());
     }
 
     private static Content.Kind kind(String name) {

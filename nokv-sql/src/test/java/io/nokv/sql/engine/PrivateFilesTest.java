@@ -35,6 +35,7 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sql.api.SqlFailure;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -98,6 +99,51 @@ final class PrivateFilesTest {
         NewInode forged = NewInode.file(0644).withCreator(mount.all.getAttr(NAME, key, 0).creator());
         assertEquals(Reason.NOT_PERMITTED,
                 assertThrows(NamespaceException.class, () -> mount.create("cy", mount.top, "forged", forged)).reason());
+    }
+
+    @Test
+    void aCopyOfAPrivateContentIsPrivateUnlessTheStatementGivesAMode() {
+        mount.file("ada", mount.top, "key", 0600, "secret");
+        mount.file("ada", mount.top, "text", 0644, "text");
+        String ofKey = " FROM files WHERE path = '/top/key'";
+        Stream.of("CREATE TEMP TABLE staged AS SELECT name, content FROM files WHERE type = 'FILE'",
+                "INSERT INTO files (path, content) SELECT '/top/copy-' || name, content FROM staged",
+                "MERGE INTO files f USING staged s ON f.path = '/top/merged-' || s.name"
+                        + " WHEN NOT MATCHED THEN INSERT (path, content) VALUES ('/top/merged-' || s.name, s.content)",
+                "INSERT INTO files (path, mode, content) SELECT '/top/with-mode', 420, content" + ofKey,
+                "INSERT INTO files (path, content) SELECT '/top/without-member', content - 'private'" + ofKey)
+                .forEach(statement -> mount.sql.update(mount.session("ada"), statement));
+        assertEquals(List.of("copy-key|384", "key|384", "merged-key|384"),
+                mount.lines("ben", "SELECT name, mode FROM files WHERE content ->> 'kind' = 'HIDDEN'"));
+        assertEquals(List.of("copy-text", "merged-text", "text", "with-mode", "without-member"),
+                mount.lines("ben", "SELECT name FROM files WHERE mode = 420"));
+        assertThrows(SqlFailure.class, () -> mount.sql.update(mount.session("ada"),
+                "INSERT INTO files (path, content) SELECT '/top/bad', content || '{\"private\": \"yes\"}'" + ofKey));
+    }
+
+    @Test
+    void onlyTheCurrentOptionMarksAContentAsPrivate() {
+        try (PrivateMount old = new PrivateMount(false)) {
+            old.file("ada", old.top, "key", 0600, "secret");
+            String query = "SELECT content ->> 'private' FROM files FOR VERSION AS OF " + old.all.readVersion()
+                    + " WHERE name = 'key'";
+            assertEquals(List.of("NULL"), old.lines("ada", query));
+            old.all.contents().setOption(NAME, MountOption.PRIVATE_FILES, true);
+            assertEquals(List.of("true"), old.lines("ada", query));
+        }
+    }
+
+    @Test
+    void aChmodProtectsLaterVersionsOnly() {
+        long file = mount.file("ada", mount.top, "notes", 0644, "text");
+        long shared = mount.all.readVersion();
+        mount.chmod("ada", file, 0600);
+        mount.write("ada", file, "secret");
+        long hidden = mount.all.readVersion();
+        mount.write("ada", file, "text");
+        mount.chmod("ada", file, 0644);
+        assertEquals("text", mount.read("ben", file, shared));
+        assertDenied(() -> mount.read("ben", file, hidden));
     }
 
     @Test
