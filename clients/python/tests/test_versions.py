@@ -11,7 +11,7 @@ from unittest import mock
 
 import nokv
 from nokv import Content, Version, _folders
-from support import MountCase
+from support import OPTIONS, SERVERS, MountCase
 
 LARGE = b"large" * 1000
 
@@ -216,6 +216,14 @@ class VersionTest(MountCase):
         self.assertEqual(b"other", self.files(found.publish(self.folder))["a"])
         self.client.retire_snapshot(again.snapshot, force=True)
         self.assertReason("SNAPSHOT_NOT_FOUND", Version.of_pointer, pointer, self.client)
+
+    def test_a_download_names_an_unreadable_entry(self):
+        client = nokv.Client(SERVERS, identity=nokv.Identity(7, 7), **OPTIONS).with_mount(self.client.mount)
+        self.addCleanup(client.close)
+        for index, path in enumerate(["d/small", "d"]):
+            self.client.set_attributes("/ds/" + path, mode=0o700)
+            self.client.snapshot("/ds", f"closed{index}", fixed=True)
+            self.assertRaisesRegex(PermissionError, f"cannot read ./{path} ", self.download, Version.of_label("/ds", f"closed{index}", client))
 
     def test_bad_input_publishes_nothing(self):
         labels = self.client.snapshots()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import pathlib
@@ -15,6 +16,7 @@ from nokv._ignore import IgnoreRules
 from nokv._progress import Phase, ProgressLike
 from nokv.blobs import ContentReader
 from nokv.client import Client
+from nokv.errors import PermissionDenied
 from nokv.model import Entry, Path, encode
 
 CHUNK_BYTES = 4 << 20
@@ -84,13 +86,24 @@ def digest(tree: Mapping[str, Item]) -> str:
     return "sha256:" + result.hexdigest()
 
 
+@contextlib.contextmanager
+def _naming(path: str) -> Iterator[None]:
+    """Adds a path to the error of a denied read, in which the server names only an inode."""
+    try:
+        yield
+    except PermissionDenied as error:
+        raise PermissionDenied(error.reason, f"cannot read ./{path} in the dataset: {error.message}") from None
+
+
 def list_stored(client: Client, directory: int, version: int) -> Tree:
-    """Lists a directory at a version, without special files and NoKV's own entries."""
+    """Lists a directory at a version, without special files and NoKV's own entries. Fails for an entry that the user may not read."""
     tree: Tree = {}
     pending = [("", directory)]
     while pending:
         prefix, inode = pending.pop()
-        for entry in client.listdir(Path(start=inode), version=version, content=True):
+        with _naming(prefix.rstrip("/")):
+            entries = list(client.listdir(Path(start=inode), version=version, content=True))
+        for entry in entries:
             path = prefix + entry.name
             if _RESERVED.fullmatch(entry.name):
                 continue
@@ -99,7 +112,12 @@ def list_stored(client: Client, directory: int, version: int) -> Tree:
                 pending.append((path + "/", entry.inode))
             elif entry.type == "symlink":
                 tree[path] = Item.of_symlink(entry.target or "")
-            elif entry.content is not None:
+            elif entry.type == "file":
+                if entry.content is None:
+                    # A listing omits the content of an unreadable file. A direct read reports the cause.
+                    with _naming(path):
+                        entry = client.stat(Path(start=entry.inode), version=version, content=True)
+                assert entry.content is not None
                 recorded = _SHA256.fullmatch(entry.content.checksum)
                 tree[path] = Item.of_file(entry.size, entry.mode, recorded[1] if recorded else "", entry)
     return tree

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.TreeRef;
@@ -43,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +127,8 @@ final class StoredTree extends FileTree {
                 changes.add(change);
             }
         } catch (NamespaceException e) {
-            if (!Dataset.CANNOT_COMPARE.contains(e.reason())) {
+            // Only a listing shows whether this version has the denied directory, and at which path.
+            if (!Dataset.CANNOT_COMPARE.contains(e.reason()) && e.reason() != Reason.PERMISSION_DENIED) {
                 throw e;
             }
             return false;
@@ -149,9 +152,7 @@ final class StoredTree extends FileTree {
             Map.Entry<String, Long> parent = directories.pop();
             FileName after = null;
             do {
-                ContentDirPage page = contents().namespace().contents().readDirPlus(contents().mount(),
-                        parent.getValue(),
-                        after, PAGE, version);
+                ContentDirPage page = readPage(parent.getKey(), parent.getValue(), after);
                 for (int i = 0; i < page.contents().size(); i++) {
                     Entry entry = page.page().entries().get(i);
                     String path = RelativePaths.child(parent.getKey(), text(entry.name().bytes(), parent.getKey()));
@@ -165,9 +166,26 @@ final class StoredTree extends FileTree {
         }
     }
 
+    private ContentDirPage readPage(String path, long inode, @Nullable FileName after) {
+        return naming(path,
+                () -> contents().namespace().contents().readDirPlus(contents().mount(), inode, after, PAGE, version));
+    }
+
+    /** Runs a read of one entry. If it is denied, the error gets the path, because the server names only an inode. */
+    private static <T> T naming(String path, Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (NamespaceException e) {
+            throw e.reason() != Reason.PERMISSION_DENIED
+                    ? e
+                    : new NamespaceException(e.reason(),
+                            "cannot read ./" + path + " in the dataset: " + e.getMessage(), e);
+        }
+    }
+
     private Item visit(String path, Attributes a, @Nullable ContentPage first, FolderRecord known) throws IOException {
         Item item = RelativePaths.isReserved(RelativePaths.name(path)) ? Item.SPECIAL : switch (a.type()) {
-            case FILE -> file(a, whole(a.inode(), first));
+            case FILE -> file(a, whole(path, a.inode(), first));
             case DIRECTORY -> Item.DIRECTORY;
             // Java drops repeated and trailing slashes when it creates a symlink, so targets are compared without them.
             case SYMLINK -> Item.of(a.type(), 0, Path.of(text(a.target(), path)).toString(), a.mode(), 0);
@@ -197,8 +215,8 @@ final class StoredTree extends FileTree {
                 recorded == null ? Digest.ofText(content.toString()).a() : 0, isSettled, storage);
     }
 
-    private Content whole(long inode, @Nullable ContentPage first) {
-        return whole(inode, first, version);
+    private Content whole(String path, long inode, @Nullable ContentPage first) {
+        return naming(path, () -> whole(inode, first, version));
     }
 
     /** Returns a content with all its extents, of which {@code first} may have only some. */
@@ -273,12 +291,13 @@ final class StoredTree extends FileTree {
         transfers.forEachBatch(paths.stream().filter(path -> !isCached() && !preloaded.containsKey(path)).toList(),
                 StatBatches.BATCH,
                 batch -> {
-                    Iterator<String> path = batch.iterator();
+                    Iterator<String> next = batch.iterator();
                     for (Stat stat : Objects.requireNonNull(batches).read(batch)) {
-                        preloaded.put(path.next(), stat.entry().attributes().type() != FileType.FILE
+                        String path = next.next();
+                        preloaded.put(path, stat.entry().attributes().type() != FileType.FILE
                                 ? stat
                                 : new Stat(stat.entry(), stat.xattrs(),
-                                        new ContentPage(whole(stat.entry().inode(), stat.content()), 0, version),
+                                        new ContentPage(whole(path, stat.entry().inode(), stat.content()), 0, version),
                                         version));
                     }
                 });
@@ -299,7 +318,7 @@ final class StoredTree extends FileTree {
         Stat cached = preloaded.get(path);
         return cached != null
                 ? cached
-                : contents().namespace().stat(contents().mount(), at(path), Set.of(parts), version);
+                : naming(path, () -> contents().namespace().stat(contents().mount(), at(path), Set.of(parts), version));
     }
 
     private EntryPath at(String path) {
@@ -328,7 +347,7 @@ final class StoredTree extends FileTree {
 
     Content content(String path) {
         Stat file = stat(path, Stat.Part.CONTENT);
-        return whole(file.entry().inode(), file.content());
+        return whole(path, file.entry().inode(), file.content());
     }
 
     /** Returns the content that a path had in another version, or null if that has no such file or cannot be read. */
