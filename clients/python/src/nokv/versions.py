@@ -9,7 +9,7 @@ import time
 import warnings
 from typing import Any, Mapping
 
-from nokv import _bases, _discovery, _download, _folders, _ignore, _local_changes, _pointers, _publish
+from nokv import _bases, _discovery, _download, _folders, _ignore, _local_changes, _modes, _pointers, _publish
 from nokv._connection import _parse_servers
 from nokv._folders import Folder, Item, Tree
 from nokv._progress import ProgressLike
@@ -269,6 +269,8 @@ class Version:
             if (old and old.kind == "d") or any(tree.setdefault(above, Item("d", mode=0o755)).kind != "d" for above in _folders.ancestors(path)):
                 raise ValueError(f"cannot write {path}: it is a directory, or is below a file; remove that entry in the same edits")
             mode = old.mode if old and old.is_file else 0o644
+            if not isinstance(data, bytes) and _modes.of_copy(data.stat().st_mode, self.client) is not None:
+                mode &= 0o700
             tree[path] = Item.of_file(len(data) if isinstance(data, bytes) else data.stat().st_size, mode)
         _folders.fill_digests(tree, sources, lambda name: _publish.read(sources[name]), progress)
         last = [PatchEdit("remove_xattr" if value is None else "set_xattr", path, name.replace("\\", "\\x5c"), value=value or b"")

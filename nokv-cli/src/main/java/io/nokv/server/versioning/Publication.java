@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The steps that all pushes share: the checks of a {@link PushPlan}, its upload as a patch, and the commit with a label. Used once. */
 final class Publication {
@@ -135,14 +136,18 @@ final class Publication {
 
     /** Names the files and directories that a private mode would protect outside a dataset. */
     private void warnOfPrivateFiles() {
-        Set<String> files = plan.writes.stream()
-                .filter(path -> (plan.folder.item(path).isFile() || Item.isDirectory(plan.folder.item(path)))
-                        && Creator.isPrivateMode(plan.folder.item(path).mode()))
+        Stream<String> newDirectories = plan.affected.stream()
+                .filter(path -> Item.isDirectory(plan.folder.items.get(path)) && plan.predecessor(path) == null);
+        Set<String> entries = Stream.concat(plan.writes.stream(), newDirectories)
+                .filter(path -> Creator.isPrivateMode(plan.folder.item(path).mode()))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (!files.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
+        if (plan.stored.directory == 0 && Creator.isPrivateMode(plan.folder.topMode)) {
+            entries.add(".");
+        }
+        if (!entries.isEmpty() && namespace.mount(dataset.mount()).has(MountOption.PRIVATE_FILES)) {
             transfers.listener.warn(WarningCode.EXPOSED_DATA,
                     "everybody who may read the dataset can read these entries, despite their private mode: "
-                            + Report.sample(files) + "; to keep an entry private, list it in .nokvignore");
+                            + Report.sample(entries) + "; to keep an entry private, list it in .nokvignore");
         }
     }
 

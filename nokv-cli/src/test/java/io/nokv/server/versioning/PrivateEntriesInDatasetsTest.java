@@ -2,6 +2,7 @@ package io.nokv.server.versioning;
 
 import static io.nokv.server.cli.UserShell.assertContains;
 import static io.nokv.server.versioning.FolderDatabase.MOUNT;
+import static io.nokv.server.versioning.Folders.read;
 import static io.nokv.server.versioning.Folders.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,11 +18,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.versioning.Pull.Policy;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,5 +74,20 @@ class PrivateEntriesInDatasetsTest {
             assertContains("cannot read ./d/secret in the dataset", e.getMessage());
             assertContains("private to user ada", e.getMessage());
         }
+    }
+
+    @Test
+    void aPushWarnsThatItSharesAPrivateFolder() throws IOException {
+        for (Path directory : List.of(ofAda, ofAda.resolve("d"))) {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        }
+        db.push(ofAda, "v1");
+        assertContains("despite their private mode: ., d;", db.notices.toString());
+        write(ofAda, "b", "text");
+        db.push(ofAda, "v2");
+        assertEquals(List.of(), db.notices);
+        db.user = "ben";
+        db.pull(ofBen, "v2", Policy.FAIL);
+        assertEquals(read(ofAda), read(ofBen));
     }
 }

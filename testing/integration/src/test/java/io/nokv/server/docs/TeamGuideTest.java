@@ -130,7 +130,7 @@ final class TeamGuideTest {
                 colleague.run("nokv sql --format csv -e \"SELECT name, creator FROM files WHERE path = '/vision/key'\"")
                         .replace("\"", ""));
 
-        assertContains("despite their private mode: notes", author.run(
+        assertContains("despite their private mode: ., notes", author.run(
                 "(umask 077; mkdir work/mine; echo shared > work/mine/notes); nokv track work/mine /vision/mine --label mine 2>&1"));
         assertEquals("600\nshared\n", colleague.run("stat -c %a vision/mine/notes; cat vision/mine/notes"));
     }
