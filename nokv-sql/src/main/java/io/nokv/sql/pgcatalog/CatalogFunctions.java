@@ -125,6 +125,14 @@ public final class CatalogFunctions {
                 Resolution.Builder.of(operator)).returning((resolver, _) -> NamedType.of(resolver.types(), result)));
     }
 
+    /** Makes a string literal select the overload that was added last, which must have one parameter. Otherwise such a call would be ambiguous. */
+    void preferLastForLiteral(String name) {
+        Signature last = table.signatures(name.toUpperCase(Locale.ROOT)).getLast();
+        table.add(name, (resolver, operands) -> operands.size() == 1 && operands.getFirst().text() != null
+                ? last.resolve(resolver, operands)
+                : null);
+    }
+
     private static Expr compile(Expr[] operands, Body body) {
         return (row, frame) -> {
             Object[] values = new Object[operands.length];

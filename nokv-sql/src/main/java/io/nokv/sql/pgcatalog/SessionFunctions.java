@@ -92,6 +92,7 @@ final class SessionFunctions {
         // A parameter without a type stays an integer, as strictly typed drivers expect.
         into.add(name, BOOLEAN, List.of(INTEGER), body);
         into.add(name, BOOLEAN, List.of(BIGINT), body);
+        into.preferLastForLiteral(name);
     }
 
     private static boolean signalProcess(List<Backend> visible, long processId, SessionRegistry.Signal signal) {

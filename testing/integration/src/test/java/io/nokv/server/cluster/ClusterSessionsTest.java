@@ -110,14 +110,14 @@ class ClusterSessionsTest {
             assertEquals("", row(bob, id));
             assertEquals("false",
                     text(bob, "SELECT pg_cancel_backend(" + id + ") OR pg_terminate_backend(" + id + ")"));
-            assertEquals("true", text(adaElsewhere, "SELECT pg_cancel_backend(" + id + ")"));
+            assertEquals("true", text(adaElsewhere, "SELECT pg_cancel_backend('" + id + "')"));
             assertEquals("57014", sleep.get());
 
             ada.setAutoCommit(false);
             text(ada, "INSERT INTO t VALUES (1)");
             Await.until("the session to be idle",
                     () -> row(admin, id).equals(prefix + "idle in transaction|INSERT INTO t VALUES (1)"));
-            assertEquals("true", text(admin, "SELECT pg_terminate_backend(" + id + ")"));
+            assertEquals("true", text(admin, "SELECT pg_terminate_backend('" + id + "')"));
             Await.until("the session to end", () -> row(admin, id).isEmpty());
             String state = assertThrows(SQLException.class, ada::commit).getSQLState();
             assertTrue(state.startsWith("08") || state.equals("57P01"), state);
@@ -169,6 +169,7 @@ class ClusterSessionsTest {
             assertEquals("false",
                     text(admin, "SELECT pg_terminate_backend(" + text(remote, "SELECT pg_backend_pid()") + ")"));
             assertEquals("int4", cancel.getParameterMetaData().getParameterTypeName(1));
+            assertEquals("false", text(admin, "SELECT pg_cancel_backend('" + Long.MAX_VALUE + "')"));
         }
     }
 }
