@@ -29,6 +29,11 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
         default boolean acceptsLate() {
             return false;
         }
+
+        /** Returns whether the regions report the rows that they take from their column caches. The scans that format 8 has must not. */
+        default boolean countsCachedRows() {
+            return false;
+        }
     }
 
     /** A scan of entries whose rows may need more than a region has, such as paths. */

@@ -23,6 +23,7 @@ public final class MeasuredOperator implements StreamingOperator {
         private long nanos;
         private long peakBytes;
         private long examined;
+        private long cached;
         /** These three count the operator's own reads, without those of its inputs. */
         private final Set<Long> regions = new HashSet<>();
         private long fragments;
@@ -82,6 +83,16 @@ public final class MeasuredOperator implements StreamingOperator {
             nanos += moreNanos;
         }
 
+        /** Adds rows that a region has taken from its column cache. */
+        public void addCached(long moreRows) {
+            cached += moreRows;
+        }
+
+        /** Returns the rows of permanent tables that the operator itself has taken from a column cache, on any node. */
+        public long cached() {
+            return cached;
+        }
+
         public long loops() {
             return loops;
         }
@@ -112,12 +123,15 @@ public final class MeasuredOperator implements StreamingOperator {
         private Counts listed = counts;
         private boolean isInUnlisted;
         private long examined;
+        private long cached;
 
         /** Attributes the rows that were examined since the last call. */
         void settle(Execution execution) {
             long total = execution.views().examined();
             listed.examined += total - examined;
             examined = total;
+            listed.cached += execution.views().cached() - cached;
+            cached = execution.views().cached();
         }
     }
 

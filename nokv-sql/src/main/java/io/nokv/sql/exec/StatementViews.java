@@ -26,6 +26,7 @@ public final class StatementViews {
     private NamespaceView current;
     private long readCost;
     private long examined;
+    private long cached;
     /** The last result of {@link #withoutTrash}, and its argument. */
     private @Nullable NamespaceView tables;
     private @Nullable NamespaceView tablesSource;
@@ -75,6 +76,15 @@ public final class StatementViews {
     void examine(int rows) {
         examined += rows;
         readCost += rows;
+    }
+
+    long cached() {
+        return cached;
+    }
+
+    /** Counts rows of a permanent table that this thread has taken from the column cache. */
+    public void addCached(int rows) {
+        cached += rows;
     }
 
     public void addReadCost(long cost) {

@@ -13,6 +13,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.EffectScope;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Fragment;
+import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanExtent;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * request = text varint:number u64:digest mount user zone u8:postgres u64:now u64:statementTime u8:postgresMode u8:re2 parameters extent varint:pageBytes
  *           [relations]
- * result  = (varint:rows varint:nanos)* row*
+ * result  = (varint:rows varint:nanos [varint:cached])* row*
  * </pre>
  */
 public final class FragmentRunner implements RegionScans.Program {
@@ -108,7 +109,12 @@ public final class FragmentRunner implements RegionScans.Program {
     /** Returns the rows of a result, and adds its counts to those of the measured operators. */
     static Cursor rows(Fragment fragment, byte[] result, Execution x) {
         ByteReader in = new ByteReader(result);
-        fragment.measured().forEach(operator -> operator.counts(x).add(in.varint(), in.varint()));
+        for (MeasuredOperator operator : fragment.measured()) {
+            operator.counts(x).add(in.varint(), in.varint());
+            if (fragment.scan().countsCachedRows()) {
+                operator.counts(x).addCached(in.varint());
+            }
+        }
         return new Cursor() {
             @Override
             public Object @Nullable [] next() {
@@ -166,8 +172,12 @@ public final class FragmentRunner implements RegionScans.Program {
                 }
             }
             ByteWriter result = new ByteWriter(rows.size() + 16);
-            fragment.measured()
-                    .forEach(operator -> result.varint(operator.counts(x).rows()).varint(operator.counts(x).nanos()));
+            for (MeasuredOperator operator : fragment.measured()) {
+                result.varint(operator.counts(x).rows()).varint(operator.counts(x).nanos());
+                if (fragment.scan().countsCachedRows()) {
+                    result.varint(operator.counts(x).cached());
+                }
+            }
             return result.raw(rows.array(), 0, rows.size()).finish();
         }
     }

@@ -197,6 +197,7 @@ final class ScannedRows implements StagedFilter.Source, BatchCursor {
     private void examineUpTo(int place) {
         if (place > examinedTo) {
             x.examine(place - examinedTo);
+            x.views().addCached(place - examinedTo);
             examinedTo = place;
         }
     }
@@ -244,6 +245,7 @@ final class ScannedRows implements StagedFilter.Source, BatchCursor {
         bytes += (long) KEY_BYTES * (to - from);
         // Lookups have counted their keys.
         examinedTo = entries instanceof KeyLookups ? to : from;
+        x.views().addCached(examinedTo - from);
         runEnd = to;
         choose(rows, page, from, to);
         isBatch = to - from >= MIN_BATCH_ROWS;

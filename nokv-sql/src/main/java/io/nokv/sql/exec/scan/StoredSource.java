@@ -43,6 +43,11 @@ public final class StoredSource implements Fragment.Scan {
     }
 
     @Override
+    public boolean countsCachedRows() {
+        return true;
+    }
+
+    @Override
     public List<@Nullable BatchColumn> batchColumns() {
         return allRows.batchColumns();
     }

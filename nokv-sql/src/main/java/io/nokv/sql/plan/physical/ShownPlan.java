@@ -70,6 +70,7 @@ public record ShownPlan(String name, String detail, String access, Estimate esti
         return " (rows=" + counts.rows() + " loops=" + counts.loops()
                 + (options.timing() ? " time=" + millis(counts.nanos()) + "ms" : "")
                 + " bytes=" + counts.peakBytes() + (counts.examined() == 0 ? "" : " examined=" + counts.examined())
+                + (counts.cached() == 0 ? "" : " cached=" + counts.cached())
                 + (counts.regions() == 0
                         ? ""
                         : " regions=" + counts.regions() + " fragments=" + counts.fragments() + " received="
@@ -91,6 +92,9 @@ public record ShownPlan(String name, String detail, String access, Estimate esti
             into.put("Actual Rows", (double) counts.rows() / loops).put("Actual Loops", counts.loops())
                     .put("Peak Memory Bytes", counts.peakBytes())
                     .put("Rows Examined", (double) counts.examined() / loops);
+            if (counts.cached() > 0) {
+                into.put("Rows Cached", (double) counts.cached() / loops);
+            }
             if (counts.regions() > 0) {
                 into.put("Regions", counts.regions()).put("Fragments", counts.fragments()).put("Bytes Received",
                         counts.receivedBytes());

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -175,6 +176,25 @@ final class CachedTablesTest {
                     .map(value -> value instanceof Number number ? (Object) number.longValue() : value).toList());
             assertTrue(server.reads.count() - before < FIRST_ROWS + 2 * PAGE_ROWS);
             assertTrue(server.warmCost(SUM) < FIRST_ROWS);
+        }
+    }
+
+    private static long cachedRows(List<List<Object>> plan) {
+        return Pattern.compile(" cached=(\\d+)").matcher(plan.toString()).results()
+                .mapToLong(count -> Long.parseLong(count.group(1))).sum();
+    }
+
+    @Test
+    void explainAnalyzeCountsTheCachedRows() {
+        try (Server server = new Server(8 << 20, false).fill(ROWS)) {
+            assertEquals(0, cachedRows(server.run("EXPLAIN ANALYZE " + SUM)));
+            server.warmCost(SUM);
+            long warm = cachedRows(server.run("EXPLAIN ANALYZE " + SUM));
+            assertTrue(warm > ROWS - FIRST_ROWS && warm <= ROWS, "cached rows: " + warm);
+            String json = server.run("EXPLAIN (ANALYZE, FORMAT JSON) " + SUM).toString();
+            assertTrue(json.contains("\"Rows Cached\":" + warm), json);
+            server.run("UPDATE t SET n = 0 WHERE id = 1500");
+            assertEquals(warm - PAGE_ROWS, cachedRows(server.run("EXPLAIN ANALYZE " + SUM)));
         }
     }
 

@@ -26,6 +26,7 @@ import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +59,7 @@ final class SpreadScansTest {
             admin = cluster.connect(cluster.gateway(), "admin");
             ada = cluster.connect(cluster.gateway(), "ada");
             leadersCacheTheirRegionsBeforeTheFirstQuery();
+            explainAnalyzeCountsTheCachedRowsOfOtherNodes();
             fragmentsReturnTheRowsOfTheFallbackInItsOrder();
             fragmentsSeeTheWritesOfTheirTransaction();
             aDataErrorHasItsUsualState();
@@ -93,6 +95,16 @@ final class SpreadScansTest {
         cluster.lead(key, follower);
         cluster.pause(5 * SimulatedCluster.SECOND);
         assertFalse(before.containsAll(cachedPages(follower)), "the new leader wrote no page");
+    }
+
+    private void explainAnalyzeCountsTheCachedRowsOfOtherNodes() {
+        cluster.run(admin, "CREATE TABLE scores (id bigint PRIMARY KEY, score bigint)");
+        cluster.run(admin, "INSERT INTO scores SELECT n, n % 7 FROM generate_series(1, 2000) n");
+        List<String> plans = Stream
+                .generate(() -> cluster.run(admin, "EXPLAIN ANALYZE SELECT sum(score) FROM scores").toString()).limit(4)
+                .toList();
+        assertFalse(plans.getFirst().contains(" cached="), plans::getFirst);
+        assertTrue(plans.getLast().contains(" cached="), plans::getLast);
     }
 
     /** Format 8 has none of the new calls, so its results come from fetched rows. One directory and one index are divided between regions. */
