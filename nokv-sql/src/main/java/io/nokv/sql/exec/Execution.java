@@ -72,6 +72,8 @@ public final class Execution implements Frame, AutoCloseable {
     private final boolean isPart;
     private long nowMillis;
     private long statementMillis;
+    /** By slot, the values of the subqueries that the statement's node has sent with a fragment. */
+    private Map<Integer, Object> receivedSubQueries = Map.of();
     /** The scan that {@link #open} is opening, and its input; null otherwise. */
     private Fragment.Scan slicedScan;
     private ScanExtent.Slice slice;
@@ -218,6 +220,16 @@ public final class Execution implements Frame, AutoCloseable {
     public void adopt(long now, long statement) {
         nowMillis = now;
         statementMillis = statement;
+    }
+
+    /** Adopts the values of that statement's subqueries, by their slots. A value may be null. */
+    public void adoptSubQueries(Map<Integer, Object> values) {
+        receivedSubQueries = values;
+    }
+
+    /** Returns the adopted values of subqueries. The map is empty unless this executes a fragment. */
+    public Map<Integer, Object> receivedSubQueries() {
+        return receivedSubQueries;
     }
 
     Scheduler scheduler() {

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.sql.expr.Expr;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.calcite.schema.Table;
@@ -30,11 +31,23 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
             return false;
         }
 
+        /** Returns the subqueries whose values the regions need. The scans that format 8 has must have none. */
+        default List<SubQueryValue> subQueries() {
+            return List.of();
+        }
+
         /** Returns whether the regions report the rows that they take from their column caches. The scans that format 8 has must not. */
         default boolean countsCachedRows() {
             return false;
         }
     }
+
+    /**
+     * An uncorrelated subquery in the conditions of a scan. The statement's node evaluates it with the user's rights, and the regions receive the value.
+     *
+     * @param slot identifies the subquery in its statement
+     */
+    public record SubQueryValue(int slot, Expr value) {}
 
     /** A scan of entries whose rows may need more than a region has, such as paths. */
     public interface EntryScan extends Scan {

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.RegionScans;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.EffectScope;
 import io.nokv.sql.exec.Execution;
@@ -22,6 +23,8 @@ import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.ValueCodec;
 import java.lang.reflect.Proxy;
 import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -38,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *           [relations]
  * result  = (varint:rows varint:nanos [varint:cached])* row*
  * </pre>
+ *
+ * The parameters end with the values of the scan's {@linkplain Fragment.Scan#subQueries subqueries}.
  */
 public final class FragmentRunner implements RegionScans.Program {
     private static final System.Logger LOG = System.getLogger(FragmentRunner.class.getName());
@@ -84,19 +89,57 @@ public final class FragmentRunner implements RegionScans.Program {
         throw new IllegalStateException("a query fragment cannot run on a remote node, because it uses session state");
     }
 
-    /** Returns the part of the request that is the same for all calls of an execution, or null if a parameter cannot be sent. */
+    /** Returns the part of the request that is the same for all calls of an execution, or null if a parameter or a subquery's value cannot be sent. */
     static byte @Nullable [] request(Fragment fragment, Execution x) {
+        Object[] parameters = parametersAndSubQueries(fragment, x);
+        if (parameters == null) {
+            return null;
+        }
         ByteWriter out = new ByteWriter();
         fragment.statement().text().write(out);
         out.varint(fragment.number()).u64(fragment.digest());
         ValueCodec.writeRow(out, new Object[]{x.mount(), x.user(), x.zone().getId(), x.isOfPostgres(), x.nowMillis(),
                 x.statementMillis(), x.isPostgresMode(), x.usesRe2()});
         try {
-            ValueCodec.writeRow(out, x.parameters());
+            ValueCodec.writeRow(out, parameters);
         } catch (ValueCodec.UnsupportedValueException _) {
             return null;
         }
         return out.finish();
+    }
+
+    /** Returns null if a subquery fails. The caller then evaluates the conditions itself, so the statement fails only if a row needs that value. */
+    private static Object @Nullable [] parametersAndSubQueries(Fragment fragment, Execution x) {
+        List<Fragment.SubQueryValue> subQueries = fragment.scan().subQueries();
+        int first = x.parameters().length;
+        Object[] values = Arrays.copyOf(x.parameters(), first + subQueries.size());
+        try {
+            for (int i = 0; i < subQueries.size(); i++) {
+                values[first + i] = subQueries.get(i).value().eval(null, x);
+            }
+            return values;
+        } catch (SqlFailure | ArithmeticException | NamespaceException e) {
+            if (isInterruption(e)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Returns whether a failure is caused by a cancellation, a timeout or an outage, and not by the query or its data. */
+    private static boolean isInterruption(RuntimeException e) {
+        return e instanceof NamespaceException namespace
+                ? !namespace.reason().isConclusive()
+                : e instanceof SqlFailure failure && failure.sqlState().startsWith("57");
+    }
+
+    private static Map<Integer, Object> subQueryValues(Fragment fragment, Object[] parameters) {
+        List<Fragment.SubQueryValue> subQueries = fragment.scan().subQueries();
+        Map<Integer, Object> values = new HashMap<>();
+        for (int i = 0; i < subQueries.size(); i++) {
+            values.put(subQueries.get(i).slot(), parameters[parameters.length - subQueries.size() + i]);
+        }
+        return values;
     }
 
     /** Returns the request of one call. */
@@ -160,6 +203,7 @@ public final class FragmentRunner implements RegionScans.Program {
         try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, call.parameters,
                 OuterSlots.NONE)) {
             x.adopt((Long) session[4], (Long) session[5]);
+            x.adoptSubQueries(subQueryValues(fragment, call.parameters));
             ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(call.extent), false);
             ByteWriter rows = new ByteWriter();
             stopWhen.accept(isFull(x, rows, call.pageBytes));

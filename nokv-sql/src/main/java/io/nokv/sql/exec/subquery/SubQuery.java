@@ -62,6 +62,9 @@ public final class SubQuery implements Expr {
     public Object eval(Object[] row, Frame frame) {
         Execution x = (Execution) frame;
         x.tick();
+        if (!x.receivedSubQueries().isEmpty() && x.receivedSubQueries().containsKey(slot)) {
+            return x.receivedSubQueries().get(slot);
+        }
         Object[] left = all(compared, row, x);
         Object[] outer = all(arguments, row, x);
         x.setOuter(slot, outer);

@@ -162,18 +162,12 @@ public final class FileScan implements Operator {
         return FileRows.concat(nests.iterator(), nest -> FileRows.merge(nest.stream().map(walk).toList()));
     }
 
-    /**
-     * Returns a scan of entries with the rows of a walk that has no other bound than a prefix of the paths.
-     *
-     * @param prefix null if all paths are wanted
-     * @param filter the equivalent of all other conditions
-     * @param description as for {@link TreeScan#TreeScan}
-     */
-    public TreeScan asScan(@Nullable Expr prefix, List<Condition> filter, @Nullable String description) {
+    /** Returns a scan of entries with the rows of a walk that meet a filter. */
+    public TreeScan asScan(TreeScan.Filter filter) {
         BlockReader reader = needed.reader();
-        return new TreeScan(this::root, prefix, needed.areOfEntry()
-                ? TreeBatches.Plan.ofEntries(reader, filter)
-                : new TreeBatches.Plan(reader, filter, this::rowWithPath, FileReader.pathLoader(this)), description);
+        return new TreeScan(this::root, filter, needed.areOfEntry()
+                ? TreeBatches.Plan.ofEntries(reader, filter.onEntries())
+                : new TreeBatches.Plan(reader, filter.onEntries(), this::rowWithPath, FileReader.pathLoader(this)));
     }
 
     private Object[] rowWithPath(Execution x, ScannedTree tree, EntryBlock block, int i) {

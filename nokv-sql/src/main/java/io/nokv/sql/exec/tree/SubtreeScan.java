@@ -100,17 +100,13 @@ public final class SubtreeScan implements Operator {
                 readers, residual);
     }
 
-    /**
-     * Returns a scan of entries with the rows of a walk that has no other bound than a prefix of the paths.
-     *
-     * @param prefix null if all paths are wanted
-     * @param conditions the equivalent of all other conditions
-     */
-    public TreeScan asScan(@Nullable Expr prefix, List<Condition> conditions, @Nullable String description) {
+    /** Returns a scan of entries with the rows of a walk that meet a filter. */
+    public TreeScan asScan(TreeScan.Filter wanted) {
+        List<Condition> conditions = wanted.onEntries();
         boolean hasPaths = !blocks.names().stream().allMatch(BlockConditions::isOfEntry);
-        return new TreeScan(this::scannedRoot, prefix, hasPaths
+        return new TreeScan(this::scannedRoot, wanted, hasPaths
                 ? new TreeBatches.Plan(blocks, conditions, this::rowWithPath, FileReader.pathLoader(this))
-                : TreeBatches.Plan.ofEntries(blocks, conditions), description);
+                : TreeBatches.Plan.ofEntries(blocks, conditions));
     }
 
     /** The call's path may lead through symlinks, so a row's path is that text followed by the names below its directory. */

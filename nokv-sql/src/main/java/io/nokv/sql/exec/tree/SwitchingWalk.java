@@ -75,13 +75,14 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     /**
      * Returns a finder of the files that pass a filter.
      *
-     * @param prefix returns the text with which all wanted paths start. Null if all paths are wanted
-     * @param scan a scan with the same filter and the columns of the walk
+     * @param scan a scan with the filter and the columns of the walk
      * @param rule takes the rule that suits the place of the rows, or null for the usual one
      * @param plain serves the executions in which the prefix is not that of a directory
      */
-    public static FileScan.Finder finder(@Nullable Expr prefix, List<Condition> filter, TreeScan scan,
-            BiFunction<Execution, @Nullable Rule, Rule> rule, FileScan.Finder plain) {
+    public static FileScan.Finder finder(TreeScan scan, BiFunction<Execution, @Nullable Rule, Rule> rule,
+            FileScan.Finder plain) {
+        Expr prefix = scan.filter().prefix();
+        List<Condition> filter = scan.filter().onEntries();
         return at -> {
             ScannedTree tree = ScannedTree.of(at.view(), at.mount());
             String text = prefix == null ? "/" : (String) prefix.eval(null, at.execution());

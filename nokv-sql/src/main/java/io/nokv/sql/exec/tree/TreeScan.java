@@ -11,6 +11,7 @@ import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.column.BatchColumn;
 import io.nokv.sql.exec.column.BlockConditions;
+import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.scan.ScannedTree;
 import io.nokv.sql.exec.scan.TreeBatches;
@@ -22,8 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /** A scan of a mount or of a subtree, with the rows that a walk returns in another order. */
 public final class TreeScan implements Fragment.EntryScan {
+    /**
+     * The conditions of a scan.
+     *
+     * @param prefix returns the text with which all wanted paths start, or null if its condition is no prefix. Null if all paths are wanted
+     * @param onEntries the equivalent of the other conditions
+     * @param description identifies the conditions in their statement; null if a region cannot evaluate them
+     */
+    public record Filter(@Nullable Expr prefix, List<Condition> onEntries, List<Fragment.SubQueryValue> subQueries,
+            @Nullable String description) {}
+
     private final Function<Execution, @Nullable ScannedTree> root;
-    private final @Nullable Expr prefix;
+    private final Filter filter;
     private final TreeBatches.Plan scan;
     private final List<@Nullable BatchColumn> columns;
     private final boolean hasCostlyRows;
@@ -31,16 +42,12 @@ public final class TreeScan implements Fragment.EntryScan {
     private final @Nullable Fragment fragment;
     private final @Nullable Fragment selection;
 
-    /**
-     * @param root returns null if a scan cannot replace the walk of an execution
-     * @param prefix returns the text with which all wanted paths start, or null if its condition is no prefix. Null if all paths are wanted
-     * @param description identifies the scan in its statement; null if its conditions need more than the entry and the parameters
-     */
-    TreeScan(Function<Execution, @Nullable ScannedTree> root, @Nullable Expr prefix, TreeBatches.Plan scan,
-            @Nullable String description) {
+    /** @param root returns null if a scan cannot replace the walk of an execution */
+    TreeScan(Function<Execution, @Nullable ScannedTree> root, Filter filter, TreeBatches.Plan scan) {
+        String description = filter.description;
         List<String> names = scan.reader().names();
         this.root = root;
-        this.prefix = prefix;
+        this.filter = filter;
         this.scan = scan;
         this.columns = names.stream().<@Nullable BatchColumn>map(EntryColumn::of).toList();
         this.hasCostlyRows = !names.stream().allMatch(BlockConditions::isOfEntry);
@@ -59,7 +66,16 @@ public final class TreeScan implements Fragment.EntryScan {
     }
 
     private @Nullable String prefix(ScannedTree from, Execution x) {
-        return prefix == null ? from.base() + "/" : (String) prefix.eval(null, x);
+        return filter.prefix == null ? from.base() + "/" : (String) filter.prefix.eval(null, x);
+    }
+
+    Filter filter() {
+        return filter;
+    }
+
+    @Override
+    public List<Fragment.SubQueryValue> subQueries() {
+        return filter.subQueries;
     }
 
     /** Returns whether a row needs more than its entry, such as its path. */

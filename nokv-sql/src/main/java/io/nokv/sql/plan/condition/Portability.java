@@ -4,8 +4,10 @@ import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.plan.rel.SubPlan;
 import io.nokv.sql.typing.Computed;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexInputRef;
@@ -24,15 +26,31 @@ public final class Portability {
     private Portability() {}
 
     public static boolean isPortable(@Nullable RexNode node) {
+        return isPortable(node, _ -> false);
+    }
+
+    /** @param isSupplied decides for the call of a subquery whether the store receives its value */
+    private static boolean isPortable(@Nullable RexNode node, Predicate<RexCall> isSupplied) {
         return switch (node) {
             case null -> true;
             case RexInputRef _,RexLiteral _ -> true;
             case RexDynamicParam parameter -> !(parameter instanceof OuterValue);
-            case RexCall call -> !(call.getOperator() instanceof SubPlan) && call.getOperator().isDeterministic()
+            case RexCall call when call.getOperator() instanceof SubPlan -> isSupplied.test(call);
+            case RexCall call -> call.getOperator().isDeterministic()
                     && !(call.getOperator() instanceof Computed computed && computed.readsCatalog())
-                    && !READING.contains(call.getOperator().getName()) && arePortable(call.getOperands());
+                    && !READING.contains(call.getOperator().getName())
+                    && call.getOperands().stream().allMatch(operand -> isPortable(operand, isSupplied));
             default -> false;
         };
+    }
+
+    /** Returns the calls of subqueries whose values a store needs to evaluate some expressions. Returns null if it cannot evaluate them even then. */
+    public static @Nullable List<RexCall> neededSubQueries(List<RexNode> nodes) {
+        List<RexCall> calls = new ArrayList<>();
+        return nodes.stream()
+                .allMatch(node -> isPortable(node, call -> SubPlan.isStatementConstant(call) && calls.add(call)))
+                        ? calls
+                        : null;
     }
 
     public static boolean arePortable(List<RexNode> nodes) {

@@ -80,7 +80,7 @@ final class BlockLowering {
         }
         List<RexNode> rest = split.rest.all();
         int[] read = RelOptUtil.InputFinder.bits(rest, null).toArray();
-        if (!Portability.arePortable(rest)
+        if (Portability.neededSubQueries(rest) == null
                 || !Arrays.stream(read).mapToObj(i -> table.get(i).name()).allMatch(BlockConditions::isOfEntry)) {
             return new TreeFilter(List.copyOf(cheap), null);
         }

@@ -2,6 +2,7 @@ package io.nokv.sql.plan.physical;
 
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.access.AccessChoice;
 import io.nokv.sql.exec.access.Candidate;
 import io.nokv.sql.exec.bounds.KeyBounds;
@@ -24,6 +25,7 @@ import io.nokv.sql.plan.condition.TableConditions;
 import io.nokv.sql.plan.condition.WalkAccess;
 import io.nokv.sql.plan.rel.ExprText;
 import io.nokv.sql.plan.rel.LeafQuery;
+import io.nokv.sql.plan.rel.SubPlan;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -31,6 +33,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
@@ -83,20 +86,16 @@ final class TreeLowering {
         }
         WalkAccess walk = WalkAccess.of(conditions, true);
         BlockLowering.TreeFilter filter = BlockLowering.ofTree(NamespaceTable.FILES.columns(), conditions, text);
-        Scanned scanned = scanned(NamespaceTable.FILES.columns(), true);
+        TreeScan.Filter scanned = scanned(NamespaceTable.FILES.columns(), true);
         FileScan.Finder finder = FileScan.byWalk(walk.bounds(), filter.cheap());
         FileScan walked = scan.apply(scanned == null
                 ? finder
-                : SwitchingWalk.finder(scanned.prefix, scanned.filter,
-                        scan.apply(finder).asScan(scanned.prefix, scanned.filter, scanned.description),
-                        AccessChoice::switchRule, finder));
+                : SwitchingWalk.finder(scan.apply(finder).asScan(scanned), AccessChoice::switchRule, finder));
         PlanNode node = shape.scan(PlanNode.TREE_WALK, "files" + shown(walk) + detail,
                 walk.used().isEmpty() ? rows : Math.max(1, key.rows() / 64), byPath, walked);
         if (scanned != null) {
             FileScan.Output unfiltered = new FileScan.Output(shape.fieldsFor(List.of()), null, null);
-            node = orScan(node,
-                    new FileScan(key.bounds(), finder, unfiltered, asOf).asScan(scanned.prefix, scanned.filter,
-                            scanned.description));
+            node = orScan(node, new FileScan(key.bounds(), finder, unfiltered, asOf).asScan(scanned));
         }
         for (Restriction equality : inAnyOrder ? attributeEqualities(conditions).reversed() : List.<Restriction>of()) {
             Expr name = ExprCompiler.plain().compile(equality.subject().attribute());
@@ -121,25 +120,18 @@ final class TreeLowering {
         PlanNode node = shape.scan(PlanNode.TREE_WALK, LeafLowering.shown(call) + shown(walk) + shape.shown(),
                 SUBTREE_ROWS, RowOrdering.NONE, walked);
         // The choice evaluates the arguments once more.
-        Scanned scanned = Portability.arePortable(call.arguments()) ? scanned(call.function().columns(), false) : null;
+        TreeScan.Filter scanned = Portability.arePortable(call.arguments())
+                ? scanned(call.function().columns(), false)
+                : null;
         if (scanned != null) {
             node = orScan(node, new SubtreeScan(arguments, shape.fieldsFor(List.of()), WalkBounds.NONE, List.of(), null)
-                    .asScan(scanned.prefix, scanned.filter, scanned.description));
+                    .asScan(scanned));
         }
         return shape.projected(node);
     }
 
-    /**
-     * The conditions in the form that a scan takes.
-     *
-     * @param prefix returns the directory below which all wanted paths are; null if no condition reads the path
-     * @param filter the equivalent of the other conditions
-     * @param description of the filter; null unless a region can evaluate it
-     */
-    private record Scanned(@Nullable Expr prefix, List<Condition> filter, @Nullable String description) {}
-
     /** Returns null if only a walk can check the conditions, or if it has other bounds than one directory. */
-    private @Nullable Scanned scanned(List<TableColumn> table, boolean byParent) {
+    private TreeScan.@Nullable Filter scanned(List<TableColumn> table, boolean byParent) {
         int path = conditions.column("path");
         Predicate<RexNode> readsPath = condition -> RelOptUtil.InputFinder.bits(condition).get(path);
         TableConditions onPath = conditions.filter(readsPath);
@@ -150,10 +142,21 @@ final class TreeLowering {
             return null;
         }
         List<Condition> filter = BlockLowering.ofTree(table, others, text).complete();
-        return filter == null
-                ? null
-                : new Scanned(prefix, filter,
-                        Portability.arePortable(others.all()) ? text.all(others.all(), " and ") : null);
+        return filter == null ? null : scanFilter(prefix, filter, others.all());
+    }
+
+    /** @param evaluated the conditions that the regions must evaluate */
+    private TreeScan.Filter scanFilter(@Nullable Expr prefix, List<Condition> onEntries, List<RexNode> evaluated) {
+        List<RexCall> subQueries = Portability.neededSubQueries(evaluated);
+        return subQueries == null
+                ? new TreeScan.Filter(prefix, onEntries, List.of(), null)
+                : new TreeScan.Filter(prefix, onEntries, subQueries.stream().map(TreeLowering::valueOf).toList(),
+                        text.all(evaluated, " and "));
+    }
+
+    private static Fragment.SubQueryValue valueOf(RexCall subQuery) {
+        return new Fragment.SubQueryValue(((SubPlan) subQuery.getOperator()).slot(),
+                ExprCompiler.plain().compile(subQuery));
     }
 
     /** The scan serves only consumers that ignore the order, so the choice has the order of the walk. */

@@ -124,6 +124,22 @@ public final class SubPlan extends SqlFunction implements SelfCompiled {
         return compared;
     }
 
+    /** Returns whether a call has one value in the whole statement, and computing that value ahead of its first use changes nothing. */
+    public static boolean isStatementConstant(RexCall call) {
+        return call.getOperator() instanceof SubPlan plan && call.getOperands().isEmpty() && plan.runs == Runs.ANY
+                && !plan.locksRows();
+    }
+
+    private boolean locksRows() {
+        boolean[] found = {false};
+        Volatility.walk(rel, node -> {
+            found[0] |= node instanceof LockingRel;
+            return true;
+        }, node -> found[0] |= node instanceof RexCall call && call.getOperator() instanceof SubPlan inner
+                && inner.locksRows());
+        return found[0];
+    }
+
     /** Returns whether a join may replace the subquery. */
     public boolean mayJoin() {
         return runs == Runs.ANY || runs == Runs.ONCE;
