@@ -141,8 +141,10 @@ public interface NamespaceView extends AutoCloseable {
      * part supports only one call of {@link #scanBlocks}, which returns that part whatever its range is, and which must be read to its end.
      *
      * @param filter returns those of some ascending directories that the scan may enter, in the same order
+     * @param paths if not null, the view of each part also supports {@link #pathOf} for the directories that it lists
      */
-    default RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter) {
+    default RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter,
+            RegionScans.Paths paths) {
         return null;
     }
 

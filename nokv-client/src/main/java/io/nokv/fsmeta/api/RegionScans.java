@@ -26,6 +26,13 @@ public interface RegionScans {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record RowKeys(byte[] from, byte @Nullable [] to) {}
 
+    /**
+     * The request that a scan of a tree gives its parts the paths of their directories.
+     *
+     * @param maxDepth the greatest number of names in a wanted path. The scan lists no directory whose entries are deeper
+     */
+    record Paths(long maxDepth) {}
+
     /** The outcome for a part of the table. */
     sealed interface Part {}
 

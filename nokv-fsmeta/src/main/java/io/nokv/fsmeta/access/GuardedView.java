@@ -256,11 +256,12 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
-    public RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter) {
+    public RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter,
+            RegionScans.Paths paths) {
         SubtreeView part = part(mount);
         return part == null
-                ? all.treeInRegions(mount, directories, filter)
-                : blocks(part).belowInRegions(directories, filter);
+                ? all.treeInRegions(mount, directories, filter, paths)
+                : blocks(part).belowInRegions(directories, filter, paths);
     }
 
     @Override

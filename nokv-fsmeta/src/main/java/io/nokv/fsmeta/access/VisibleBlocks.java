@@ -30,9 +30,10 @@ record VisibleBlocks(NamespaceView all, SubtreeView part, Runnable check) {
 
     /** Implements {@link NamespaceView#treeInRegions}. The regions receive only visible directories, and hide the bounds of their blocks. */
     @Nullable
-    RegionScans belowInRegions(Collection<Long> roots, UnaryOperator<long[]> filter) {
+    RegionScans belowInRegions(Collection<Long> roots, UnaryOperator<long[]> filter,
+            RegionScans.@Nullable Paths paths) {
         RegionScans scans = all.treeInRegions(part.mount(), roots.stream().filter(part::has).toList(),
-                level -> filter.apply(part.retainListable(level)));
+                level -> filter.apply(part.retainListable(level)), paths);
         return scans == null ? null : (request, eager, tick) -> new Rows<>() {
             private final Rows<RegionScans.Part> parts = scans.run(request, eager, tick);
 

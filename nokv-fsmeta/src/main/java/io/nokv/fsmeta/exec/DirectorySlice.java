@@ -4,10 +4,10 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.Invariant;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.exec.column.ColumnCache;
 import io.nokv.fsmeta.exec.read.BlockScan;
-import io.nokv.fsmeta.exec.read.LevelScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.ScanMemory;
 import io.nokv.fsmeta.exec.read.SpanView;
@@ -25,7 +25,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +34,20 @@ import org.jspecify.annotations.Nullable;
  * stop between two blocks. It hides the bounds of the blocks, because a cached page can include directories that the user may not see. Not thread-safe.
  */
 final class DirectorySlice extends ExecutorView {
+    /** A receiver of the subdirectories that the next level must list. */
+    interface Subdirectories {
+        /** Receives the directory that is entry {@code i} of a block. */
+        void add(EntryBlock block, int i);
+    }
+
+    private static final long DIRECTORY = FileType.DIRECTORY.code();
+
     private final NamespaceReads reads;
     private final long[] groups;
     private final Span span;
     private final @Nullable Span region;
-    private final LongConsumer subdirectories;
+    private final @Nullable LevelPaths paths;
+    private final Subdirectories subdirectories;
     private BooleanSupplier shouldStop = () -> false;
     private boolean isOpened;
     private boolean hasEnded;
@@ -48,14 +56,16 @@ final class DirectorySlice extends ExecutorView {
     /**
      * @param groups ascending; the span may divide only the first and the last
      * @param region the keys that this node stores around the span; null if it fetches the rows from other nodes
+     * @param paths those of the directories; null if the scan needs none
      */
     DirectorySlice(NamespaceReads reads, long[] groups, Span span, @Nullable Span region, @Nullable ColumnCache cache,
-            LongConsumer subdirectories) {
+            @Nullable LevelPaths paths, Subdirectories subdirectories) {
         super(reads.view, cache);
         this.reads = reads;
         this.groups = groups;
         this.span = span;
         this.region = region;
+        this.paths = paths;
         this.subdirectories = subdirectories;
     }
 
@@ -77,6 +87,11 @@ final class DirectorySlice extends ExecutorView {
     @Override
     NamespaceReads reads(String mount) {
         throw new IllegalStateException("a part of a tree supports only its scan of blocks");
+    }
+
+    @Override
+    public byte[] pathOf(String mount, long directory) {
+        return paths == null ? super.pathOf(mount, directory) : paths.pathOf(Inodes.group(directory));
     }
 
     @Override
@@ -160,8 +175,18 @@ final class DirectorySlice extends ExecutorView {
             }
             hasProgress = true;
             block.hideBounds();
-            LevelScan.forEachSubdirectory(block, subdirectories);
+            reportSubdirectories(block);
             return block;
+        }
+
+        private void reportSubdirectories(EntryBlock block) {
+            long[] types = block.numbers(Field.TYPE);
+            for (int i = 0, count = block.count(); i < count; i++) {
+                if (types[i] == DIRECTORY
+                        && (paths == null || paths.descendsFrom(Inodes.group(block.number(Field.PARENT, i))))) {
+                    subdirectories.add(block, i);
+                }
+            }
         }
 
         /** Returns the next block that has an entry, or null. */

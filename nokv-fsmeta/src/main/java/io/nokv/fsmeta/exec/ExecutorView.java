@@ -264,7 +264,7 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
-    public final byte[] pathOf(String mount, long inode) {
+    public byte[] pathOf(String mount, long inode) {
         return call(() -> reads(mount).pathOf(inode));
     }
 
@@ -314,8 +314,9 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
-    public final RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter) {
-        return hasRegions() ? call(() -> TreeFragments.of(reads(mount), directories, filter)) : null;
+    public final RegionScans treeInRegions(String mount, Collection<Long> directories, UnaryOperator<long[]> filter,
+            RegionScans.Paths paths) {
+        return hasRegions() ? call(() -> TreeFragments.of(this, reads(mount), directories, filter, paths)) : null;
     }
 
     @Override

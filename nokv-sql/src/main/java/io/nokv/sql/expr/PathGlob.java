@@ -5,6 +5,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A shell pattern for paths. It is matched name by name, so that a walk can skip the directories that cannot lead to a match. A state is the set of
@@ -82,6 +83,13 @@ public final class PathGlob {
 
     public String pattern() {
         return pattern;
+    }
+
+    /** Returns the plain path before the first {@code **}, with a final slash. Returns null if there is no {@code **}, or a wildcard precedes it. */
+    public @Nullable String recursiveDirectory() {
+        int stars = (pattern + "/").indexOf("/**/");
+        String directory = pattern.startsWith("**/") ? "/" : stars < 0 ? null : pattern.substring(0, stars + 1);
+        return directory != null && directory.chars().noneMatch(c -> "*?[{".indexOf(c) >= 0) ? directory : null;
     }
 
     public boolean matches(String path) {

@@ -157,7 +157,8 @@ public final class AccessChoice implements StreamingOperator {
             case Candidate.StreamedIndex index -> new Forecast(index.isCorrelated()
                     ? Outcome.UNKNOWN
                     : index.scan().isAvailable(x) ? Outcome.CANDIDATE : Outcome.FALLBACK, "");
-            case Candidate.MountScan _ -> new Forecast(Outcome.UNKNOWN, "");
+            case Candidate.MountScan(TreeScan scan) ->
+                new Forecast(scan.isRuledOut(x) ? Outcome.FALLBACK : Outcome.UNKNOWN, "");
         };
     }
 

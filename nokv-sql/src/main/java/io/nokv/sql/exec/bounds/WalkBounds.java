@@ -3,6 +3,9 @@ package io.nokv.sql.exec.bounds;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.PathGlob;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,39 @@ public record WalkBounds(List<ColumnRange> paths, @Nullable Expr glob, List<Colu
     /** Returns the pattern, or null if there is none. */
     public @Nullable PathGlob pattern(Frame frame) {
         return glob != null && glob.eval(null, frame) instanceof String text ? new PathGlob(text) : null;
+    }
+
+    /**
+     * Returns the path, with a final slash, of the directory whose tree the walk reads down to {@link #maxDepth}. Returns null if the bounds let the
+     * walk skip other parts of that tree, so that a scan could cost much more.
+     */
+    public @Nullable String wholeDirectory(Frame frame) {
+        if (!mayBeWholeDirectory()) {
+            return null;
+        }
+        List<String> starts = new ArrayList<>(List.of("/"));
+        for (ColumnRange range : paths) {
+            if (!(range.spans().getFirst().low().eval(null, frame) instanceof String start)) {
+                return null;
+            }
+            starts.add(start);
+        }
+        if (glob != null) {
+            PathGlob pattern = pattern(frame);
+            String start = pattern == null ? null : pattern.recursiveDirectory();
+            if (start == null) {
+                return null;
+            }
+            starts.add(start);
+        }
+        String longest = Collections.max(starts, Comparator.comparingInt(String::length));
+        return longest.endsWith("/") && starts.stream().allMatch(longest::startsWith) ? longest : null;
+    }
+
+    /** Returns whether {@link #wholeDirectory} can return a path in some execution. */
+    public boolean mayBeWholeDirectory() {
+        return parent == null
+                && paths.stream().allMatch(range -> range.spans().size() == 1 && range.spans().getFirst().prefix());
     }
 
     /** Returns the greatest depth of a wanted entry: 0 if there is none, and {@link Long#MAX_VALUE} for no limit. */

@@ -2,6 +2,8 @@ package io.nokv.sql.exec.scan;
 
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.column.BlockConditions;
@@ -25,7 +27,12 @@ final class FilteredBlocks implements TreeBatches.Reader {
     FilteredBlocks(Execution x, ScannedTree tree, TreeBatches.Plan plan,
             Function<Set<Field>, Rows<EntryBlock>> source) {
         this.x = x;
-        this.conditions = BlockConditions.bind(plan.conditions(), x, tree.mount());
+        PathConditions onPaths = plan.pathConditions(x);
+        this.conditions = onPaths == null
+                ? BlockConditions.bind(plan.conditions(), x, tree.mount())
+                : onPaths.bind(x, tree.mount(), directory -> directory == Namespace.ROOT_INODE
+                        ? "/"
+                        : NameEscapes.escape(tree.view().pathOf(tree.mount(), directory)) + "/");
         Set<Field> fields = EnumSet.copyOf(plan.reader().needed());
         conditions.forEach(condition -> fields.addAll(condition.needed()));
         this.blocks = source.apply(fields);

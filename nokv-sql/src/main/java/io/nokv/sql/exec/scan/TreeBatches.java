@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
@@ -45,12 +46,21 @@ public final class TreeBatches implements BatchCursor {
     /**
      * The planned part of a scan. Its blocks have the fields that {@code reader} needs.
      *
+     * @param onPaths replaces {@code conditions} in the executions that need it; null if none does
      * @param paths null if the rows need no paths
      */
-    public record Plan(BlockReader reader, List<Condition> conditions, RowBuilder rows, @Nullable PathLoader paths) {
+    public record Plan(BlockReader reader, List<Condition> conditions, @Nullable PathConditions onPaths,
+            RowBuilder rows, @Nullable PathLoader paths) {
         /** Returns a plan whose rows need only their entries. */
-        public static Plan ofEntries(BlockReader reader, List<Condition> conditions) {
-            return new Plan(reader, conditions, (_, tree, block, i) -> reader.read(tree.mount(), block, i), null);
+        public static Plan ofEntries(BlockReader reader, List<Condition> conditions,
+                @Nullable PathConditions onPaths) {
+            return new Plan(reader, conditions, onPaths, (_, tree, block, i) -> reader.read(tree.mount(), block, i),
+                    null);
+        }
+
+        /** Returns the conditions of an execution that needs paths to evaluate them, or null for any other. */
+        public @Nullable PathConditions pathConditions(Execution x) {
+            return onPaths != null && onPaths.areNeeded(x) ? onPaths : null;
         }
     }
 
@@ -92,10 +102,7 @@ public final class TreeBatches implements BatchCursor {
             return new TreeBatches(x, tree, plan, localReader(x, tree, plan, roots, request));
         }
         Fragment fragment = offer == null ? selection : offer.fragment();
-        Cursor results = fragment == null
-                ? null
-                : FragmentResults.of(fragment, x, tree.view(), tree.mount(),
-                        tree.view().treeInRegions(tree.mount(), roots, UnaryOperator.identity()));
+        Cursor results = fragment == null ? null : inRegions(x, tree, plan, roots, fragment);
         if (results != null && offer != null && !offer.fragment().selectsEntries()) {
             offer.handOver(results);
             return Cursor.empty();
@@ -106,8 +113,22 @@ public final class TreeBatches implements BatchCursor {
         return batches;
     }
 
+    /** Returns whether {@link #open} would run a fragment in the regions. */
+    public static boolean runsInRegions(Execution x, ScannedTree tree, Plan plan, Fragment fragment) {
+        return tree.hasRemoteRegions() && inRegions(x, tree, plan, List.of(), fragment) != null;
+    }
+
+    private static @Nullable Cursor inRegions(Execution x, ScannedTree tree, Plan plan, List<Long> roots,
+            Fragment fragment) {
+        PathConditions onPaths = plan.pathConditions(x);
+        return FragmentResults.of(fragment, x, tree.view(), tree.mount(),
+                tree.view().treeInRegions(tree.mount(), roots, UnaryOperator.identity(),
+                        onPaths == null ? null : new RegionScans.Paths(onPaths.bounds().maxDepth(x))));
+    }
+
     private static Reader localReader(Execution x, ScannedTree tree, Plan plan, List<Long> roots, ReadRequest request) {
-        if (tree.isRestricted()) {
+        // Only the reader of levels can evaluate conditions on paths. It gets them if the last remote region has just moved to this node.
+        if (tree.isRestricted() || plan.pathConditions(x) != null) {
             return byLevel(x, tree, plan, roots);
         }
         if (roots.contains(Namespace.ROOT_INODE)) {
@@ -133,7 +154,7 @@ public final class TreeBatches implements BatchCursor {
         ScannedTree tree = ScannedTree.of(slice.view(), slice.extents().getFirst().mount());
         return new TreeBatches(x, tree,
                 selectsEntries
-                        ? new Plan(plan.reader, plan.conditions, SelectedEntries.encoder(plan.reader), null)
+                        ? new Plan(plan.reader, plan.conditions, plan.onPaths, SelectedEntries.encoder(plan.reader), null)
                         : plan,
                 new FilteredBlocks(x, tree, plan,
                         fields -> tree.view().scanBlocks(tree.mount(), EntryRange.ALL, fields)));

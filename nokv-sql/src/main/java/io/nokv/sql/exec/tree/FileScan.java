@@ -57,8 +57,8 @@ public final class FileScan implements Operator {
     public record Target(Execution execution, NamespaceView view, String mount, FileReader reader,
             FileColumns columns) {
         /** Tests an entry of a walk. It counts a rejected entry as examined, and the scan counts the others. */
-        boolean accepts(List<Condition> conditions, EntryBlock block, int i) {
-            if (BlockConditions.allHold(conditions, block, i)) {
+        boolean accepts(List<Condition> conditions, BlockListing listing) {
+            if (BlockConditions.allHold(conditions, listing.block(), listing.index())) {
                 return true;
             }
             execution.examine(1);
@@ -139,7 +139,7 @@ public final class FileScan implements Operator {
             }
             List<Condition> bound = BlockConditions.bind(filter, x, at.mount);
             Map<String, Long> starts = roots;
-            FileWalk.Options options = at.walkOptions((block, i) -> at.accepts(bound, block, i), glob, depth);
+            FileWalk.Options options = at.walkOptions(listing -> at.accepts(bound, listing), glob, depth);
             return FileRows.concat(bounds.ranges(x).iterator(), range -> walk(at, starts, range, options));
         };
     }
@@ -166,8 +166,9 @@ public final class FileScan implements Operator {
     public TreeScan asScan(TreeScan.Filter filter) {
         BlockReader reader = needed.reader();
         return new TreeScan(this::root, filter, needed.areOfEntry()
-                ? TreeBatches.Plan.ofEntries(reader, filter.onEntries())
-                : new TreeBatches.Plan(reader, filter.onEntries(), this::rowWithPath, FileReader.pathLoader(this)));
+                ? TreeBatches.Plan.ofEntries(reader, filter.onEntries(), filter.onPaths())
+                : new TreeBatches.Plan(reader, filter.onEntries(), filter.onPaths(), this::rowWithPath,
+                        FileReader.pathLoader(this)));
     }
 
     private Object[] rowWithPath(Execution x, ScannedTree tree, EntryBlock block, int i) {

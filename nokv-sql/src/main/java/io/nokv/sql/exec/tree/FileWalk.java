@@ -28,7 +28,8 @@ final class FileWalk implements Rows<FileRow> {
 
     /** A test of entries before their paths are built. The walk enters directories whether or not they pass. */
     interface Filter {
-        boolean accepts(EntryBlock block, int i);
+        /** Tests the current entry of a listing. */
+        boolean accepts(BlockListing listing);
 
         /** Returns whether {@link FileWalk#next} should return null now, because the caller has got the remaining rows in another way. */
         default boolean ends() {
@@ -64,7 +65,7 @@ final class FileWalk implements Rows<FileRow> {
             BlockListing listing = walk.listing();
             EntryBlock block = listing.block();
             int i = listing.index();
-            if (options.filter.accepts(block, i)) {
+            if (options.filter.accepts(listing)) {
                 return new FileRow(
                         listing.path() + NameEscapes.escape(block.names(), block.nameFrom(i), block.nameTo(i)),
                         listing.entry(options.lookups), null);

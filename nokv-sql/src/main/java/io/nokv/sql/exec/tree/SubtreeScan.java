@@ -105,8 +105,8 @@ public final class SubtreeScan implements Operator {
         List<Condition> conditions = wanted.onEntries();
         boolean hasPaths = !blocks.names().stream().allMatch(BlockConditions::isOfEntry);
         return new TreeScan(this::scannedRoot, wanted, hasPaths
-                ? new TreeBatches.Plan(blocks, conditions, this::rowWithPath, FileReader.pathLoader(this))
-                : TreeBatches.Plan.ofEntries(blocks, conditions));
+                ? new TreeBatches.Plan(blocks, conditions, null, this::rowWithPath, FileReader.pathLoader(this))
+                : TreeBatches.Plan.ofEntries(blocks, conditions, null));
     }
 
     /** The call's path may lead through symlinks, so a row's path is that text followed by the names below its directory. */

@@ -17,13 +17,14 @@ import io.nokv.sql.exec.bounds.PathRange;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.exec.scan.PathConditions;
 import io.nokv.sql.exec.scan.ScannedTree;
-import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.TextOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,10 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private final String prefix;
     private final TreeScan scan;
     private final List<Condition> bound;
+    private final long maxDepth;
     private final Rule rule;
+    /** The directory whose entry is being tested. */
+    private @Nullable BlockListing listing;
     private @Nullable Rows<FileRow> rows;
     private Map<String, Long> roots = Map.of();
     private long visited;
@@ -61,14 +65,17 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     private boolean hasScanned;
     private String last = "";
 
-    private SwitchingWalk(FileScan.Target at, ScannedTree tree, String prefix, List<Condition> filter,
-            TreeScan scan, Rule rule) {
+    private SwitchingWalk(FileScan.Target at, ScannedTree tree, String prefix, TreeScan scan, Rule rule) {
+        PathConditions onPaths = scan.pathConditions(at.execution());
         this.at = at;
         this.tree = tree;
         this.prefix = prefix;
         this.x = at.execution();
         this.scan = scan;
-        this.bound = BlockConditions.bind(filter, x, at.mount());
+        this.bound = onPaths == null
+                ? BlockConditions.bind(scan.filter().onEntries(), x, at.mount())
+                : onPaths.bind(x, at.mount(), _ -> Objects.requireNonNull(listing).path());
+        this.maxDepth = onPaths == null ? Long.MAX_VALUE : onPaths.bounds().maxDepth(x);
         this.rule = rule;
     }
 
@@ -81,14 +88,13 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
      */
     public static FileScan.Finder finder(TreeScan scan, BiFunction<Execution, @Nullable Rule, Rule> rule,
             FileScan.Finder plain) {
-        Expr prefix = scan.filter().prefix();
-        List<Condition> filter = scan.filter().onEntries();
         return at -> {
             ScannedTree tree = ScannedTree.of(at.view(), at.mount());
-            String text = prefix == null ? "/" : (String) prefix.eval(null, at.execution());
-            return text != null && (prefix == null || tree.coversDirectory(text))
-                    ? new SwitchingWalk(at, tree, text, filter, scan,
-                            rule.apply(at.execution(), filter.isEmpty() ? null : clusterRule(tree, scan)))
+            String text = scan.prefix(tree, at.execution());
+            boolean filters = !scan.filter().onEntries().isEmpty() || scan.pathConditions(at.execution()) != null;
+            return text != null && (scan.filter().prefix() == null || tree.coversDirectory(text))
+                    ? new SwitchingWalk(at, tree, text, scan,
+                            rule.apply(at.execution(), filters ? clusterRule(tree, scan) : null))
                     : plain.open(at);
         };
     }
@@ -111,8 +117,9 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
     }
 
     @Override
-    public boolean accepts(EntryBlock block, int i) {
-        boolean holds = at.accepts(bound, block, i);
+    public boolean accepts(BlockListing current) {
+        listing = current;
+        boolean holds = at.accepts(bound, current);
         visited++;
         matched += holds ? 1 : 0;
         return holds;
@@ -138,7 +145,7 @@ public final class SwitchingWalk implements Rows<FileRow>, FileWalk.Filter {
             boolean scansFirst = rule.switches(0, 0);
             rows = scansFirst && ends()
                     ? FileRows.of(List.of())
-                    : FileScan.walk(at, roots, PathRange.ALL, at.walkOptions(this, null, Long.MAX_VALUE));
+                    : FileScan.walk(at, roots, PathRange.ALL, at.walkOptions(this, null, maxDepth));
             if (!scansFirst) {
                 AccessPath.WALK.record(x);
             }

@@ -13,6 +13,7 @@ import io.nokv.sql.exec.column.BatchColumn;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.scan.PathConditions;
 import io.nokv.sql.exec.scan.ScannedTree;
 import io.nokv.sql.exec.scan.TreeBatches;
 import io.nokv.sql.expr.Expr;
@@ -28,10 +29,11 @@ public final class TreeScan implements Fragment.EntryScan {
      *
      * @param prefix returns the text with which all wanted paths start, or null if its condition is no prefix. Null if all paths are wanted
      * @param onEntries the equivalent of the other conditions
+     * @param onPaths replaces the prefix and {@code onEntries} in the executions that need it; null if none does
      * @param description identifies the conditions in their statement; null if a region cannot evaluate them
      */
-    public record Filter(@Nullable Expr prefix, List<Condition> onEntries, List<Fragment.SubQueryValue> subQueries,
-            @Nullable String description) {}
+    public record Filter(@Nullable Expr prefix, List<Condition> onEntries, @Nullable PathConditions onPaths,
+            List<Fragment.SubQueryValue> subQueries, @Nullable String description) {}
 
     private final Function<Execution, @Nullable ScannedTree> root;
     private final Filter filter;
@@ -54,19 +56,41 @@ public final class TreeScan implements Fragment.EntryScan {
         StatementFragments statement = StatementFragments.planned();
         this.fragment = statement == null || description == null
                 ? null
-                : Fragment.of(statement, this, !scan.conditions().isEmpty(), description + names);
+                : Fragment.of(statement, this, !scan.conditions().isEmpty() || scan.onPaths() != null,
+                        description + names);
         this.selection = fragment == null ? null : fragment.selecting(this::openEntries, "entries");
     }
 
     /** Returns whether the operator may be opened in an execution. */
     public boolean isAvailable(Execution x) {
-        ScannedTree from = root.apply(x);
+        ScannedTree from = isRuledOut(x) ? null : root.apply(x);
         String text = from == null ? null : prefix(from, x);
         return from != null && text != null && from.coversDirectory(text);
     }
 
-    private @Nullable String prefix(ScannedTree from, Execution x) {
+    /** Returns whether the scan is unavailable on this server, whatever the parameters are. */
+    public boolean isRuledOut(Execution x) {
+        return filter.onPaths != null && filter.onPaths.exactPrefix() == null && !x.views().current().hasRegions();
+    }
+
+    /**
+     * Returns the text with which all wanted paths start, or null if only a walk should check the conditions. A walk gets paths almost for free,
+     * so conditions that need them are worth a scan only if the regions run it.
+     */
+    @Nullable
+    String prefix(ScannedTree from, Execution x) {
+        PathConditions onPaths = pathConditions(x);
+        if (onPaths != null) {
+            String start = from.view().hasRegions() ? onPaths.bounds().wholeDirectory(x) : null;
+            return start != null && selection != null && from.coversDirectory(start)
+                    && TreeBatches.runsInRegions(x, from, scan, selection) ? start : null;
+        }
         return filter.prefix == null ? from.base() + "/" : (String) filter.prefix.eval(null, x);
+    }
+
+    @Nullable
+    PathConditions pathConditions(Execution x) {
+        return scan.pathConditions(x);
     }
 
     Filter filter() {
@@ -105,7 +129,9 @@ public final class TreeScan implements Fragment.EntryScan {
             return TreeBatches.ofSlice(x, slice, scan, false);
         }
         ScannedTree from = Objects.requireNonNull(root.apply(x));
-        return open(x, from, ScanRoots.of(from, Objects.requireNonNull(prefix(from, x)), x).all(), request);
+        PathConditions onPaths = pathConditions(x);
+        String start = onPaths == null ? prefix(from, x) : onPaths.bounds().wholeDirectory(x);
+        return open(x, from, ScanRoots.of(from, Objects.requireNonNull(start), x).all(), request);
     }
 
     /** Opens the scan below directories that the caller has found. */

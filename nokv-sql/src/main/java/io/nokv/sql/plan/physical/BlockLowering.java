@@ -6,8 +6,11 @@ import io.nokv.sql.catalog.FactColumn;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.bounds.ColumnRange;
 import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
+import io.nokv.sql.exec.column.BlockReader;
+import io.nokv.sql.exec.scan.PathConditions;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Like;
 import io.nokv.sql.plan.condition.Fact;
@@ -93,6 +96,23 @@ final class BlockLowering {
                     : ofRows);
         }
         return new TreeFilter(List.copyOf(cheap), List.copyOf(complete));
+    }
+
+    /**
+     * Returns all conditions of a walk for a scan that knows the paths of its directories. Returns null if they need more than paths and entries, or
+     * if the bounds are narrower than a directory.
+     */
+    static @Nullable PathConditions onPaths(List<TableColumn> table, TableConditions conditions, WalkBounds bounds) {
+        Split split = split(conditions);
+        List<RexNode> rest = split.rest.all();
+        int[] read = RelOptUtil.InputFinder.bits(rest, null).toArray();
+        boolean isOfPathsAndEntries = Arrays.stream(read).mapToObj(i -> table.get(i).name())
+                .allMatch(name -> name.equals("path") || name.equals("depth") || BlockConditions.isOfEntry(name));
+        return isOfPathsAndEntries && bounds.mayBeWholeDirectory()
+                && Portability.neededSubQueries(conditions.all()) != null
+                        ? new PathConditions(bounds, split.early, new BlockReader(table, read),
+                                LeafShape.conjunction(rest, read), null)
+                        : null;
     }
 
     private static @Nullable Condition within(String column, Restriction restriction) {

@@ -11,6 +11,7 @@ import io.nokv.sql.exec.bounds.KeyBounds.Span;
 import io.nokv.sql.exec.bounds.WalkBounds;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.index.AttributeIndexScan;
+import io.nokv.sql.exec.scan.PathConditions;
 import io.nokv.sql.exec.scan.TableScan;
 import io.nokv.sql.exec.tree.FileScan;
 import io.nokv.sql.exec.tree.SubtreeScan;
@@ -86,7 +87,7 @@ final class TreeLowering {
         }
         WalkAccess walk = WalkAccess.of(conditions, true);
         BlockLowering.TreeFilter filter = BlockLowering.ofTree(NamespaceTable.FILES.columns(), conditions, text);
-        TreeScan.Filter scanned = scanned(NamespaceTable.FILES.columns(), true);
+        TreeScan.Filter scanned = scannedFiles(walk.bounds());
         FileScan.Finder finder = FileScan.byWalk(walk.bounds(), filter.cheap());
         FileScan walked = scan.apply(scanned == null
                 ? finder
@@ -142,16 +143,34 @@ final class TreeLowering {
             return null;
         }
         List<Condition> filter = BlockLowering.ofTree(table, others, text).complete();
-        return filter == null ? null : scanFilter(prefix, filter, others.all());
+        return filter == null ? null : scanFilter(prefix, filter, null, others.all());
+    }
+
+    /** Works like {@link #scanned} for the table {@code files}, whose regions can also evaluate conditions on the path and the depth. */
+    private TreeScan.@Nullable Filter scannedFiles(WalkBounds bounds) {
+        List<TableColumn> table = NamespaceTable.FILES.columns();
+        TreeScan.Filter ofEntries = scanned(table, true);
+        Expr prefix = ofEntries == null ? null : ofEntries.prefix();
+        // Only an execution can tell whether a parameter is a prefix or another pattern.
+        boolean suffices = ofEntries != null && conditions.on(conditions.column("path")).stream()
+                .allMatch(Restriction::isConstant);
+        PathConditions onPaths = plain || suffices ? null : BlockLowering.onPaths(table, conditions, bounds);
+        if (onPaths == null) {
+            return ofEntries;
+        }
+        return ofEntries == null || prefix == null
+                ? scanFilter(null, List.of(), onPaths, conditions.all())
+                : scanFilter(prefix, ofEntries.onEntries(), onPaths.unless(prefix), conditions.all());
     }
 
     /** @param evaluated the conditions that the regions must evaluate */
-    private TreeScan.Filter scanFilter(@Nullable Expr prefix, List<Condition> onEntries, List<RexNode> evaluated) {
+    private TreeScan.Filter scanFilter(@Nullable Expr prefix, List<Condition> onEntries,
+            @Nullable PathConditions onPaths, List<RexNode> evaluated) {
         List<RexCall> subQueries = Portability.neededSubQueries(evaluated);
         return subQueries == null
-                ? new TreeScan.Filter(prefix, onEntries, List.of(), null)
-                : new TreeScan.Filter(prefix, onEntries, subQueries.stream().map(TreeLowering::valueOf).toList(),
-                        text.all(evaluated, " and "));
+                ? new TreeScan.Filter(prefix, onEntries, onPaths, List.of(), null)
+                : new TreeScan.Filter(prefix, onEntries, onPaths,
+                        subQueries.stream().map(TreeLowering::valueOf).toList(), text.all(evaluated, " and "));
     }
 
     private static Fragment.SubQueryValue valueOf(RexCall subQuery) {
